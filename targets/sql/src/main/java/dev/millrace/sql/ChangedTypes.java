@@ -124,8 +124,10 @@ final class ChangedTypes {
         Queries.execute(connection, sql);
       }
     } catch (SQLException e) {
-      TableError trouble = dialect.errors().classify(e);
-      if (trouble != TableError.TABLE && trouble != TableError.UNKNOWN && !trouble.isOfDocument()) {
+      TableError errorKind = dialect.errors().classify(e);
+      if (errorKind != TableError.TABLE
+          && errorKind != TableError.UNKNOWN
+          && !errorKind.isOfDocument()) {
         throw e;
       }
       throw Failure.fatal(

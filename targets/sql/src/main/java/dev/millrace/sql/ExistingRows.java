@@ -25,7 +25,7 @@ public final class ExistingRows {
   private ExistingRows() {}
 
   /** Warns if a pipeline has not written to the database yet and finds rows there. */
-  public static Optional<Finding> look(Database database, TableOptions config, String pipeline) {
+  public static Optional<Finding> check(Database database, TableOptions config, String pipeline) {
     Dialect dialect = database.dialect();
     Optional<String> found =
         database.read(

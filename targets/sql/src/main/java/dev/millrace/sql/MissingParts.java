@@ -94,7 +94,7 @@ final class MissingParts {
 
   private Map<String, Refusal> lateFields(Connection connection, String table) throws SQLException {
     PostponedChanges postponed = new PostponedChanges(dialect, connection, "");
-    return postponed.isThere() && postponed.hasColumns(table) ? postponed.fields(table) : Map.of();
+    return postponed.exists() && postponed.hasColumns(table) ? postponed.fields(table) : Map.of();
   }
 
   /** Whether one of these tables has a late column that Millrace will complete without a user. */

@@ -57,7 +57,7 @@ final class NameUpgrade {
     this.postponed = new PostponedChanges(dialect, connection, pipeline);
     Optional<Checkpoint> checkpoint = state.read(connection).flatMap(it -> it.checkpoint());
     this.changes =
-        checkpoint.isPresent() && names.isThere()
+        checkpoint.isPresent() && names.exists()
             ? new NamePlanner(dialect, connection, config, state).changes(checkpoint.get())
             : List.of();
   }
@@ -141,8 +141,8 @@ final class NameUpgrade {
     try {
       Queries.execute(connection, sql);
     } catch (SQLException e) {
-      TableError trouble = dialect.errors().classify(e);
-      if (trouble != TableError.TABLE && trouble != TableError.UNKNOWN) {
+      TableError errorKind = dialect.errors().classify(e);
+      if (errorKind != TableError.TABLE && errorKind != TableError.UNKNOWN) {
         throw e;
       }
       throw Failure.fatal(

@@ -44,7 +44,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
     Dialect dialect();
 
     /** Whether the database exists. Unlike opening it, this never creates it. */
-    boolean isThere();
+    boolean exists();
 
     Database open();
 
@@ -121,7 +121,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
           Optional<Stored> before = state.read(connection);
           Term term = before.map(Stored::term).orElse(Term.NONE).next();
           state.raise(connection, term);
-          state.own(connection, term, Optional.of(owner));
+          state.setOwner(connection, term, Optional.of(owner));
           return new Begun(term, before.flatMap(Stored::checkpoint));
         });
   }
@@ -130,7 +130,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   public Begun resume(Term term) {
     Optional<Stored> stored = read();
     if (stored.isEmpty() || !stored.get().term().equals(term)) {
-      throw state.lost(term);
+      throw state.fencingError(term);
     }
     return new Begun(term, stored.get().checkpoint());
   }
@@ -148,13 +148,13 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
     if (isNews(seen, checkpoint, name)
         && write(
             "saving the resume position to",
-            connection -> saveIfNews(connection, checkpoint, name))) {
+            connection -> saveIfNewer(connection, checkpoint, name))) {
       saved = Optional.of(checkpoint);
     }
     return Optional.empty();
   }
 
-  private boolean saveIfNews(Connection connection, Checkpoint checkpoint, String database)
+  private boolean saveIfNewer(Connection connection, Checkpoint checkpoint, String database)
       throws SQLException {
     Optional<Stored> locked = state.readHead(connection, true);
     if (!isNews(locked, checkpoint, database)) {
@@ -169,12 +169,14 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   private boolean isNews(Optional<Stored> stored, Checkpoint checkpoint, String database) {
     Term term = checkpoint.term();
     Stored row =
-        stored.filter(it -> it.term().compareTo(term) <= 0).orElseThrow(() -> state.lost(term));
+        stored
+            .filter(it -> it.term().compareTo(term) <= 0)
+            .orElseThrow(() -> state.fencingError(term));
     if (place.isTarget()) {
       Continuity.require(row.checkpoint(), checkpoint.mark(), database);
     }
     if (!row.term().equals(term)) {
-      throw state.lost(term);
+      throw state.fencingError(term);
     }
     return row.checkpoint()
         .map(head -> Continuity.mayReplace(CheckpointDelta.headOf(checkpoint), head))
@@ -185,7 +187,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   public Optional<Stored> read() {
     refuseIfClosed();
     // Opening a SQLite database would create its file.
-    return place.isThere() ? stored() : Optional.empty();
+    return place.exists() ? stored() : Optional.empty();
   }
 
   private Optional<Stored> stored() {
@@ -195,7 +197,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   @Override
   public Map<Namespace, String> readAudit() {
     refuseIfClosed();
-    return place.isThere()
+    return place.exists()
         ? on(database -> database.read("reading the progress of the audit from", audit::read))
         : Map.of();
   }
@@ -203,14 +205,14 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   /** Does not lock the row of the checkpoint, so that no batch waits for this. */
   @Override
   public void saveAudit(Term term, Namespace collection, @Nullable String text) {
-    if (!place.isThere()) {
-      throw state.lost(term);
+    if (!place.exists()) {
+      throw state.fencingError(term);
     }
     write(
         "saving the progress of the audit to",
         connection -> {
           if (!state.hasTerm(connection, term)) {
-            throw state.lost(term);
+            throw state.fencingError(term);
           }
           audit.save(connection, collection, text);
           return true;
@@ -219,14 +221,14 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public void release(Term term) {
-    if (!place.isThere()) {
+    if (!place.exists()) {
       // Opening would create an empty file in place of a deleted one.
       return;
     }
     write(
         "recording the stop in",
         connection -> {
-          state.own(connection, term, Optional.empty());
+          state.setOwner(connection, term, Optional.empty());
           return true;
         });
   }

@@ -24,7 +24,7 @@ public final class SqlDeadLetterStore extends DeadLetterTable {
   }
 
   private boolean exists(Connection connection) throws SQLException {
-    state.demandKnown(connection);
+    state.requireKnownFormat(connection);
     return database.dialect().metadata().exists(connection, NAME);
   }
 
@@ -56,16 +56,16 @@ public final class SqlDeadLetterStore extends DeadLetterTable {
   }
 
   @Override
-  public int discard(List<DeadLetter> letters) {
+  public int discard(List<DeadLetter> deadLetters) {
     return database.write(
         "removing dead letters from",
-        connection -> exists(connection) ? delete(connection, letters) : 0);
+        connection -> exists(connection) ? delete(connection, deadLetters) : 0);
   }
 
-  private int delete(Connection connection, List<DeadLetter> letters) throws SQLException {
+  private int delete(Connection connection, List<DeadLetter> deadLetters) throws SQLException {
     String sql = "DELETE FROM %s WHERE %s AND version = ?".formatted(table, OF_DOCUMENT);
     int deleted = 0;
-    for (DeadLetter it : letters) {
+    for (DeadLetter it : deadLetters) {
       String source = encode(it.namespace().database());
       String collection = encode(it.namespace().collection());
       deleted +=

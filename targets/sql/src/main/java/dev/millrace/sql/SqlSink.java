@@ -19,11 +19,11 @@ import dev.millrace.sink.TableSink;
 import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchWrite;
-import dev.millrace.sql.batch.ParcelTransaction.Parts;
 import dev.millrace.sql.batch.Recovery;
 import dev.millrace.sql.batch.RowSteps;
-import dev.millrace.sql.batch.TableLimitParcel;
+import dev.millrace.sql.batch.TableLimitBatch;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.ForeignKeyCatalog;
 import dev.millrace.sql.catalog.PostponedWork;
@@ -73,7 +73,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   private final Function<RawValue, String> key;
   private final StateTable state;
   private final CommitTable commits;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final DeadLetterStore deadLetterStore;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final Recovery recovery;
@@ -100,10 +100,10 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     this.key = key;
     this.form = form(Layout.DOCUMENTS);
     this.commits = new CommitTable(database.dialect(), pipeline);
-    this.letters = new DeadLetters(database.dialect(), pipeline);
+    this.deadLetters = new DeadLetters(database.dialect(), pipeline);
     this.deadLetterStore = new SqlDeadLetterStore(database, pipeline);
     this.recovery = new Recovery(database.dialect());
-    this.rowSteps = new RowSteps(database, letters, recovery, config.misfits());
+    this.rowSteps = new RowSteps(database, deadLetters, recovery, config.misfits());
     this.suspended =
         new SuspendedTables(database.dialect(), pipeline, database instanceof TrialDatabase);
     this.state = new StateTable(database.dialect(), pipeline);
@@ -132,7 +132,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   private Optional<Checkpoint> fence(Connection connection, Term term, Optional<Checkpoint> stored)
       throws SQLException {
     Takeover.Result start =
-        new Takeover(database, config, state, commits, letters, suspended, batches)
+        new Takeover(database, config, state, commits, deadLetters, suspended, batches)
             .run(connection, term, stored);
     form = form(start.layout());
     catalog = Optional.of(start.tables());
@@ -211,7 +211,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   @Override
   public long deadLetters() {
-    return letters.count();
+    return deadLetters.count();
   }
 
   @Override
@@ -256,7 +256,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   @Override
   public Parcel newParcel() {
-    return new TableLimitParcel(
+    return new TableLimitBatch(
         new TableParcel(form, json, retries, this::send),
         config.columns().rules(),
         database.tablesAtOnce());
@@ -275,7 +275,8 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   }
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {
-    Parts parts = new Parts(database, fenced(), rowSteps, letters, commits, suspended, recovery);
+    Parts parts =
+        new Parts(database, fenced(), rowSteps, deadLetters, commits, suspended, recovery);
     Future<Checkpoint> done =
         submit(
             new BatchWrite(parts, state, batches, steps, through)::write,

@@ -92,7 +92,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   private List<Part> renames = List.of();
 
   /** The last id that was read from each table. */
-  private final Map<String, String> reached = new HashMap<>();
+  private final Map<String, String> lastIds = new HashMap<>();
 
   /**
    * Closing the upgrade closes the database.
@@ -115,7 +115,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   @Override
   public List<Part> left() {
     renames = database.read("reading tables in", connection -> names(connection).left());
-    // With `columns: none`, a user who wants new names does not want columns too.
+    // With `columns: none`, apply the renames without adding columns for fields.
     boolean onlyRenames =
         !renames.isEmpty()
             && config.columns().chosen().equals(ColumnOptions.NONE.chosen())
@@ -134,7 +134,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
           Layout layout = state.layout(connection);
           List<Part> parts = new ArrayList<>();
           TableNames tables = new TableNames(dialect(), connection, config.name());
-          if (!tables.isThere()) {
+          if (!tables.exists()) {
             return parts;
           }
           if (changesOnlyTypes(layout)) {
@@ -171,7 +171,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   private Part part(Connection connection, Namespace namespace, String table) throws SQLException {
     long rows =
-        new KeyRanges(connection, dialect(), table).count(open(connection, table), Long.MAX_VALUE);
+        new KeyRanges(connection, dialect(), table)
+            .count(unfilledCondition(connection, table), Long.MAX_VALUE);
     Collection<Row> sample = page(connection, namespace, table, "").rows().values();
     long bytes = 0;
     for (Row row : sample) {
@@ -195,7 +196,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   /** Returns the SQL condition for rows whose field columns are not filled yet. */
-  private String open(Connection connection, String table) throws SQLException {
+  private String unfilledCondition(Connection connection, String table) throws SQLException {
     return dialect().metadata().hasColumn(connection, table, TableShape.CHANGED_AT)
         ? TableShape.CHANGED_AT + " IS NULL"
         : TableRows.ALL;
@@ -206,10 +207,10 @@ public final class SqlTableUpgrade implements TableUpgrade {
     if (renames.contains(part)) {
       return 0;
     }
-    return betweenReaders(
+    return retryWhileLocked(
         "upgrading a table in",
         connection -> {
-          Optional<Stored> stored = hold(connection, term);
+          Optional<Stored> stored = lockState(connection, term);
           Layout layout = state.layout(connection);
           if (changesOnlyTypes(layout)) {
             return changedTypes(connection)
@@ -234,21 +235,21 @@ public final class SqlTableUpgrade implements TableUpgrade {
     String table = part.table();
     // Opening the table adds Millrace's own columns.
     tables.table(part.namespace());
-    Page page = page(connection, part.namespace(), table, reached.getOrDefault(table, ""));
+    Page page = page(connection, part.namespace(), table, lastIds.getOrDefault(table, ""));
     if (!page.rows().isEmpty()) {
       tables.table(part.namespace(), page.rows().values()).write(page.rows());
     }
     tables.forget();
-    reached.put(table, page.last());
+    lastIds.put(table, page.last());
     return page.read();
   }
 
   @Override
   public void complete(Term term) {
-    betweenReaders(
+    retryWhileLocked(
         "upgrading tables in",
         connection -> {
-          hold(connection, term);
+          lockState(connection, term);
           if (state.layout(connection) == Layout.PARTLY_UPGRADED) {
             state.setLayout(connection, Layout.UPGRADED);
           }
@@ -258,7 +259,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   /** Repeats a transaction instead of waiting for a lock, which would keep other readers out. */
-  private <T> T betweenReaders(String doing, Database.Work<T> work) {
+  private <T> T retryWhileLocked(String doing, Database.Work<T> work) {
     for (int attempt = 1; ; attempt++) {
       try {
         return database.write(doing, work);
@@ -280,12 +281,12 @@ public final class SqlTableUpgrade implements TableUpgrade {
   /**
    * Fails if another process has taken the pipeline. Later statements wait only briefly for locks.
    */
-  private Optional<Stored> hold(Connection connection, Term term) throws SQLException {
+  private Optional<Stored> lockState(Connection connection, Term term) throws SQLException {
     Optional<Stored> stored = state.readToWrite(connection);
     if (stored.isPresent() && stored.get().term().compareTo(term) > 0) {
-      throw state.lost(term, stored.get().term());
+      throw state.fencingError(term, stored.get().term());
     }
-    Queries.execute(connection, dialect().locks().timeoutSql(ExclusiveStatements.BRIEFLY));
+    Queries.execute(connection, dialect().locks().timeoutSql(ExclusiveStatements.SHORT_WAIT));
     return stored;
   }
 
@@ -312,7 +313,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
                     columns.marking() ? "deleted_at" : "NULL",
                     dialect().quoted(table),
                     new KeyRanges(connection, dialect(), table)
-                        .forPage(open(connection, table), after, ROWS_AT_ONCE),
+                        .forPage(unfilledCondition(connection, table), after, ROWS_AT_ONCE),
                     ROWS_AT_ONCE))) {
       select.setFetchSize(FETCHED);
       select.setString(1, after);
@@ -322,9 +323,9 @@ public final class SqlTableUpgrade implements TableUpgrade {
           last = row.getString(1);
           String version = columns.versioned() ? row.getString(3) : UNKNOWN;
           byte[] document = row.getBytes(2);
-          Row made = row(namespace, document, version, row.getString(4) != null);
-          if (made != null) {
-            rows.put(last, made);
+          Row converted = row(namespace, document, version, row.getString(4) != null);
+          if (converted != null) {
+            rows.put(last, converted);
             bytes += document.length;
           }
         }

@@ -55,7 +55,7 @@ public final class SqlTableView implements TableView {
   private final Database database;
   private final TableOptions config;
   private final Function<RawValue, String> key;
-  private final SqlDeadLetterStore letters;
+  private final SqlDeadLetterStore deadLetters;
   private final String pipeline;
   private final CellReader cells;
   private final Supplier<Optional<TableView>> another;
@@ -87,7 +87,7 @@ public final class SqlTableView implements TableView {
     this.key = key;
     this.pipeline = pipeline;
     this.cells = CellReader.withOptionalCells(config.columns().rules());
-    this.letters = new SqlDeadLetterStore(database, pipeline);
+    this.deadLetters = new SqlDeadLetterStore(database, pipeline);
   }
 
   /**
@@ -102,7 +102,7 @@ public final class SqlTableView implements TableView {
       Layout layout,
       Optional<List<FieldColumn>> fields,
       FieldValues values,
-      List<ShownItems> children,
+      List<ChildTableView> children,
       MissingParts missing) {
     /** Whether the other is the same table, perhaps with more columns and child tables. */
     boolean isPartOf(Found other) {
@@ -154,8 +154,8 @@ public final class SqlTableView implements TableView {
     FieldValues.Fitted fitted = table.values().of(row.cells());
     table.values().show(fitted, out);
     boolean fits = fitted.mismatches() == null;
-    for (ShownItems child : table.children()) {
-      List<ShownItems.Element> elements = child.wanted(row.items());
+    for (ChildTableView child : table.children()) {
+      List<ChildTableView.Element> elements = child.wanted(row.items());
       child.show(elements, out);
       fits &= elements.stream().allMatch(it -> it.cells().mismatches() == null);
     }
@@ -172,8 +172,8 @@ public final class SqlTableView implements TableView {
     }
     RowFields row = cells.read(namespace, document.bytes(), document.offset());
     List<String> paths = new ArrayList<>(table.values().of(row.cells()).missingFields());
-    for (ShownItems child : table.children()) {
-      for (ShownItems.Element element : child.wanted(row.items())) {
+    for (ChildTableView child : table.children()) {
+      for (ChildTableView.Element element : child.wanted(row.items())) {
         element.cells().missingFields().forEach(field -> paths.add(child.path() + "." + field));
       }
     }
@@ -191,7 +191,7 @@ public final class SqlTableView implements TableView {
             counts.putAll(
                 StoredCells.countMismatches(
                     connection, database.dialect(), table.name(), "id", alive(table)));
-            for (ShownItems child : table.children()) {
+            for (ChildTableView child : table.children()) {
               StoredCells.countMismatches(
                       connection, database.dialect(), child.table(), ChildTables.PARENT, "TRUE")
                   .forEach((field, count) -> counts.put(child.path() + "." + field, count));
@@ -217,7 +217,7 @@ public final class SqlTableView implements TableView {
         "listing the tables in",
         connection -> {
           TableNames names = new TableNames(database.dialect(), connection, config.name());
-          return names.isThere() ? names.known().keySet() : Set.of();
+          return names.exists() ? names.known().keySet() : Set.of();
         });
   }
 
@@ -239,8 +239,8 @@ public final class SqlTableView implements TableView {
             ? ranges(connection, table).forPage(alive(table), after, most)
             : alive(table);
     pages.add(page(quoted(table), "id", alive, after, most));
-    for (ShownItems child : table.children()) {
-      // A child row can have lost its parent.
+    for (ChildTableView child : table.children()) {
+      // Include the parent ids of child rows, to find child rows whose parent row is missing.
       pages.add(
           page(database.dialect().quoted(child.table()), ChildTables.PARENT, "TRUE", after, most));
     }
@@ -298,7 +298,7 @@ public final class SqlTableView implements TableView {
       throws SQLException {
     List<String> queries = new ArrayList<>();
     queries.add("SELECT id FROM %s WHERE %s AND id IN".formatted(quoted(table), alive(table)));
-    for (ShownItems child : table.children()) {
+    for (ChildTableView child : table.children()) {
       queries.add(
           "SELECT DISTINCT %1$s FROM %2$s WHERE %1$s IN"
               .formatted(ChildTables.PARENT, database.dialect().quoted(child.table())));
@@ -341,7 +341,7 @@ public final class SqlTableView implements TableView {
       throws SQLException {
     RowSizes sizes = new RowSizes(connection, database.dialect(), keys);
     sizes.add(table.name(), "id", DOCUMENT, table.fields().orElse(List.of()));
-    for (ShownItems child : table.children()) {
+    for (ChildTableView child : table.children()) {
       sizes.add(child.table(), ChildTables.PARENT, ChildTables.PARENT, child.columns());
     }
     return sizes.bytes();
@@ -359,8 +359,8 @@ public final class SqlTableView implements TableView {
                 quoted(table),
                 alive(table),
                 String.join(", ", Collections.nCopies(keys.size(), "?")));
-    List<Map<String, List<ShownItems.Element>>> items = new ArrayList<>();
-    for (ShownItems child : table.children()) {
+    List<Map<String, List<ChildTableView.Element>>> items = new ArrayList<>();
+    for (ChildTableView child : table.children()) {
       items.add(child.read(connection, keys));
     }
     Set<String> seen = new HashSet<>();
@@ -390,7 +390,7 @@ public final class SqlTableView implements TableView {
       byte[] document,
       Found table,
       ResultSet row,
-      List<Map<String, List<ShownItems.Element>>> items)
+      List<Map<String, List<ChildTableView.Element>>> items)
       throws SQLException {
     if (table.fields().isEmpty()) {
       return document;
@@ -406,7 +406,7 @@ public final class SqlTableView implements TableView {
 
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {
-    return letters.versions(namespace, keys).keySet();
+    return deadLetters.versions(namespace, keys).keySet();
   }
 
   @Override
@@ -426,14 +426,15 @@ public final class SqlTableView implements TableView {
             .areOnTheirWay(
                 connection,
                 Stream.concat(
-                        Stream.of(table.name()), table.children().stream().map(ShownItems::table))
+                        Stream.of(table.name()),
+                        table.children().stream().map(ChildTableView::table))
                     .toList());
   }
 
   /** Returns the collection's table; empty if it is missing or lacks Millrace's columns. */
   private Optional<Found> table(Connection connection, Namespace namespace) throws SQLException {
     TableNames names = new TableNames(database.dialect(), connection, config.name());
-    Optional<String> name = names.isThere() ? names.of(namespace) : Optional.empty();
+    Optional<String> name = names.exists() ? names.of(namespace) : Optional.empty();
     if (name.isEmpty()) {
       return Optional.empty();
     }
@@ -448,9 +449,9 @@ public final class SqlTableView implements TableView {
             ? Optional.of(
                 new ColumnCatalog(database.dialect(), connection).presentWithMaps(name.get()))
             : Optional.empty();
-    List<ShownItems> children =
+    List<ChildTableView> children =
         layout.hasColumns()
-            ? ShownItems.of(
+            ? ChildTableView.of(
                 connection, database.dialect(), config.columns().rules().of(namespace), name.get())
             : List.of();
     MissingParts missing =

@@ -78,7 +78,7 @@ public final class SqlTrial {
             "reading the names of tables in",
             connection -> {
               TableNames names = new TableNames(database.dialect(), connection, config.name());
-              return names.isThere() ? names.known().keySet() : Set.of();
+              return names.exists() ? names.known().keySet() : Set.of();
             });
     return trial.documents().stream()
         .map(Change.Read::namespace)

@@ -49,7 +49,7 @@ final class Takeover {
   private final TableOptions config;
   private final StateTable state;
   private final CommitTable commits;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final SuspendedTables suspended;
   private final BatchChain batches;
 
@@ -58,14 +58,14 @@ final class Takeover {
       TableOptions config,
       StateTable state,
       CommitTable commits,
-      DeadLetters letters,
+      DeadLetters deadLetters,
       SuspendedTables suspended,
       BatchChain batches) {
     this.database = database;
     this.config = config;
     this.state = state;
     this.commits = commits;
-    this.letters = letters;
+    this.deadLetters = deadLetters;
     this.suspended = suspended;
     this.batches = batches;
   }
@@ -84,48 +84,48 @@ final class Takeover {
     opened.create();
     opened.prepareSweeps(state.pipeline());
     commits.create(connection);
-    letters.create(connection);
-    letters.load(connection);
+    deadLetters.create(connection);
+    deadLetters.load(connection);
     suspended.create(connection);
     suspended.load(connection);
     if (before.isPresent() && before.get().term().compareTo(term) > 0) {
-      throw state.lost(term, before.get().term());
+      throw state.fencingError(term, before.get().term());
     }
-    Optional<Checkpoint> own = before.flatMap(Stored::checkpoint);
-    Optional<Checkpoint> holding = DataMark.holding(own, stored, database.name());
+    Optional<Checkpoint> inTarget = before.flatMap(Stored::checkpoint);
+    Optional<Checkpoint> holding = DataMark.holding(inTarget, stored, database.name());
     holding.ifPresent(suspended::retryIfTrial);
-    batches.startAfter(own);
+    batches.startAfter(inTarget);
     state.raise(connection, term);
     if (layout.hasColumns()) {
       state.setLayout(connection, layout);
     }
     warnOfLayout(layout);
-    Set<Namespace> vanished = reviewTables(connection, opened, own);
+    Set<Namespace> droppedByUser = reviewTables(connection, opened, inTarget);
     return new Result(
-        holding.map(it -> without(vanished, it).marked(batches.mark())), layout, opened);
+        holding.map(it -> without(droppedByUser, it).marked(batches.mark())), layout, opened);
   }
 
   /** Returns the collections whose tables a user has dropped. */
   private Set<Namespace> reviewTables(
-      Connection connection, Catalog opened, Optional<Checkpoint> own) throws SQLException {
+      Connection connection, Catalog opened, Optional<Checkpoint> inTarget) throws SQLException {
     TableInventory.Findings found = opened.inventory().take();
     warnOfUnversioned(found.unversioned());
-    if (own.isEmpty()) {
+    if (inTarget.isEmpty()) {
       warnOfExistingRows(opened);
     }
-    Set<Namespace> vanished = found.vanished();
-    opened.makeAgain(vanished);
-    if (!vanished.isEmpty()) {
+    Set<Namespace> droppedByUser = found.droppedByUser();
+    opened.markForRecreation(droppedByUser);
+    if (!droppedByUser.isEmpty()) {
       commits.withdraw(connection, "a table no longer exists");
     }
     if (opened.parts().typed().isPresent()) {
-      applySettings(connection, opened, own);
+      applySettings(connection, opened, inTarget);
     }
-    if (own.isPresent()) {
-      opened.settings().reviewPrivateRows(own.get().copy());
-      opened.settings().reviewNames(state, own.get());
+    if (inTarget.isPresent()) {
+      opened.settings().reviewPrivateRows(inTarget.get().copy());
+      opened.settings().reviewNames(state, inTarget.get());
     }
-    return vanished;
+    return droppedByUser;
   }
 
   private void warnOfLayout(Layout layout) {
@@ -165,48 +165,49 @@ final class Takeover {
   }
 
   /** Creates related tables, and asks for the snapshots that changed settings require. */
-  private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> own)
+  private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> inTarget)
       throws SQLException {
     Optional<ColumnRules> before =
         new ColumnSettings(database.dialect(), state.pipeline())
             .replace(connection, config.columns().rules());
     Set<String> lacking =
         new ColumnCatalog(database.dialect(), connection).tablesWithMissingColumns();
-    if (own.isEmpty()
+    if (inTarget.isEmpty()
         || (before.isEmpty() && lacking.isEmpty() && !tables.settings().hasRelatedTables())) {
       return;
     }
-    Map<Namespace, String> mine = tables.parts().names().ofPipeline(own.get());
+    Map<Namespace, String> ownTables = tables.parts().names().ofPipeline(inTarget.get());
     if (before.isPresent()) {
-      // Suspended tables cannot be checked against the new settings, so a replay of their missed
-      // changes may not be enough.
-      mine.keySet().stream()
+      // A suspended table may need new columns under the changed settings. Only a snapshot fills
+      // these, not a replay of its missed changes.
+      ownTables.keySet().stream()
           .filter(suspended::contains)
-          .forEach(it -> suspended.requestSnapshot(it, "the settings have changed", own.get()));
+          .forEach(
+              it -> suspended.requestSnapshot(it, "the settings have changed", inTarget.get()));
       suspended.saveIn(connection);
     }
-    mine.keySet().removeIf(suspended::contains);
+    ownTables.keySet().removeIf(suspended::contains);
     // Review tables now: the user may have restored a column, and the next write may come much
     // later.
-    Map<Namespace, String> toReview = new HashMap<>(mine);
+    Map<Namespace, String> toReview = new HashMap<>(ownTables);
     if (before.isEmpty()) {
       toReview.values().retainAll(lacking);
     }
     tables.settings().settingsChanged(before.orElse(config.columns().rules()), toReview);
-    tables.settings().createRelatedTables(mine);
-    suspended.addIncomplete(connection, tables.incomplete(), own.get());
-    if (suspended.preventCommitPoint(own.get())) {
+    tables.settings().createRelatedTables(ownTables);
+    suspended.addIncomplete(connection, tables.incomplete(), inTarget.get());
+    if (suspended.preventCommitPoint(inTarget.get())) {
       commits.withdraw(connection, "a collection is suspended");
     }
   }
 
   /** Returns the stored layout, or the configured one for a new pipeline. */
-  private Layout layout(Connection connection, Optional<Checkpoint> own) throws SQLException {
+  private Layout layout(Connection connection, Optional<Checkpoint> inTarget) throws SQLException {
     TableNames tables = new TableNames(database.dialect(), connection, config.name());
     // A pipeline that has only a position from `position set` is still new.
     boolean began =
-        own.isPresent()
-            && (!own.get().mark().isEmpty() || (tables.isThere() && !tables.known().isEmpty()));
+        inTarget.isPresent()
+            && (!inTarget.get().mark().isEmpty() || (tables.exists() && !tables.known().isEmpty()));
     Optional<ColumnOptions.Choice> chosen = config.columns().chosen();
     if (!began) {
       return chosen.orElse(ColumnOptions.Choice.TYPED) == ColumnOptions.Choice.TYPED
@@ -226,10 +227,10 @@ final class Takeover {
     return layout;
   }
 
-  private Checkpoint without(Set<Namespace> vanished, Checkpoint checkpoint) {
+  private Checkpoint without(Set<Namespace> droppedByUser, Checkpoint checkpoint) {
     return new MissingTables(database.name(), database.dialect().code("TABLE-GONE"))
         .leftOut(
-            vanished,
+            droppedByUser,
             checkpoint,
             ", or, to continue with empty tables, delete their rows from the table millrace_collections");
   }

@@ -21,7 +21,7 @@ public interface FreshDatabase extends Reading.Place {
   TableUpgrade upgrade(TableOptions tables, String pipeline);
 
   /** Whether there is any database at all; opening a sink may make it. */
-  boolean isThere();
+  boolean exists();
 
   /** Removes it. */
   void lose() throws Exception;

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sql.batch.TableLimitParcel;
+import dev.millrace.sql.batch.TableLimitBatch;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
@@ -119,7 +119,7 @@ public abstract class HistoryCases extends ColumnFixture {
   @Test
   void appliesTheTableLimitOnlyToABatchOfSeveralCollections() {
     open(HISTORY);
-    Parcel parcel = new TableLimitParcel(sink.newParcel(), HISTORY.columns().rules(), 1);
+    Parcel parcel = new TableLimitBatch(sink.newParcel(), HISTORY.columns().rules(), 1);
     parcel.add(order("{_id: 1}"));
     assertThat(parcel.isFull()).isFalse();
     parcel.add(put(10, NEXT, "{_id: 1}"));

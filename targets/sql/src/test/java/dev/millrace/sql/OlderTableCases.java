@@ -30,7 +30,7 @@ public abstract class OlderTableCases extends SqlFixture {
   }
 
   private Sink open(boolean keepOnDrop) {
-    if (!place().isThere() || place().tables().isEmpty()) {
+    if (!place().exists() || place().tables().isEmpty()) {
       execute(
           """
           CREATE TABLE millrace_collections (

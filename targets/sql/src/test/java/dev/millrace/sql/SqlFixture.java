@@ -63,11 +63,11 @@ public abstract class SqlFixture extends SinkContractTest {
 
   @Override
   protected Map<String, BsonDocument> documents(Namespace namespace) {
-    return place().isThere() ? reading().documents(namespace) : Map.of();
+    return place().exists() ? reading().documents(namespace) : Map.of();
   }
 
   final long count(Namespace namespace) {
-    return place().isThere() ? reading().count(namespace) : 0;
+    return place().exists() ? reading().count(namespace) : 0;
   }
 
   @Override

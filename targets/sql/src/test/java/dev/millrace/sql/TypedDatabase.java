@@ -57,8 +57,8 @@ public record TypedDatabase(FreshDatabase place) implements FreshDatabase {
   }
 
   @Override
-  public boolean isThere() {
-    return place.isThere();
+  public boolean exists() {
+    return place.exists();
   }
 
   @Override

@@ -20,7 +20,8 @@ public final class PostgresCheck {
   /** Returns the passed checks and the problems. */
   public static List<Finding> run(PostgresTarget config, Trial trial) {
     try (PostgresDatabase database = PostgresDatabase.open(config, "check")) {
-      Finding found = database.read("checking", it -> look(it, database.name(), config.schema()));
+      Finding found =
+          database.read("checking", it -> checkSchema(it, database.name(), config.schema()));
       if (found.level() == Level.FAULT) {
         return List.of(found);
       }
@@ -34,7 +35,7 @@ public final class PostgresCheck {
     }
   }
 
-  private static Finding look(Connection connection, String name, String schema)
+  private static Finding checkSchema(Connection connection, String name, String schema)
       throws SQLException {
     try (PreparedStatement select =
         connection.prepareStatement(
@@ -49,11 +50,11 @@ public final class PostgresCheck {
       select.setString(1, schema);
       try (ResultSet row = select.executeQuery()) {
         row.next();
-        boolean there = row.getBoolean(3);
+        boolean exists = row.getBoolean(3);
         if (!row.getBoolean(4)) {
           return Finding.fault(
               "MR-POSTGRES-PRIVILEGE",
-              there
+              exists
                   ? "user %s cannot create tables in schema %s of %s: run GRANT USAGE, CREATE ON SCHEMA %s TO %s"
                       .formatted(
                           row.getString(2), schema, name, quoted(schema), quoted(row.getString(2)))
@@ -67,7 +68,7 @@ public final class PostgresCheck {
         }
         return Finding.ok(
             "PostgreSQL %s at %s, schema %s %s"
-                .formatted(row.getString(1), name, schema, there ? "exists" : "will be created"));
+                .formatted(row.getString(1), name, schema, exists ? "exists" : "will be created"));
       }
     }
   }

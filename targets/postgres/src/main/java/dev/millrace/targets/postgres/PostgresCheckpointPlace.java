@@ -17,7 +17,7 @@ record PostgresCheckpointPlace(PostgresTarget config, String pipeline)
   }
 
   @Override
-  public boolean isThere() {
+  public boolean exists() {
     return true;
   }
 

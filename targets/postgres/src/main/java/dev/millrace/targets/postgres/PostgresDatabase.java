@@ -90,7 +90,9 @@ final class PostgresDatabase implements SideDatabase {
     return database;
   }
 
-  /** Connects without a limit for silence, because the engine watches a sink. */
+  /**
+   * Connects without a timeout for a silent server, because the engine's watchdog covers a sink.
+   */
   static PostgresDatabase openForSink(PostgresTarget config, String pipeline) {
     PostgresUrl url = config.driverUrl(pipeline);
     PostgresSession session = PostgresSession.open(url);

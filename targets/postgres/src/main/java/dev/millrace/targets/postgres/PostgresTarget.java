@@ -95,7 +95,7 @@ public record PostgresTarget(
   @Override
   public Optional<Finding> existingRows(String pipeline) {
     try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
-      return ExistingRows.look(database, tables, pipeline);
+      return ExistingRows.check(database, tables, pipeline);
     }
   }
 

@@ -98,13 +98,13 @@ public final class PostgresType implements TargetType {
     try {
       // With several hosts, URI finds no host, but still parses the authority and the path.
       URI uri = new URI(bare);
-      boolean sound =
+      boolean isValid =
           ("postgresql".equals(uri.getScheme()) || "postgres".equals(uri.getScheme()))
               && uri.getRawAuthority() != null
               && !Addresses.hasUnencodedPasswordBeforeDatabase(bare)
               && uri.getPath() != null
               && uri.getPath().length() > 1;
-      return sound ? Optional.of(new Secret(bare)) : Optional.empty();
+      return isValid ? Optional.of(new Secret(bare)) : Optional.empty();
     } catch (URISyntaxException e) {
       return Optional.empty();
     }

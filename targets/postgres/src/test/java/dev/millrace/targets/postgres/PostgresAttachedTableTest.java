@@ -1,11 +1,10 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.dialect.PostgresAttachments;
-
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.sql.AttachedTableCases;
 import dev.millrace.sql.FreshDatabase;
+import dev.millrace.targets.postgres.dialect.PostgresAttachments;
 import dev.millrace.testing.NeedsServers;
 import java.sql.Connection;
 import java.sql.SQLException;

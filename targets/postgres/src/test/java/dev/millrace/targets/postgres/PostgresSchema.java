@@ -1,19 +1,18 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.dialect.PostgresDialect;
-
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.lab.ByValue;
 import dev.millrace.lab.Lab;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.database.Database;
-import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.Reading;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.targets.postgres.dialect.PostgresDialect;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -109,7 +108,7 @@ final class PostgresSchema implements FreshDatabase {
   }
 
   @Override
-  public boolean isThere() {
+  public boolean exists() {
     return tables().contains("millrace_collections");
   }
 

@@ -1,7 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.transaction.LockBudget;
-
 import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -11,6 +9,7 @@ import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.postgres.transaction.LockBudget;
 import dev.millrace.testing.NeedsServers;
 import java.sql.Connection;
 import java.sql.SQLException;

@@ -1,7 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.connection.PostgresSession;
-
 import static dev.millrace.testing.Authority.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -13,6 +11,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
 import dev.millrace.testing.NeedsServers;

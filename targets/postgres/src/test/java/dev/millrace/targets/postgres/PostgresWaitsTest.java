@@ -1,7 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.connection.PostgresSession;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -12,9 +10,10 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.Reading;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.sql.Connection;

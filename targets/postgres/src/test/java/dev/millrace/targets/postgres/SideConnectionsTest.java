@@ -1,7 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.connection.PostgresSession;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -21,8 +19,9 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.ColumnSetup;
-import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.Reading;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;

@@ -1,8 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import dev.millrace.targets.postgres.connection.PostgresSession;
-import dev.millrace.targets.postgres.connection.PostgresUrl;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,10 +13,12 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.Reading;
+import dev.millrace.sql.database.Queries;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
+import dev.millrace.targets.postgres.connection.PostgresSession;
+import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import java.math.BigDecimal;

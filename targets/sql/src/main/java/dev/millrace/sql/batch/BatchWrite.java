@@ -6,8 +6,8 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.sql.batch.ParcelTransaction.Care;
-import dev.millrace.sql.batch.ParcelTransaction.Parts;
+import dev.millrace.sql.batch.BatchTransaction.Parts;
+import dev.millrace.sql.batch.BatchTransaction.Savepoints;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.EarlyWrites;
@@ -42,10 +42,10 @@ public final class BatchWrite {
   private final List<TableStep> steps;
   private final Checkpoint through;
   private final Catalog tables;
-  private final Map<Namespace, String> unsafe = new HashMap<>();
-  private Care care = Care.NOTHING;
+  private final Map<Namespace, String> toSuspend = new HashMap<>();
+  private Savepoints savepoints = Savepoints.NONE;
   private boolean isFirst = true;
-  private TableError trouble = TableError.DATABASE;
+  private TableError errorKind = TableError.DATABASE;
 
   /**
    * @param through the checkpoint that the transaction stores
@@ -70,18 +70,18 @@ public final class BatchWrite {
   public Checkpoint write() {
     refuseIncomplete();
     if (suspended.isAnyTriedBy(steps)) {
-      care = Care.EACH_TABLE;
+      savepoints = Savepoints.PER_TABLE;
     }
     while (true) {
-      trouble = TableError.DATABASE;
+      errorKind = TableError.DATABASE;
       try {
         return commit();
-      } catch (ParcelTransaction.Ended e) {
+      } catch (BatchTransaction.RolledBackByTable e) {
         rolledBack();
-        unsafe.putAll(e.because());
+        toSuspend.putAll(e.reasons());
       } catch (MillraceException e) {
         try {
-          if (care == Care.EACH_TABLE || !trouble.mayBeOfTable()) {
+          if (savepoints == Savepoints.PER_TABLE || !errorKind.mayBeOfTable()) {
             throw e;
           }
           noteAlteredTables();
@@ -91,7 +91,7 @@ public final class BatchWrite {
       } finally {
         isFirst = false;
       }
-      care = Care.EACH_TABLE;
+      savepoints = Savepoints.PER_TABLE;
     }
   }
 
@@ -100,7 +100,7 @@ public final class BatchWrite {
       CollectionCopy copy = through.copy().collections().get(name);
       if (copy != null && copy.isPending()) {
         // Rows may have lost their versions, which the sweep needs to find outdated rows.
-        unsafe.put(name, "the table's columns changed during the snapshot");
+        toSuspend.put(name, "the table's columns changed during the snapshot");
       }
     }
   }
@@ -108,7 +108,7 @@ public final class BatchWrite {
   private Checkpoint commit() {
     BatchChain.Link link = batches.next(through);
     EarlyWrites early =
-        care == Care.NOTHING
+        savepoints == Savepoints.NONE
             ? EarlyWrites.of(
                 steps, link, tables::shapeIfOpen, tables.parts().config().columns().rules())
             : EarlyWrites.NONE;
@@ -116,17 +116,17 @@ public final class BatchWrite {
     database.afterBatch(through.copy().isAnyPending());
     batches.committed(link);
     tables.committed();
-    parts.letters().committed();
+    parts.deadLetters().committed();
     suspended.committed();
     return link.checkpoint();
   }
 
   private boolean apply(Connection connection, BatchChain.Link link) throws SQLException {
-    ParcelTransaction transaction =
-        new ParcelTransaction(parts, connection, link.checkpoint(), care, unsafe);
+    BatchTransaction transaction =
+        new BatchTransaction(parts, connection, link.checkpoint(), savepoints, toSuspend);
     StatementQueue queue = StatementQueue.of(connection);
     boolean isHeld =
-        care == Care.NOTHING && queue.canHold() && !(database instanceof TrialDatabase);
+        savepoints == Savepoints.NONE && queue.canHold() && !(database instanceof TrialDatabase);
     // A repeated attempt saves the state separately, so that its errors are not blamed on a
     // table.
     boolean holdsState = isHeld && isFirst;
@@ -149,16 +149,16 @@ public final class BatchWrite {
       }
       parts.recovery().throwUnblamedError();
       return true;
-    } catch (SQLException | MillraceException | ParcelTransaction.Ended e) {
+    } catch (SQLException | MillraceException | BatchTransaction.RolledBackByTable e) {
       parts.recovery().throwUnblamedError();
-      trouble = isHeld ? transaction.ofPart(e) : transaction.trouble(e);
+      errorKind = isHeld ? transaction.classifyTableError(e) : transaction.classify(e);
       throw e;
     }
   }
 
   private void rolledBack() {
     tables.forget();
-    parts.letters().rolledBack();
+    parts.deadLetters().rolledBack();
     suspended.rolledBack();
     parts.commits().rolledBack();
   }

@@ -25,27 +25,27 @@ final class CascadeWatch {
   private final Dialect dialect;
   private final Connection connection;
   private final Catalog tables;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
 
   /** The ids of the rejected documents that had rows before the deletes. */
   private final Map<Namespace, Set<String>> watched = new HashMap<>();
 
-  CascadeWatch(Dialect dialect, Connection connection, Catalog tables, DeadLetters letters) {
+  CascadeWatch(Dialect dialect, Connection connection, Catalog tables, DeadLetters deadLetters) {
     this.dialect = dialect;
     this.connection = connection;
     this.tables = tables;
-    this.letters = letters;
+    this.deadLetters = deadLetters;
   }
 
   void beforeDeletes(Namespace collection, ForeignKeys keys, WaitingRows waiting)
       throws SQLException {
     for (Namespace reached : keys.reachedByDeletes(collection)) {
       if (!keys.cascades(reached)
-          || !(letters.mayHaveAny(reached)
+          || !(deadLetters.mayHaveAny(reached)
               || waiting.hasAny(it -> it.collection().equals(reached)))) {
         continue;
       }
-      Set<String> ids = new HashSet<>(letters.idsWithDocuments(connection, reached));
+      Set<String> ids = new HashSet<>(deadLetters.idsWithDocuments(connection, reached));
       ids.addAll(waiting.idsWithDocuments(reached));
       Set<String> stored = withRows(reached, ids);
       watched.computeIfAbsent(reached, any -> new HashSet<>()).addAll(stored);
@@ -57,7 +57,7 @@ final class CascadeWatch {
     List<Namespace> damaged = new ArrayList<>();
     for (Map.Entry<Namespace, Set<String>> each : watched.entrySet()) {
       Set<String> ids = each.getValue();
-      ids.retainAll(new HashSet<>(letters.idsWithDocuments(connection, each.getKey())));
+      ids.retainAll(new HashSet<>(deadLetters.idsWithDocuments(connection, each.getKey())));
       if (!withRows(each.getKey(), ids).equals(ids)) {
         damaged.add(each.getKey());
       }

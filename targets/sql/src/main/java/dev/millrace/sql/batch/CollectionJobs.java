@@ -4,9 +4,9 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.sql.batch.ParcelTransaction.Care;
-import dev.millrace.sql.batch.ParcelTransaction.Ended;
-import dev.millrace.sql.batch.ParcelTransaction.Parts;
+import dev.millrace.sql.batch.BatchTransaction.Parts;
+import dev.millrace.sql.batch.BatchTransaction.RolledBackByTable;
+import dev.millrace.sql.batch.BatchTransaction.Savepoints;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;
@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the work of a transaction so that an error in one table does not stop the others. The first
  * attempt uses no savepoints, which is faster. After an error of one table, the sink repeats the
- * transaction with {@link Care#EACH_TABLE}: each collection then has a savepoint, and is suspended
+ * transaction with {@link Care#PER_TABLE}: each collection then has a savepoint, and is suspended
  * if its table rejects writes.
  *
  * <p>If the {@link StatementQueue} can hold statements back, several collections share round trips,
@@ -46,37 +46,37 @@ final class CollectionJobs {
   private final Connection connection;
   private final StatementQueue queue;
   private final Checkpoint through;
-  private final Care care;
+  private final Savepoints savepoints;
   private final WaitingRows waiting;
 
   /** The collections whose writes rolled back an earlier attempt, each with the reason. */
-  private final Map<Namespace, String> unsafe;
+  private final Map<Namespace, String> toSuspend;
 
   private boolean isWriting;
 
-  /** Work that waits to be done together. */
+  /** The queued jobs, which will share round trips. */
   private final List<Job> jobs = new ArrayList<>();
 
   /** The collections that have rows in {@link #jobs}. */
   private final Set<Namespace> withRows = new HashSet<>();
 
   /** Work on one collection, which does not depend on the tables of others. */
-  private record Job(Namespace name, Task part) {}
+  private record Job(Namespace name, Task task) {}
 
   CollectionJobs(
       Parts parts,
       Connection connection,
       Checkpoint through,
-      Care care,
-      Map<Namespace, String> unsafe,
+      Savepoints savepoints,
+      Map<Namespace, String> toSuspend,
       WaitingRows waiting) {
     this.waiting = waiting;
     this.parts = parts;
     this.connection = connection;
     this.queue = StatementQueue.of(connection);
     this.through = through;
-    this.care = care;
-    this.unsafe = unsafe;
+    this.savepoints = savepoints;
+    this.toSuspend = toSuspend;
   }
 
   boolean isWriting() {
@@ -84,7 +84,7 @@ final class CollectionJobs {
   }
 
   /** Classifies an error that may have come from the statements of a collection. */
-  TableError ofPart(Exception failure) {
+  TableError classifyTableError(Exception failure) {
     return switch (failure) {
       case SQLException e -> dialect().errors().classify(e);
       // Another object has the table's name.
@@ -98,19 +98,19 @@ final class CollectionJobs {
     return parts.database().dialect();
   }
 
-  void add(Namespace name, Task part) {
-    jobs.add(new Job(name, () -> unlessSuspended(name, part)));
+  void add(Namespace name, Task task) {
+    jobs.add(new Job(name, () -> unlessSuspended(name, task)));
   }
 
   /** Adds the start of a snapshot, which can end a suspension. */
-  void addReset(TableStep.Reset reset, Task part) {
+  void addReset(TableStep.Reset reset, Task task) {
     Namespace name = reset.namespace();
     jobs.add(
         new Job(
             name,
             () -> {
               parts.suspended().snapshotBegins(name, RowVersion.time(reset.version()));
-              unlessSuspended(name, part);
+              unlessSuspended(name, task);
             }));
   }
 
@@ -118,14 +118,14 @@ final class CollectionJobs {
     return withRows.contains(name);
   }
 
-  void addRows(Namespace name, Task part) {
+  void addRows(Namespace name, Task task) {
     withRows.add(name);
     jobs.add(
         new Job(
             name,
             () -> {
               if (parts.suspended().acceptsRows(name)) {
-                write(Set.of(name), part);
+                write(Set.of(name), task);
               }
             }));
   }
@@ -143,7 +143,7 @@ final class CollectionJobs {
   private void run(List<Job> some) throws SQLException {
     if (queue.isHolding()) {
       together(some);
-    } else if (care == Care.NOTHING || !queue.canHold() || some.size() < 2) {
+    } else if (savepoints == Savepoints.NONE || !queue.canHold() || some.size() < 2) {
       inOrder(some);
     } else if (!succeedsTogether(some)) {
       run(some.subList(0, some.size() / 2));
@@ -153,7 +153,7 @@ final class CollectionJobs {
 
   private static void inOrder(List<Job> some) throws SQLException {
     for (Job job : some) {
-      job.part().run();
+      job.task().run();
     }
   }
 
@@ -169,7 +169,7 @@ final class CollectionJobs {
   /** Returns false, and undoes the work, if one of the tables rejects it. */
   private boolean succeedsTogether(List<Job> some) throws SQLException {
     Set<Namespace> names = byCollection(some).keySet();
-    if (!Collections.disjoint(names, unsafe.keySet())) {
+    if (!Collections.disjoint(names, toSuspend.keySet())) {
       return false;
     }
     Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
@@ -183,7 +183,7 @@ final class CollectionJobs {
       });
       return true;
     } catch (SQLException | MillraceException e) {
-      if (!ofPart(e).mayBeOfTable()) {
+      if (!classifyTableError(e).mayBeOfTable()) {
         throw e;
       }
       Queries.execute(
@@ -195,35 +195,35 @@ final class CollectionJobs {
   }
 
   /** Runs work that drops or renames tables, after all earlier jobs. */
-  void writeAlone(Set<Namespace> names, Task part) throws SQLException {
+  void writeAlone(Set<Namespace> names, Task task) throws SQLException {
     finish();
-    queue.alone(() -> write(names, part));
+    queue.alone(() -> write(names, task));
   }
 
-  private void unlessSuspended(Namespace name, Task part) throws SQLException {
+  private void unlessSuspended(Namespace name, Task task) throws SQLException {
     if (!parts.suspended().contains(name)) {
-      write(Set.of(name), part);
+      write(Set.of(name), task);
     }
   }
 
-  private void write(Set<Namespace> names, Task part) throws SQLException {
+  private void write(Set<Namespace> names, Task task) throws SQLException {
     if (queue.isHolding()) {
-      // The caller that holds the statements back handles their errors.
-      part.run();
+      // Queued statements fail only when they are sent, so the code that sends them handles errors.
+      task.run();
       return;
     }
     isWriting = true;
-    if (care == Care.EACH_TABLE) {
-      carefully(names, part);
+    if (savepoints == Savepoints.PER_TABLE) {
+      writeUnderSavepoint(names, task);
     } else {
-      part.run();
+      task.run();
     }
     isWriting = false;
   }
 
-  private void carefully(Set<Namespace> names, Task part) throws SQLException {
+  private void writeUnderSavepoint(Set<Namespace> names, Task task) throws SQLException {
     for (Namespace name : names) {
-      String reason = unsafe.get(name);
+      String reason = toSuspend.get(name);
       if (reason != null) {
         suspend(names, reason);
         return;
@@ -231,25 +231,25 @@ final class CollectionJobs {
     }
     Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
     try {
-      part.run();
+      task.run();
       parts.tables().rowSecurity().verify();
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
     } catch (SQLException e) {
-      if (!ofPart(e).mayBeOfTable()) {
+      if (!classifyTableError(e).mayBeOfTable()) {
         throw e;
       }
       boolean isBlamed = parts.recovery().blames(names.iterator().next(), e);
       undo(names, e);
       if (isBlamed) {
-        refuse(names, e);
+        throwUnlessSuspensionHelps(names, e);
         suspend(names, reason(e, names));
       }
     } catch (MillraceException e) {
-      if (!ofPart(e).mayBeOfTable()) {
+      if (!classifyTableError(e).mayBeOfTable()) {
         throw e;
       }
       undo(names, e);
-      refuse(names, e);
+      throwUnlessSuspensionHelps(names, e);
       suspend(names, e.failure().message());
     }
   }
@@ -260,13 +260,14 @@ final class CollectionJobs {
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
       // The rollback may have removed tables or columns that the catalog has cached.
       parts.tables().forget(names);
-      // A suspension or a rollback of the transaction follows.
+      // Waiting rows need no retry: their collection is suspended next, or the whole batch is
+      // repeated.
       waiting.discard(row -> names.contains(row.collection()));
     } catch (SQLException e) {
       if (!dialect().errors().isSavepointMissing(e)) {
         throw e;
       }
-      throw new Ended(names, failure, e);
+      throw new RolledBackByTable(names, failure, e);
     }
   }
 
@@ -274,7 +275,7 @@ final class CollectionJobs {
    * Fails the transaction if a suspension would not help. The next start handles missing tables,
    * and a pipeline without snapshots could never recover the skipped changes.
    */
-  private <E extends Exception> void refuse(Set<Namespace> names, E failure)
+  private <E extends Exception> void throwUnlessSuspensionHelps(Set<Namespace> names, E failure)
       throws E, SQLException {
     Set<Namespace> gone = new LinkedHashSet<>();
     for (Namespace name : names) {
@@ -289,7 +290,7 @@ final class CollectionJobs {
               .formatted(parts.database().name(), gone),
           failure);
     }
-    if (!through.copy().active() || isInTheWayOfAll(names, failure)) {
+    if (!through.copy().active() || blocksAllCollections(names, failure)) {
       throw failure;
     }
   }
@@ -298,7 +299,8 @@ final class CollectionJobs {
    * Whether another program's table has the name that a collection needs, and no other collection
    * can be written either. The user must then choose a name before anything can be delivered.
    */
-  private boolean isInTheWayOfAll(Set<Namespace> names, Exception failure) throws SQLException {
+  private boolean blocksAllCollections(Set<Namespace> names, Exception failure)
+      throws SQLException {
     if (!(failure instanceof MillraceException)) {
       return false;
     }
@@ -314,8 +316,8 @@ final class CollectionJobs {
     Namespace name = names.iterator().next();
     String table = parts.tables().nameOf(name).orElse(name.collection());
     String remedy = dialect().errors().remedy(connection, failure, table);
-    String said = dialect().errors().reason(failure);
-    return remedy.isEmpty() ? said : said + ". " + remedy;
+    String message = dialect().errors().reason(failure);
+    return remedy.isEmpty() ? message : message + ". " + remedy;
   }
 
   private void suspend(Set<Namespace> names, String reason) throws SQLException {

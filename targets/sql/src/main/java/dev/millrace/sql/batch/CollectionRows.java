@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Rows of one collection, by their ids. A filter that keeps all rows, as most do, copies nothing.
+ * The rows that a batch writes to one collection's table, by their ids.
  *
  * @param renewed the ids of refreshed rows, which replace any stored version
  * @param retried the ids in {@code renewed} that are automatic retries of dead letters

@@ -61,14 +61,15 @@ public final class Recovery {
   }
 
   /**
-   * Whether the collection's table or document is to blame. If not, the transaction must not
-   * commit. But it can try its other tables, so that one reconnection serves all that fail.
+   * Whether the error counts as caused by the collection's table or document. If not, the
+   * transaction must not commit. It may still try its other tables, to find all that fail before it
+   * reconnects.
    *
    * @throws SQLException if the transaction is to be repeated at once
    */
   boolean blames(Namespace collection, SQLException error) throws SQLException {
     Diagnosis diagnosis = dialect.errors().classify(error).diagnosis(collection);
-    // The pause before a repeat follows the rollback, which frees the locks.
+    // Do not pause for a retry here. The transaction must first roll back and free its locks.
     boolean repeats = attempts.willRepeat(diagnosis);
     if (!repeats && attempts.after(diagnosis) == Cure.BLAME) {
       return true;

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.event.Level;
 
 /** Turns rejected rows into dead letters, or stops the pipeline, as {@code on_misfit} says. */
-record Rejections(Database database, DeadLetters letters, MisfitPolicy policy) {
+record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy policy) {
   private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
   private static final int SHOWN_ID = 100;
 
@@ -45,13 +45,13 @@ record Rejections(Database database, DeadLetters letters, MisfitPolicy policy) {
     }
     List<DeadLetter> rejected = new ArrayList<>();
     misfits.forEach(
-        (row, misfit) -> rejected.add(letters.deadLetter(row.collection(), row.id(), misfit)));
+        (row, misfit) -> rejected.add(deadLetters.deadLetter(row.collection(), row.id(), misfit)));
     Set<String> retried =
         misfits.keySet().stream()
             .filter(RowChange::isRetried)
             .map(RowChange::id)
             .collect(Collectors.toSet());
-    letters.rejected(connection, rejected, it -> retried.contains(it.id()));
+    deadLetters.rejected(connection, rejected, it -> retried.contains(it.id()));
     DeadLetter first = rejected.getFirst();
     // A retried document was already logged at its first rejection.
     LOG.atLevel(retried.size() == rejected.size() ? Level.DEBUG : Level.WARN)

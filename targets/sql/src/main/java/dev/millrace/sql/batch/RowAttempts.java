@@ -29,7 +29,10 @@ import java.util.Optional;
 final class RowAttempts {
   private static final String SAVEPOINT = "SAVEPOINT millrace_rows";
 
-  /** A dry run costs a subtransaction for each row, which is too much to find one rejected row. */
+  /**
+   * A dry run starts only after this many rejected rows, because it costs a subtransaction for each
+   * row.
+   */
   private static final int REJECTIONS_BEFORE_DRY_RUN = 2;
 
   private static final int DRY_RUN_ROWS = 500;
@@ -45,13 +48,13 @@ final class RowAttempts {
   private final StatementQueue queue;
   private final Catalog tables;
   private final StatementSize size;
-  private final Objection objection;
+  private final ErrorCheck errorCheck;
   private final Map<RowChange, SQLException> rejected = new LinkedHashMap<>();
 
   /** Inspects each error, and throws it to end the search if no row has caused it. */
   @FunctionalInterface
-  interface Objection {
-    void to(SQLException error, int groups) throws SQLException;
+  interface ErrorCheck {
+    void throwUnlessOfRows(SQLException error, int groups) throws SQLException;
   }
 
   RowAttempts(
@@ -59,13 +62,13 @@ final class RowAttempts {
       Connection connection,
       Catalog tables,
       StatementSize size,
-      Objection objection) {
+      ErrorCheck errorCheck) {
     this.dialect = dialect;
     this.connection = connection;
     this.queue = StatementQueue.of(connection);
     this.tables = tables;
     this.size = size;
-    this.objection = objection;
+    this.errorCheck = errorCheck;
   }
 
   /**
@@ -100,7 +103,7 @@ final class RowAttempts {
   }
 
   private void search(List<List<RowChange>> groups, boolean mayDryRun) throws SQLException {
-    int most = groups.size();
+    int maxRows = groups.size();
     int rejections = 0;
     for (int at = 0; at < groups.size(); ) {
       if (mayDryRun && rejections >= REJECTIONS_BEFORE_DRY_RUN) {
@@ -109,19 +112,19 @@ final class RowAttempts {
         search(passingDryRun(some), false);
         rejections = rejected.size() - before;
         at += some.size();
-        most = groups.size();
+        maxRows = groups.size();
         continue;
       }
-      List<List<RowChange>> some = next(groups, at, most);
+      List<List<RowChange>> some = next(groups, at, maxRows);
       List<RowChange> rows = some.stream().flatMap(List::stream).toList();
       size.begins();
       Optional<SQLException> error = attempt(rows, () -> put(rows));
       if (error.isEmpty()) {
         size.passed(some.size());
-        most = 2 * some.size();
+        maxRows = 2 * some.size();
         at += some.size();
       } else if (mayFewerPass(error.get(), some.size())) {
-        most = some.size() / 2;
+        maxRows = some.size() / 2;
       } else {
         reject(rows, error.get());
         rejections++;
@@ -130,12 +133,12 @@ final class RowAttempts {
     }
   }
 
-  private List<List<RowChange>> next(List<List<RowChange>> groups, int at, int most) {
-    return groups.subList(at, Math.min(groups.size(), at + Math.min(most, size.most())));
+  private List<List<RowChange>> next(List<List<RowChange>> groups, int at, int maxRows) {
+    return groups.subList(at, Math.min(groups.size(), at + Math.min(maxRows, size.maxRows())));
   }
 
   private boolean mayFewerPass(SQLException error, int groups) throws SQLException {
-    objection.to(error, groups);
+    errorCheck.throwUnlessOfRows(error, groups);
     TableError kind = dialect.errors().classify(error);
     if (groups > 1 && kind == TableError.TIME_LIMIT) {
       size.exceeded(groups);
@@ -160,7 +163,7 @@ final class RowAttempts {
               ? put.json().length <= DRY_RUN_DOCUMENT_BYTES
               : !table.hasRelatedRows();
       if (group.size() > 1 || !suits) {
-        // The later groups may need this one.
+        // End the dry run here, because later rows may refer to the ones that it cannot try.
         break;
       }
       writes.add(() -> table.writeWithoutRelatedRows(outdating(table, group)));
@@ -214,8 +217,8 @@ final class RowAttempts {
       if (!dialect.errors().isSavepointMissing(e)) {
         throw e;
       }
-      objection.to(cause, rows.size());
-      throw new ParcelTransaction.Ended(RowChange.byCollection(rows).keySet(), cause, e);
+      errorCheck.throwUnlessOfRows(cause, rows.size());
+      throw new BatchTransaction.RolledBackByTable(RowChange.byCollection(rows).keySet(), cause, e);
     }
   }
 

@@ -30,8 +30,11 @@ import java.util.stream.Stream;
  * to each other, or have exchanged unique values.
  */
 final class RowConflicts {
-  /** Further rounds rarely help, and dead letters are retried later anyway. */
-  private static final int MOST_ROUNDS = 3;
+  /**
+   * How often rejected rows are tried again. More rounds rarely help, and dead letters are retried
+   * later anyway.
+   */
+  private static final int MAX_ROUNDS = 3;
 
   private static final String SAVEPOINT = "SAVEPOINT millrace_exchange";
 
@@ -41,7 +44,7 @@ final class RowConflicts {
   private final ForeignKeys keys;
   private final RowReferences references;
 
-  /** The unwritten rows. A postponed delete has no error yet. */
+  /** The unwritten rows, each with its last error. A delete that was not tried yet has none. */
   private final Map<RowChange, Optional<SQLException>> left;
 
   RowConflicts(
@@ -53,7 +56,7 @@ final class RowConflicts {
     this.dialect = dialect;
     this.connection = connection;
     this.tables = tables;
-    // With outdated keys, a delete could cascade unnoticed.
+    // Read the foreign keys again: through a new one, a delete could cascade unnoticed.
     this.keys = tables.foreignKeys().read();
     this.references = new RowReferences(dialect, connection, tables, keys);
     this.left = new LinkedHashMap<>(rows);
@@ -80,7 +83,7 @@ final class RowConflicts {
   }
 
   private void retry(Predicate<RowChange> which) throws SQLException {
-    for (int round = 0; round < MOST_ROUNDS; round++) {
+    for (int round = 0; round < MAX_ROUNDS; round++) {
       int before = left.size();
       List<RowChange> rows = select(which);
       record(rows, attempts().write(references.inOrder(rows)));
@@ -106,7 +109,8 @@ final class RowConflicts {
             .filter(it -> it.size() > 1)
             .toList();
     Map<RowChange, SQLException> rejected = attempts().write(transactions);
-    // Rejected rows keep their own errors.
+    // A row that fails again keeps its earlier error, which is more specific than that of its
+    // group.
     transactions.stream()
         .flatMap(List::stream)
         .filter(it -> !rejected.containsKey(it))
@@ -119,7 +123,8 @@ final class RowConflicts {
   }
 
   private RowAttempts attempts() {
-    // Each table has been tried by itself, so no error here is a reason to suspend one.
+    // Treat every error as a rejected row. The first attempt has already found errors of whole
+    // tables.
     return new RowAttempts(
         dialect, connection, tables, new StatementSize(System::nanoTime), (error, groups) -> {});
   }
@@ -133,7 +138,7 @@ final class RowConflicts {
   private boolean exchange() throws SQLException {
     Set<RowChange> holders = holdersOfUniqueValues();
     List<RowChange> others = select(row -> !holders.contains(row) && !cascades(row));
-    for (int round = 0; round < MOST_ROUNDS && !holders.isEmpty(); round++) {
+    for (int round = 0; round < MAX_ROUNDS && !holders.isEmpty(); round++) {
       List<RowChange> rows = Stream.concat(holders.stream(), others.stream()).toList();
       List<List<RowChange>> groups = references.inOrder(rows);
       Queries.execute(connection, SAVEPOINT);

@@ -2,7 +2,7 @@ package dev.millrace.sql.batch;
 
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Namespace;
-import dev.millrace.sql.batch.ParcelTransaction.Care;
+import dev.millrace.sql.batch.BatchTransaction.Savepoints;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
@@ -28,27 +28,28 @@ import java.util.Set;
  */
 public final class RowSteps {
   /** For how many writes a table gets savepoints from the start, after it has rejected a row. */
-  private static final int WARY_WRITES = 20;
+  private static final int WRITES_WITH_SAVEPOINTS = 20;
 
   private final Dialect dialect;
-  private final DeadLetters letters;
+  private final DeadLetters deadLetters;
   private final Recovery recovery;
   private final Rejections rejections;
 
   /** Limits the rows per statement, for each table on which a statement has timed out. */
-  private final Map<Namespace, StatementSize> paces = new HashMap<>();
+  private final Map<Namespace, StatementSize> statementSizes = new HashMap<>();
 
   /**
-   * How many of its {@link #WARY_WRITES} each table has left. With savepoints, another rejected row
-   * does not make all tables repeat the batch.
+   * How many of its {@link #WRITES_WITH_SAVEPOINTS} each table has left. With savepoints, another
+   * rejected row does not make all tables repeat the batch.
    */
-  private final Map<Namespace, Integer> wary = new HashMap<>();
+  private final Map<Namespace, Integer> savepointWritesLeft = new HashMap<>();
 
-  public RowSteps(Database database, DeadLetters letters, Recovery recovery, MisfitPolicy policy) {
+  public RowSteps(
+      Database database, DeadLetters deadLetters, Recovery recovery, MisfitPolicy policy) {
     this.dialect = database.dialect();
-    this.letters = letters;
+    this.deadLetters = deadLetters;
     this.recovery = recovery;
-    this.rejections = new Rejections(database, letters, policy);
+    this.rejections = new Rejections(database, deadLetters, policy);
   }
 
   WaitingRows newWaitingRows(Connection connection, Catalog tables) {
@@ -56,7 +57,11 @@ public final class RowSteps {
   }
 
   void write(
-      Connection connection, Catalog tables, CollectionRows given, WaitingRows waiting, Care care)
+      Connection connection,
+      Catalog tables,
+      CollectionRows given,
+      WaitingRows waiting,
+      Savepoints savepoints)
       throws SQLException {
     Namespace name = given.collection();
     Map<RowChange, Row.Misfit> misfits = given.misfits();
@@ -64,16 +69,17 @@ public final class RowSteps {
     Table table = tables.table(name, fitting.rows().values());
     StatementQueue queue = StatementQueue.of(connection);
     Map<RowChange, SQLException> rejected = new LinkedHashMap<>();
-    StatementSize pace = paces.get(name);
-    if (care == Care.EACH_TABLE || (queue.isHolding() && wary.containsKey(name))) {
-      rejected.putAll(carefully(connection, tables, fitting));
-    } else if (pace != null) {
-      queue.alone(() -> inParts(table, fitting, pace));
+    StatementSize size = statementSizes.get(name);
+    if (savepoints == Savepoints.PER_TABLE
+        || (queue.isHolding() && savepointWritesLeft.containsKey(name))) {
+      rejected.putAll(writeFindingRejected(connection, tables, fitting));
+    } else if (size != null) {
+      queue.alone(() -> inParts(table, fitting, size));
     } else {
       put(table, fitting.rows(), fitting.renewed());
     }
     tables.rowSecurity().noteRows(table, fitting.rows().values(), !fitting.renewed().isEmpty());
-    letters.accepted(connection, name, fitting.without(rejected.keySet()).rows().keySet());
+    deadLetters.accepted(connection, name, fitting.without(rejected.keySet()).rows().keySet());
     rejected.forEach((row, error) -> {
       if (mayPassLater(error)) {
         waiting.add(row, error);
@@ -93,23 +99,23 @@ public final class RowSteps {
   void oneByOne(Connection connection, Catalog tables, TableStep.Rows step) throws SQLException {
     WaitingRows waiting = newWaitingRows(connection, tables);
     for (CollectionRows rows : CollectionRows.of(step)) {
-      write(connection, tables, rows, waiting, Care.EACH_TABLE);
+      write(connection, tables, rows, waiting, Savepoints.PER_TABLE);
     }
     waiting.settle(row -> true);
   }
 
-  private static void inParts(Table table, CollectionRows rows, StatementSize pace)
+  private static void inParts(Table table, CollectionRows rows, StatementSize size)
       throws SQLException {
     Iterator<Map.Entry<String, Row>> all = rows.rows().entrySet().iterator();
     while (all.hasNext()) {
       Map<String, Row> part = new LinkedHashMap<>();
-      while (all.hasNext() && part.size() < pace.most()) {
+      while (all.hasNext() && part.size() < size.maxRows()) {
         Map.Entry<String, Row> next = all.next();
         part.put(next.getKey(), next.getValue());
       }
-      pace.begins();
+      size.begins();
       put(table, part, rows.renewed());
-      pace.passed(part.size());
+      size.passed(part.size());
     }
   }
 
@@ -124,22 +130,22 @@ public final class RowSteps {
   }
 
   /** Writes the rows, and returns those that the table rejects. */
-  private Map<RowChange, SQLException> carefully(
+  private Map<RowChange, SQLException> writeFindingRejected(
       Connection connection, Catalog tables, CollectionRows rows) throws SQLException {
     Namespace name = rows.collection();
     List<RowChange> changes = rows.changes();
-    StatementSize pace = paces.getOrDefault(name, new StatementSize(System::nanoTime));
-    wary.computeIfPresent(name, (any, left) -> left > 1 ? left - 1 : null);
-    RowAttempts.Objection objection =
+    StatementSize size = statementSizes.getOrDefault(name, new StatementSize(System::nanoTime));
+    savepointWritesLeft.computeIfPresent(name, (any, left) -> left > 1 ? left - 1 : null);
+    RowAttempts.ErrorCheck errorCheck =
         (error, count) -> {
           throwUnlessOfRows(name, error, count);
-          wary.put(name, WARY_WRITES);
+          savepointWritesLeft.put(name, WRITES_WITH_SAVEPOINTS);
           if (dialect.errors().classify(error) == TableError.TIME_LIMIT) {
-            paces.put(name, pace);
+            statementSizes.put(name, size);
           }
         };
     Map<RowChange, SQLException> rejected =
-        new RowAttempts(dialect, connection, tables, pace, objection)
+        new RowAttempts(dialect, connection, tables, size, errorCheck)
             .write(changes.stream().map(List::of).toList());
     throwIfOfWholeTable(changes, rejected);
     return rejected;

@@ -8,13 +8,13 @@ import java.util.function.LongSupplier;
  */
 final class StatementSize {
   /**
-   * The size also grows after this many full statements. A statement that a user has cancelled
-   * looks like a short timeout, which the server does not have.
+   * The size also doubles after this many full statements, however slow they are. Otherwise one
+   * statement that a user cancels, which looks like a timeout, would limit it forever.
    */
   static final int GROWS_AFTER_STATEMENTS = 100;
 
   private final LongSupplier nanoClock;
-  private int most = Integer.MAX_VALUE;
+  private int maxRows = Integer.MAX_VALUE;
 
   /** The duration of the last statement that timed out. */
   private long limitNanos;
@@ -27,8 +27,8 @@ final class StatementSize {
   }
 
   /** Returns the maximum number of rows per statement. */
-  int most() {
-    return most;
+  int maxRows() {
+    return maxRows;
   }
 
   void begins() {
@@ -36,18 +36,18 @@ final class StatementSize {
   }
 
   void passed(int rows) {
-    if (rows >= most
+    if (rows >= maxRows
         && (++fullStatements == GROWS_AFTER_STATEMENTS
             || nanoClock.getAsLong() - began < limitNanos / 4)) {
       fullStatements = 0;
-      most = most > Integer.MAX_VALUE / 2 ? Integer.MAX_VALUE : 2 * most;
+      maxRows = maxRows > Integer.MAX_VALUE / 2 ? Integer.MAX_VALUE : 2 * maxRows;
     }
   }
 
   /** Halves the size after a timeout. Do not call it for a statement with a single row. */
   void exceeded(int rows) {
     limitNanos = nanoClock.getAsLong() - began;
-    most = rows / 2;
+    maxRows = rows / 2;
     fullStatements = 0;
   }
 }

@@ -12,15 +12,15 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * The rows of the open transaction that wait for other rows. They become dead letters only if they
- * still fail when all others are written.
+ * The rows of the open transaction that violate a constraint which later rows may satisfy, such as
+ * a foreign key. They become dead letters only if they still fail when all others are written.
  */
 final class WaitingRows {
   private final Rejections rejections;
   private final Connection connection;
   private final Catalog tables;
 
-  /** A postponed delete has no error. */
+  /** Each row with its last error. A delete that was not tried yet has none. */
   private Map<RowChange, Optional<SQLException>> rows = new LinkedHashMap<>();
 
   WaitingRows(Rejections rejections, Connection connection, Catalog tables) {
@@ -79,7 +79,7 @@ final class WaitingRows {
           tried.keySet().removeAll(rejected.keySet());
           for (List<RowChange> written : RowChange.byCollection(tried.keySet()).values()) {
             rejections
-                .letters()
+                .deadLetters()
                 .accepted(connection, written.getFirst().collection(), RowChange.ids(written));
           }
         });

@@ -26,7 +26,7 @@ public final class AdoptedTables {
   public static final String OVER = "OVER";
 
   /** The name suffix of the table that keeps the rows which Millrace did not write. */
-  private static final String BEFORE = "_before_millrace";
+  private static final String BACKUP_SUFFIX = "_before_millrace";
 
   /** The tables with rows of another program that Millrace has adopted since this start. */
   private final Set<String> foreign = new HashSet<>();
@@ -61,7 +61,7 @@ public final class AdoptedTables {
         name,
         namespace,
         effect(config),
-        names.unused(name + BEFORE));
+        names.unused(name + BACKUP_SUFFIX));
   }
 
   /** Call it before a table is emptied. Saves the rows only the first time after its adoption. */
@@ -76,7 +76,7 @@ public final class AdoptedTables {
   void save(TableShape table, String condition) throws SQLException {
     KeyRanges ranges = new KeyRanges(connection, dialect, table.name());
     if (!table.softDeletes() && ranges.isAny(condition)) {
-      String copy = names.unused(table.name() + BEFORE);
+      String copy = names.unused(table.name() + BACKUP_SUFFIX);
       dialect.ddl().createPrivateCopy(connection, table.name(), copy, "1 = 0");
       ranges.execute(
           "INSERT INTO %s SELECT * FROM %s WHERE %s"

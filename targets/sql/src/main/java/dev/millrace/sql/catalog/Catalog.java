@@ -48,10 +48,12 @@ public final class Catalog {
   private final TableOptions config;
 
   /** The collections that get a new snapshot, because a user has dropped their tables. */
-  private final Set<Namespace> vanished = new HashSet<>();
+  private final Set<Namespace> droppedByUser = new HashSet<>();
 
-  /** The collections in {@code vanished} whose tables the open transaction has created again. */
-  private final Set<Namespace> madeAgain = new HashSet<>();
+  /**
+   * The collections in {@code droppedByUser} whose tables the open transaction has created again.
+   */
+  private final Set<Namespace> recreated = new HashSet<>();
 
   private final TableNames names;
   private final ColumnWarnings warnings;
@@ -211,10 +213,10 @@ public final class Catalog {
     if (table == null) {
       Optional<String> known = nameOf(namespace);
       String name =
-          known.isPresent() ? known.get() : enter(namespace, names.free(namespace), first);
-      if (vanished.contains(namespace) && !dialect.metadata().exists(connection, name)) {
+          known.isPresent() ? known.get() : createOrAdopt(namespace, names.free(namespace), first);
+      if (droppedByUser.contains(namespace) && !dialect.metadata().exists(connection, name)) {
         definitions.create(namespace, name, first);
-        madeAgain.add(namespace);
+        recreated.add(namespace);
       }
       open.makeRoom();
       table = openTable(namespace, name);
@@ -277,7 +279,8 @@ public final class Catalog {
   }
 
   /** Assigns a table to the collection. Creates it, or adopts an existing one of this name. */
-  String enter(Namespace namespace, String name, Collection<Row> first) throws SQLException {
+  String createOrAdopt(Namespace namespace, String name, Collection<Row> first)
+      throws SQLException {
     if (!dialect.metadata().exists(connection, name)) {
       definitions.create(namespace, name, first);
     } else if (inventory().hasRows(name)) {
@@ -315,12 +318,12 @@ public final class Catalog {
   }
 
   /** Records that a user has dropped these collections' tables. Their next use creates them. */
-  public void makeAgain(Set<Namespace> collections) {
-    vanished.addAll(collections);
+  public void markForRecreation(Set<Namespace> collections) {
+    droppedByUser.addAll(collections);
   }
 
-  boolean isToBeMadeAgain(Namespace namespace) {
-    return vanished.contains(namespace);
+  boolean awaitsRecreation(Namespace namespace) {
+    return droppedByUser.contains(namespace);
   }
 
   /** All collections with their tables' names. */
@@ -350,7 +353,7 @@ public final class Catalog {
   public boolean isGone(Namespace namespace) throws SQLException {
     Optional<String> name = nameOf(namespace);
     return name.isPresent()
-        && !vanished.contains(namespace)
+        && !droppedByUser.contains(namespace)
         && !dialect.metadata().exists(connection, name.get());
   }
 
@@ -358,24 +361,23 @@ public final class Catalog {
   public void committed() {
     mismatches().committed();
     adopted.committed();
-    vanished.removeAll(madeAgain);
-    madeAgain.clear();
+    droppedByUser.removeAll(recreated);
+    recreated.clear();
   }
 
   /**
-   * Call it at a savepoint, and run the result after a rollback to it. The result works like {@link
-   * #forget(Set)}, but keeps the state from before the savepoint, because that work is not
-   * repeated.
+   * Call it at a savepoint, and run the result after a rollback to that savepoint. It closes these
+   * collections' tables, and restores what the catalog knew at the savepoint.
    */
   public Runnable undoing(Set<Namespace> names) {
     Map<Namespace, String> wereIncomplete = new LinkedHashMap<>(incomplete);
-    Set<Namespace> wereMadeAgain = Set.copyOf(madeAgain);
+    Set<Namespace> wereRecreated = Set.copyOf(recreated);
     Runnable undoMismatches = mismatches().undoing();
     Runnable undoAdopted = adopted.undoing();
     return () -> {
       forget(names);
       incomplete.putAll(wereIncomplete);
-      madeAgain.addAll(wereMadeAgain);
+      recreated.addAll(wereRecreated);
       undoMismatches.run();
       undoAdopted.run();
     };
@@ -384,7 +386,7 @@ public final class Catalog {
   /** Discards the cached state of these collections, after a rollback of their work. */
   public void forget(Set<Namespace> names) {
     incomplete.keySet().removeAll(names);
-    madeAgain.removeAll(names);
+    recreated.removeAll(names);
     rowSecurity.rolledBack();
     mismatches().rolledBack(names);
     for (Namespace name : names) {
@@ -403,7 +405,7 @@ public final class Catalog {
     all.addAll(adopted.emptied());
     forget(all);
     incomplete.clear();
-    madeAgain.clear();
+    recreated.clear();
     mismatches().rolledBack();
   }
 }

@@ -34,8 +34,8 @@ import org.jspecify.annotations.Nullable;
  * transaction.
  */
 final class ColumnFill {
-  /** Limits the documents of one step, and those whose updates wait in memory. */
-  private static final long MOST_BYTES = 4L << 20;
+  /** Limits the size of the documents that one transaction reads, and of the updates in memory. */
+  private static final long MAX_BYTES = 4L << 20;
 
   /** The driver's fetch size if documents are large. */
   private static final int FEW_ROWS = 4;
@@ -51,7 +51,7 @@ final class ColumnFill {
   private final FieldValues values;
   private final Set<String> newlyPrivate;
 
-  /** The parameters of the updates that are not sent yet, by their condition. */
+  /** The parameters of the updates that are not sent yet, grouped by their WHERE clause. */
   private final Map<String, List<@Nullable Object[]>> updates = new HashMap<>();
 
   ColumnFill(
@@ -88,11 +88,11 @@ final class ColumnFill {
         row -> sizes.put(row.getString(1), row.getLong(2)));
     long bytes = sizes.getOrDefault(ids.getFirst(), 0L);
     int count = 1;
-    while (count < ids.size() && bytes + sizes.getOrDefault(ids.get(count), 0L) <= MOST_BYTES) {
+    while (count < ids.size() && bytes + sizes.getOrDefault(ids.get(count), 0L) <= MAX_BYTES) {
       bytes += sizes.getOrDefault(ids.get(count++), 0L);
     }
     List<String> first = ids.subList(0, count);
-    fillFrom(source, first, bytes > MOST_BYTES);
+    fillFrom(source, first, bytes > MAX_BYTES);
     return first;
   }
 
@@ -122,7 +122,7 @@ final class ColumnFill {
               new Source(row.getString(1), row.getString(2), row.getString(3), row.getString(4));
           update(each, elementMismatches);
           bytes += each.json().length();
-          if (bytes > MOST_BYTES) {
+          if (bytes > MAX_BYTES) {
             send();
             bytes = 0;
           }

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
 public final class DropsAndRenames {
   private static final Logger LOG = LoggerFactory.getLogger(DropsAndRenames.class);
 
-  /** How many attachments a message names. */
+  /** How many of a table's views, indexes and similar objects a message names. */
   private static final int SHOWN = 5;
 
   /** From this many rows on, readers would notice the time that it takes to copy them. */
@@ -273,7 +273,7 @@ public final class DropsAndRenames {
     if (arriving.isEmpty()) {
       return;
     }
-    if (tables.isToBeMadeAgain(from)) {
+    if (tables.awaitsRecreation(from)) {
       tables.table(from);
     }
     tables.close(from);
@@ -374,7 +374,7 @@ public final class DropsAndRenames {
       return true;
     }
     names.add(from, name);
-    tables.enter(to, next, List.of());
+    tables.createOrAdopt(to, next, List.of());
     return false;
   }
 

@@ -54,12 +54,18 @@ public final class ForeignKeys {
     return all;
   }
 
-  /** The collections that each one refers to, without the keys that form cycles. */
+  /**
+   * Returns the collections that each collection refers to. Leaves out foreign keys that form
+   * cycles.
+   */
   public Map<Namespace, Set<Namespace>> parents() {
     return parents;
   }
 
-  /** A number that is higher than those of the collection's {@link #parents}. */
+  /**
+   * Returns a referenced collection's rank in the order of writes: higher than that of all its
+   * {@link #parents}.
+   */
   public int level(Namespace collection) {
     return levels.getOrDefault(collection, 0);
   }

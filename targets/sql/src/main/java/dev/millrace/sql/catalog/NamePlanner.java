@@ -64,7 +64,7 @@ public final class NamePlanner {
     this.columns = new ColumnCatalog(dialect, connection).all();
     RelatedTables stored = new RelatedTables(dialect, connection);
     this.related =
-        stored.isThere()
+        stored.exists()
             ? stored.all().stream().collect(Collectors.groupingBy(Related::table))
             : Map.of();
     Comparator<String> order =
@@ -88,7 +88,7 @@ public final class NamePlanner {
     }
     NameWarnings.tablesKept(tables, NameWarnings.UPGRADE).ifPresent(findings::add);
     Map<Namespace, String> plain = new HashMap<>(known);
-    // Another pipeline may have chosen its names on purpose.
+    // Ignore tables with custom names, which another pipeline may have chosen on purpose.
     plain
         .entrySet()
         .removeIf(it ->
@@ -136,8 +136,8 @@ public final class NamePlanner {
   }
 
   /**
-   * Returns this pipeline's tables. Without snapshots the checkpoint lists no collections, so a
-   * table then counts only if it cannot belong to another pipeline.
+   * Returns this pipeline's tables. With {@code snapshot: never} the checkpoint lists no
+   * collections, so it returns the tables that cannot belong to another pipeline.
    */
   private Map<Namespace, String> own(Checkpoint checkpoint) throws SQLException {
     Map<Namespace, String> own = new LinkedHashMap<>(known);
@@ -254,7 +254,7 @@ public final class NamePlanner {
             naming.columns(Map.of(column.field(), column.type()), taken).getFirst().name());
   }
 
-  /** The columns of a history follow those of its table. */
+  /** Renames the history's columns to match the new names in the collection's table. */
   private Map<FieldColumn, String> historyNames(String history, NameChange parent)
       throws SQLException {
     Map<String, String> byField = new HashMap<>();
@@ -273,7 +273,10 @@ public final class NamePlanner {
     String free(FieldColumn column, List<String> taken);
   }
 
-  /** Leaves out the columns that a user has dropped or renamed. */
+  /**
+   * Returns the new name of each column that changes. Skips columns that a user has dropped or
+   * renamed.
+   */
   private Map<FieldColumn, String> nextNames(
       String table, List<FieldColumn> candidates, Naming naming) throws SQLException {
     if (candidates.isEmpty() || !dialect.metadata().exists(connection, table)) {

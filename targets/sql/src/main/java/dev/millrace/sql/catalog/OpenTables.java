@@ -25,8 +25,8 @@ final class OpenTables {
   private static final int MAX_OPEN = 200;
 
   /**
-   * A remote database has a higher limit: opening a table costs round trips, and an open table
-   * holds no prepared statements.
+   * The limit for a database server. It is higher, because opening a table there costs round trips,
+   * and an open table holds no prepared statements.
    */
   private static final int MAX_OPEN_REMOTE = 2_000;
 

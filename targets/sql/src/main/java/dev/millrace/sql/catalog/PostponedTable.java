@@ -46,14 +46,14 @@ final class PostponedTable {
   private final PostponedMessages messages;
   private final String name;
 
-  private Duration wait = ExclusiveStatements.BRIEFLY;
+  private Duration wait = ExclusiveStatements.SHORT_WAIT;
 
   /** The transactions that held the table when the last attempt failed. */
   private Set<String> holders = Set.of();
 
   private Pass pass = new Pass(List.of(), true);
 
-  /** What a step leaves to do. */
+  /** The result of a step: the table is done, continues at once, or is blocked. */
   sealed interface Outcome {}
 
   /**
@@ -74,7 +74,7 @@ final class PostponedTable {
   private static final class Pass {
     private final List<FieldColumn> columns;
 
-    /** False if the ids are needed again, for columns that still wait. */
+    /** False if more columns are still to be added, so that the same rows need another pass. */
     private final boolean isLast;
 
     private @Nullable String after;
@@ -106,7 +106,7 @@ final class PostponedTable {
 
   /** Takes the next step. Call {@link #committed} or {@link #failed} afterwards. */
   Outcome step(CopyState collections) throws SQLException {
-    Queries.execute(connection, dialect.locks().timeoutSql(ExclusiveStatements.BRIEFLY));
+    Queries.execute(connection, dialect.locks().timeoutSql(ExclusiveStatements.SHORT_WAIT));
     TableOwner owner = TableOwner.of(parts, name).orElse(null);
     if (owner != null && postponed.hasDrop(name)) {
       return drop(owner, collections);
@@ -141,7 +141,8 @@ final class PostponedTable {
 
   private List<FieldColumn> lateColumns(TableOwner owner) throws SQLException {
     Set<String> fields = postponed.fields(name).keySet();
-    // Maps are recorded only for the collection's table, not for its history.
+    // Which objects are stored whole is recorded only for the collection's table, not for its
+    // history.
     Set<String> maps =
         catalog.withMaps(owner.isHistory() ? owner.parent() : name).stream()
             .filter(FieldColumn::isMap)
@@ -165,7 +166,8 @@ final class PostponedTable {
           false);
     }
     if (!present.equals(pass.columns) || pass.isLast != waiting.isEmpty()) {
-      // The next batch must write these columns, even if a user has added them.
+      // Reopen the table, so that the next batch writes the new columns, even if a user has added
+      // them.
       tables.close(owner.namespace());
       pass = new Pass(present, waiting.isEmpty());
     }

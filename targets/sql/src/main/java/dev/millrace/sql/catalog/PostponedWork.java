@@ -79,14 +79,14 @@ public final class PostponedWork {
     return !notices.isEmpty() && isReached(nextTurnNanos);
   }
 
-  /** As {@link dev.millrace.sink.Sink#postponedChanges}. */
+  /** Describes each table's unfinished change, for the pipeline's status. */
   public List<Finding> notices() {
     return notices;
   }
 
   /** Takes the steps that are due, after the batch with this checkpoint is committed. */
   public void afterBatch(Checkpoint stored) {
-    if (postponed.hasNews()) {
+    if (postponed.mayHaveChanged()) {
       follow(database.read("reading postponed changes from", connection -> postponed.tables()));
     }
     long began = System.nanoTime();
@@ -135,7 +135,7 @@ public final class PostponedWork {
         connection -> {
           Term newest = state.readHead(connection, true).map(it -> it.term()).orElse(Term.NONE);
           if (newest.compareTo(stored.term()) > 0) {
-            throw state.lost(stored.term(), newest);
+            throw state.fencingError(stored.term(), newest);
           }
           return work.on(connection);
         });

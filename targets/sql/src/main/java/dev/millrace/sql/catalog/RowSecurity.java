@@ -112,8 +112,9 @@ public final class RowSecurity {
   }
 
   /**
-   * Only warns if a sweep can remove all rows that Millrace sees. The snapshot may complete then,
-   * because it would have failed on the hidden row of any existing document.
+   * Checks the removals of snapshots. If Millrace may remove all rows that it sees, hidden rows
+   * only cause a warning. They belong to no existing document, or the snapshot would have failed to
+   * write them.
    */
   private void verifySnapshots() throws SQLException {
     List<Access> accesses = List.copyOf(ofSnapshots);

@@ -63,7 +63,7 @@ public final class SettingsReview {
         .together(
             tableNames.entrySet(),
             entry -> {
-              if (typed.isPresent() && !tables.isToBeMadeAgain(entry.getKey())) {
+              if (typed.isPresent() && !tables.awaitsRecreation(entry.getKey())) {
                 typed
                     .get()
                     .settingsChanged(entry.getKey(), entry.getValue(), before.of(entry.getKey()));
@@ -106,7 +106,7 @@ public final class SettingsReview {
     List<Map.Entry<Namespace, String>> complete = new ArrayList<>();
     for (Map.Entry<Namespace, String> entry : tableNames.entrySet()) {
       FieldRules rules = typed.get().rules(entry.getKey());
-      if (!rules.hasRelatedTables() || tables.isToBeMadeAgain(entry.getKey())) {
+      if (!rules.hasRelatedTables() || tables.awaitsRecreation(entry.getKey())) {
         continue;
       }
       String table = entry.getValue();
@@ -122,7 +122,10 @@ public final class SettingsReview {
         .together(complete, entry -> openIfWritable(entry.getKey(), entry.getValue()));
   }
 
-  /** A table that rejects writes is suspended when the next row comes, not here. */
+  /**
+   * Opens the table, which creates its child tables and history. Skips a locked or unusable table:
+   * the next write to it suspends the collection.
+   */
   private void openIfWritable(Namespace namespace, String name) throws SQLException {
     if (dialect.metadata().optionalColumns(connection, name).isPresent()) {
       try {

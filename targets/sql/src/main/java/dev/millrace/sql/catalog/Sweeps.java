@@ -153,8 +153,8 @@ public final class Sweeps {
     boolean hasOlderRows = step.keepsRows() && rows(table).ranges().isAny(unseen);
     if (hasOlderRows) {
       if (privateRows.kept(namespace, name, earlier) && noted.isPresent() && table.isVersioned()) {
-        // The warning selects rows to delete by their versions. Give the unchanged rows their new
-        // versions, so that the user does not delete them too.
+        // The warning tells the user to delete the rows with old versions. Give the unchanged rows
+        // their new versions, so that the user does not delete them too.
         rows(table)
             .ranges()
             .execute(

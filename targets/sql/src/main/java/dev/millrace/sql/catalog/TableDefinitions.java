@@ -45,7 +45,7 @@ final class TableDefinitions {
   void create(Namespace namespace, String name, Collection<Row> first) throws SQLException {
     privateRows.renewed(namespace, name);
     if (typed.isPresent()) {
-      typed.get().make(namespace, name, RowCells.of(first));
+      typed.get().createTable(namespace, name, RowCells.of(first));
     } else {
       Queries.enqueue(
           connection,

@@ -39,9 +39,9 @@ public final class TableInventory {
    * The collections that need special handling at a start.
    *
    * @param unversioned those whose tables have no versions
-   * @param vanished those whose tables a user dropped
+   * @param droppedByUser those whose tables a user dropped
    */
-  public record Findings(List<Namespace> unversioned, Set<Namespace> vanished) {}
+  public record Findings(List<Namespace> unversioned, Set<Namespace> droppedByUser) {}
 
   public Findings take() throws SQLException {
     Set<String> doubtful = new HashSet<>(names.tables());
@@ -57,7 +57,7 @@ public final class TableInventory {
         continue;
       }
       if (!dialect.metadata().exists(connection, entry.getValue())) {
-        found.vanished().add(entry.getKey());
+        found.droppedByUser().add(entry.getKey());
       } else if (isUnversioned(entry.getValue())) {
         found.unversioned().add(entry.getKey());
       }
@@ -102,7 +102,7 @@ public final class TableInventory {
   /** The filled tables that these collections would take from another program or pipeline. */
   public Map<Namespace, String> foreign(Set<Namespace> collections, Set<Namespace> recorded)
       throws SQLException {
-    Map<Namespace, String> known = names.isThere() ? names.known() : Map.of();
+    Map<Namespace, String> known = names.exists() ? names.known() : Map.of();
     Map<Namespace, String> found = new HashMap<>();
     StatementQueue.of(connection)
         .together(

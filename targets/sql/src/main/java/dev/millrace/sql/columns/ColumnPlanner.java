@@ -25,8 +25,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses which fields get columns, and of which types, from the rows that arrive and a sample of
- * their collection. A field that gets none never gets one later under the same settings, so a new
- * column lacks no value of an older row. {@code ColumnReview.added} handles the one exception.
+ * their collection. A field gets its column when it first appears, or never, so older rows lack no
+ * values. They need a new snapshot only if a flattened object is later stored whole.
  */
 public final class ColumnPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
@@ -40,7 +40,7 @@ public final class ColumnPlanner {
    */
   private static final int SAMPLE_WEIGHT = 25;
 
-  // The results of need(): which values of a field require a new column.
+  // Which values of a field require a new column: none, or all except flattened objects.
   private static final int NO_VALUE = 0;
   private static final int ALL_BUT_OBJECTS = 1;
 
@@ -93,7 +93,7 @@ public final class ColumnPlanner {
   }
 
   private boolean hasNewField(TableColumns table, List<List<Cell>> rows) {
-    FieldMemory needs = new FieldMemory(field -> need(table, field));
+    FieldLookupCache needs = new FieldLookupCache(field -> need(table, field));
     for (List<Cell> row : rows) {
       for (int i = 0; i < row.size(); i++) {
         int need = needs.of(row.get(i), i);
@@ -127,7 +127,7 @@ public final class ColumnPlanner {
             .rowsOf(reader.read(table.namespace(), document.bytes(), document.offset()))
             .forEach(row -> survey.add(row, SAMPLE_WEIGHT));
       } catch (MalformedBsonException e) {
-        // It becomes a dead letter when it is delivered.
+        // Skip the malformed document here. It becomes a dead letter when a batch delivers it.
         LOG.debug("the sample of {} has a document that is not valid BSON", table.namespace());
       }
     }

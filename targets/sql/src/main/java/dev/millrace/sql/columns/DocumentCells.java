@@ -27,7 +27,10 @@ import org.bson.BsonValue;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
 
-/** Reads the values for {@code LateColumns} from stored documents. Not thread-safe. */
+/**
+ * Reads the values of fields from stored documents, to fill columns that were added after their
+ * rows. Not thread-safe.
+ */
 public final class DocumentCells {
   private static final Set<String> NOT_FINITE = Set.of("NaN", "Infinity", "-Infinity");
 

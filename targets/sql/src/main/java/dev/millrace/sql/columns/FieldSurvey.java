@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /** Counts the fields of some documents, and the types of their values. */
 final class FieldSurvey {
   /** These limits bound the memory. They are higher than any table's number of columns. */
-  private static final int MOST_TOP_FIELDS = 20_000;
+  private static final int MAX_TOP_FIELDS = 20_000;
 
-  private static final int MOST_INNER_FIELDS = 2_000;
+  private static final int MAX_INNER_FIELDS = 2_000;
 
   /** Up to this many keys of an object cost little as columns, however rare they are. */
   private static final int FEW_KEYS = 20;
@@ -45,7 +45,9 @@ final class FieldSurvey {
   }
 
   /**
-   * @param weight how many documents this one stands for
+   * Counts the fields of one document.
+   *
+   * @param weight how many times to count it
    */
   void add(List<Cell> row, int weight) {
     Field before = top;
@@ -70,7 +72,7 @@ final class FieldSurvey {
       Field parent = outer == null ? top : field(outer);
       boolean hasRoom =
           parent != null
-              && parent.inner.size() < (outer == null ? MOST_TOP_FIELDS : MOST_INNER_FIELDS);
+              && parent.inner.size() < (outer == null ? MAX_TOP_FIELDS : MAX_INNER_FIELDS);
       if (!hasRoom && !isRequired.test(path)) {
         return null;
       }
@@ -152,13 +154,16 @@ final class FieldSurvey {
           .orElse(isAlwaysFlattened() ? ColumnType.JSON : ColumnType.TEXT);
     }
 
-    /** Whether its objects have more keys than a table has columns, or mostly rare ones. */
+    /**
+     * Whether the field is an object with more different keys than a table has columns, or with
+     * mostly rare keys.
+     */
     boolean hasChangingKeys(int maxColumns) {
       return inner.size() > FEW_KEYS
           && mostKeys(key -> inner.size() > maxColumns || key.count() * RARE <= flattenedObjects);
     }
 
-    /** Whether most keys of its objects look like values, not like names. */
+    /** Whether the field is an object whose keys mostly look like data, such as ids or dates. */
     boolean hasValuesAsKeys() {
       return mostKeys(key -> VALUE_AS_KEY.matcher(FieldRules.steps(key.path).getLast()).matches());
     }

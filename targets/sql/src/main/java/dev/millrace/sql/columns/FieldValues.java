@@ -20,16 +20,17 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts the cells of documents into the columns of one table. */
 public final class FieldValues {
-  private static final int NOWHERE = -1;
+  private static final int NO_COLUMN = -1;
 
   private final ColumnStorage database;
   private final List<FieldColumn> columns;
   private final int presentCount;
-  private final Map<String, Integer> places = new HashMap<>();
-  private final FieldMemory memory = new FieldMemory(field -> places.getOrDefault(field, NOWHERE));
+  private final Map<String, Integer> indexes = new HashMap<>();
+  private final FieldLookupCache indexCache =
+      new FieldLookupCache(field -> indexes.getOrDefault(field, NO_COLUMN));
   private final Set<Problem> problems = new LinkedHashSet<>();
   private final Map<String, Long> missing = new HashMap<>();
-  private long misfits;
+  private long mismatchCount;
 
   public FieldValues(ColumnStorage database, List<FieldColumn> columns) {
     this(database, columns, List.of());
@@ -45,11 +46,11 @@ public final class FieldValues {
     this.columns =
         waiting.isEmpty() ? present : Stream.concat(present.stream(), waiting.stream()).toList();
     for (int i = 0; i < columns.size(); i++) {
-      places.put(columns.get(i).field(), i);
+      indexes.put(columns.get(i).field(), i);
     }
   }
 
-  /** Returns a copy for the same columns, whose mismatches do not count here. */
+  /** Returns a converter for the same columns, with separate counts of mismatches. */
   public FieldValues uncounted() {
     return new FieldValues(
         database, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
@@ -57,7 +58,7 @@ public final class FieldValues {
 
   /** How many values did not fit. */
   public long mismatches() {
-    return misfits;
+    return mismatchCount;
   }
 
   /**
@@ -73,7 +74,7 @@ public final class FieldValues {
     }
   }
 
-  /** Why a column may not have what a query expects. */
+  /** Why a value was not stored in its column with its original type. */
   public sealed interface Problem {}
 
   public record OtherType(FieldColumn column, ColumnType found) implements Problem {}
@@ -102,22 +103,22 @@ public final class FieldValues {
     List<String> mismatches = null;
     for (int i = 0; i < cells.size(); i++) {
       Cell cell = cells.get(i);
-      int place = memory.of(cell, i);
-      if (place == NOWHERE) {
+      int index = indexCache.of(cell, i);
+      if (index == NO_COLUMN) {
         continue;
       }
-      FieldColumn column = columns.get(place);
+      FieldColumn column = columns.get(index);
       if (cell.value() instanceof FlattenedObject object) {
-        // Only a map's column stores the whole object. Other objects are stored in the columns of
+        // An object whose keys are data is stored whole. Other objects are stored in the columns of
         // their fields.
-        stored[place] =
+        stored[index] =
             column.isMap() && column.type() == ColumnType.JSON
                 ? database.stored(column, object.json())
                 : null;
         continue;
       }
-      stored[place] = stored(column, cell);
-      if (stored[place] == null) {
+      stored[index] = stored(column, cell);
+      if (stored[index] == null) {
         mismatches = withMismatch(mismatches, column);
       }
     }
@@ -148,7 +149,7 @@ public final class FieldValues {
   private List<String> withMismatch(@Nullable List<String> mismatches, FieldColumn column) {
     List<String> fields = Objects.requireNonNullElseGet(mismatches, ArrayList::new);
     fields.add(column.field());
-    misfits++;
+    mismatchCount++;
     missing.merge(column.field(), 1L, Long::sum);
     return fields;
   }

@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
  * empty sample is cached too, so that a slow source causes only one delay. Not thread-safe.
  */
 final class RecentSamples {
-  private static final long MOST_BYTES = 8L << 20;
-  private static final int MOST_COLLECTIONS = 1_000;
+  private static final long MAX_BYTES = 8L << 20;
+  private static final int MAX_COLLECTIONS = 1_000;
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   /** The reference is soft, because many pipelines may share the heap. */
@@ -47,7 +47,7 @@ final class RecentSamples {
               nanoClock.getAsLong());
       bytes += sample.bytes();
       while (!oldestFirst.isEmpty()
-          && (bytes > MOST_BYTES || oldestFirst.size() >= MOST_COLLECTIONS)) {
+          && (bytes > MAX_BYTES || oldestFirst.size() >= MAX_COLLECTIONS)) {
         forget(oldestFirst.firstEntry().getKey());
       }
       oldestFirst.put(namespace, sample);

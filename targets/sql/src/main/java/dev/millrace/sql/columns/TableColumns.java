@@ -44,7 +44,9 @@ public final class TableColumns {
   }
 
   /**
-   * @param late the fields of {@code LateColumns}
+   * Describes a table with postponed columns.
+   *
+   * @param late the fields whose columns are not yet added or filled
    */
   public TableColumns(
       Namespace namespace,
@@ -145,7 +147,7 @@ public final class TableColumns {
         rules.maxColumns() - byField.size() + (byField.containsKey(FieldRules.ID_AS_TEXT) ? 1 : 0));
   }
 
-  /** The objects whose keys get no new columns. */
+  /** Returns the objects whose keys are data, such as ids. One column stores each of them whole. */
   public Set<String> maps() {
     return maps;
   }
@@ -160,7 +162,10 @@ public final class TableColumns {
         || FieldRules.steps(path(field)).getFirst().equals(FieldRules.ID);
   }
 
-  /** Whether a field gets no column because it is in one of these maps. */
+  /**
+   * Whether a field gets no column because it is inside one of these objects, which are stored
+   * whole.
+   */
   boolean isInside(Set<String> objects, String field) {
     return !objects.isEmpty()
         && FieldPaths.parents(field).stream().anyMatch(objects::contains)

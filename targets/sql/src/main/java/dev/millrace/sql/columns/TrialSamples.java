@@ -11,7 +11,7 @@ import java.util.Map;
 
 /** Reads all samples before a trial begins, because the trial's locks block a running pipeline. */
 public final class TrialSamples implements DeclaredTypes {
-  private static final long MOST_BYTES = 32L << 20;
+  private static final long MAX_BYTES = 32L << 20;
 
   private final DeclaredTypes source;
   private final Map<Namespace, List<RawValue>> samples = new HashMap<>();
@@ -23,16 +23,15 @@ public final class TrialSamples implements DeclaredTypes {
   /** Each collection gets the same share of the memory. */
   public void read(List<Namespace> collections) {
     for (Namespace each : collections) {
-      samples.computeIfAbsent(
-          each, it -> first(source.sample(it), MOST_BYTES / collections.size()));
+      samples.computeIfAbsent(each, it -> first(source.sample(it), MAX_BYTES / collections.size()));
     }
   }
 
-  private static List<RawValue> first(List<RawValue> documents, long mostBytes) {
+  private static List<RawValue> first(List<RawValue> documents, long maxBytes) {
     List<RawValue> kept = new ArrayList<>();
     long bytes = 0;
     for (RawValue document : documents) {
-      if (bytes + document.length() <= mostBytes) {
+      if (bytes + document.length() <= maxBytes) {
         bytes += document.length();
         kept.add(document);
       }

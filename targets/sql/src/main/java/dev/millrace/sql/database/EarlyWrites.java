@@ -30,7 +30,10 @@ public final class EarlyWrites {
     this.isCovered = isCovered;
   }
 
-  /** Call it before the transaction, when all that the catalog knows is committed. */
+  /**
+   * Finds the rows of a batch that may commit early. Call it before the batch's transaction begins,
+   * because other connections see only committed tables and columns.
+   */
   public static EarlyWrites of(
       List<TableStep> steps,
       BatchChain.Link link,
@@ -43,7 +46,8 @@ public final class EarlyWrites {
     Set<TableShape> tables = new HashSet<>();
     for (Namespace name : withoutRefreshes(steps)) {
       if (early.continuesSnapshot(name) && hasOneTable(rules.of(name))) {
-        // A row must be committed together with the note that it waits for a column.
+        // Leave out tables with postponed columns: a row must commit together with its entry in
+        // millrace_unfilled.
         openTables.apply(name).filter(it -> it.waiting().isEmpty()).ifPresent(tables::add);
       }
     }

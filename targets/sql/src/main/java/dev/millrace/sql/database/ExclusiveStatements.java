@@ -15,19 +15,22 @@ import java.util.Optional;
  */
 public final class ExclusiveStatements {
   /** The usual lock timeout: enough for the short queries of an application to finish. */
-  public static final Duration BRIEFLY = Duration.ofMillis(100);
+  public static final Duration SHORT_WAIT = Duration.ofMillis(100);
 
   /** The shortest lock timeout, because zero would mean no limit. */
   private static final Duration NO_WAIT = Duration.ofMillis(1);
 
-  /** For this long after a lock timeout, statements do not wait at all: a dump locks all tables. */
-  private static final long HURRY_NANOS = Duration.ofSeconds(1).toNanos();
+  /**
+   * After a lock timeout, statements do not wait for locks for this long. A backup locks all
+   * tables, and the waits would add up.
+   */
+  private static final long NO_WAIT_PERIOD_NANOS = Duration.ofSeconds(1).toNanos();
 
   private static final String SAVEPOINT = "SAVEPOINT millrace_exclusive";
 
   private final Dialect dialect;
   private final Connection connection;
-  private long hurriesUntilNanos = System.nanoTime();
+  private long noWaitUntilNanos = System.nanoTime();
 
   /**
    * Why a table could not be changed.
@@ -55,7 +58,7 @@ public final class ExclusiveStatements {
    * the lock, and an error appears later. The sink then repeats them without holding them.
    */
   public Optional<Refusal> attempt(String table, List<String> statements) throws SQLException {
-    return attempt(table, statements, BRIEFLY);
+    return attempt(table, statements, SHORT_WAIT);
   }
 
   public Optional<Refusal> attempt(String table, List<String> statements, Duration wait)
@@ -76,7 +79,7 @@ public final class ExclusiveStatements {
   public void require(String table, List<String> statements) throws SQLException {
     StatementQueue.of(connection)
         .alone(() -> {
-          SQLException error = underSavepoint(table, statements, BRIEFLY).orElse(null);
+          SQLException error = underSavepoint(table, statements, SHORT_WAIT).orElse(null);
           if (error == null) {
             return;
           }
@@ -102,21 +105,21 @@ public final class ExclusiveStatements {
 
   private Optional<SQLException> underSavepoint(
       String table, List<String> statements, Duration wait) throws SQLException {
-    boolean hurries = System.nanoTime() - hurriesUntilNanos < 0;
+    boolean skipsWait = System.nanoTime() - noWaitUntilNanos < 0;
     Optional<SQLException> error = Optional.empty();
     Queries.execute(connection, SAVEPOINT);
     try {
-      if (!hurries) {
+      if (!skipsWait) {
         dialect.locks().interruptMaintenance(connection, dialect.quoted(table));
       }
-      run(statements, hurries ? NO_WAIT : wait);
+      run(statements, skipsWait ? NO_WAIT : wait);
     } catch (SQLException e) {
       TableError kind = dialect.errors().classify(e);
       if (!kind.mayBeOfTable()) {
         throw e;
       }
-      if (kind == TableError.LOCK && !hurries) {
-        hurriesUntilNanos = System.nanoTime() + HURRY_NANOS;
+      if (kind == TableError.LOCK && !skipsWait) {
+        noWaitUntilNanos = System.nanoTime() + NO_WAIT_PERIOD_NANOS;
       }
       Queries.execute(connection, "ROLLBACK TO " + SAVEPOINT);
       error = Optional.of(e);

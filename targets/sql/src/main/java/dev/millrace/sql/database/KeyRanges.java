@@ -30,7 +30,7 @@ public final class KeyRanges {
 
   private static final String EVERY_ROW = "1 = 1";
   private static final int FIRST_ROWS = 256;
-  private static final int MOST_ROWS = 32_768;
+  private static final int MAX_ROWS = 32_768;
 
   /** Ranges grow while they take at most this much longer than the fastest one. */
   private static final long SLACK_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
@@ -139,21 +139,21 @@ public final class KeyRanges {
     return found.stream().findFirst();
   }
 
-  /** Counts the rows that match the condition, up to {@code most}. */
-  public long count(String condition, long most) throws SQLException {
+  /** Counts the rows that match the condition, up to {@code limit}. */
+  public long count(String condition, long limit) throws SQLException {
     AtomicLong count = new AtomicLong();
-    for (Walk walk = new Walk(); count.get() < most && !walk.isAtEnd(); ) {
-      walk.step(range -> count.addAndGet(countIn(range, condition, most - count.get())));
+    for (Walk walk = new Walk(); count.get() < limit && !walk.isAtEnd(); ) {
+      walk.step(range -> count.addAndGet(countIn(range, condition, limit - count.get())));
     }
     return count.get();
   }
 
-  private long countIn(String range, String condition, long most) throws SQLException {
+  private long countIn(String range, String condition, long limit) throws SQLException {
     // With LIMIT, the server would scan the whole table in the hope of an early match.
     String sql =
         "SELECT count(*) FROM (SELECT 1 FROM %s WHERE %s AND %s%s) AS counted"
-            .formatted(table, range, condition, divides ? "" : " LIMIT " + most);
-    return Math.min(most, Long.parseLong(Queries.texts(connection, sql).getFirst()));
+            .formatted(table, range, condition, divides ? "" : " LIMIT " + limit);
+    return Math.min(limit, Long.parseLong(Queries.texts(connection, sql).getFirst()));
   }
 
   /**
@@ -191,7 +191,7 @@ public final class KeyRanges {
   private final class Walk {
     private @Nullable String after;
     private int size;
-    private int mostSize = MOST_ROWS;
+    private int maxSize = MAX_ROWS;
     private long fastestNanos = Long.MAX_VALUE;
     private boolean isAtEnd;
 
@@ -201,7 +201,7 @@ public final class KeyRanges {
 
     Walk(@Nullable String after, long size) {
       this.after = after;
-      this.size = Math.clamp(size, FIRST_ROWS, MOST_ROWS);
+      this.size = Math.clamp(size, FIRST_ROWS, MAX_ROWS);
     }
 
     boolean isAtEnd() {
@@ -229,7 +229,7 @@ public final class KeyRanges {
         }
         Queries.execute(connection, "ROLLBACK TO SAVEPOINT millrace_range");
         size = Math.max(1, size / 4);
-        mostSize = size;
+        maxSize = size;
       }
       Queries.execute(connection, "RELEASE SAVEPOINT millrace_range");
     }
@@ -241,7 +241,7 @@ public final class KeyRanges {
         work.on(scope);
         isAtEnd = true;
       } else if (next.rows() == 0) {
-        // A table of another program can have rows without a key.
+        // Finish with the rows whose key is NULL, which another program's table can have.
         work.on("%s AND %s IS NULL".formatted(scope, key));
         isAtEnd = true;
       } else {
@@ -273,7 +273,7 @@ public final class KeyRanges {
     private void growIfFast(long nanos) {
       fastestNanos = Math.min(fastestNanos, nanos);
       if (nanos - fastestNanos < SLACK_NANOS) {
-        size = Math.min(mostSize, 2 * size);
+        size = Math.min(maxSize, 2 * size);
       }
     }
   }

@@ -58,7 +58,10 @@ public interface StatementQueue {
   /** Adds the statement once for each list of parameters. */
   void addAll(String sql, List<@Nullable Object[]> parameters) throws SQLException;
 
-  /** Adds an UPDATE, and returns false if it finds no row. One that is held back fails instead. */
+  /**
+   * Adds an UPDATE, and returns false if it finds no row. While statements are held back, it
+   * returns true, and a missing row fails the transaction later.
+   */
   boolean addUpdateOfRow(String sql, @Nullable Object... parameters) throws SQLException;
 
   /** Adds a query. The reader has got all rows when {@link #await} returns. */

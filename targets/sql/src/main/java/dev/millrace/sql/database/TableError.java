@@ -38,8 +38,8 @@ public enum TableError {
       case DOCUMENT, DUPLICATE, TABLE -> Diagnosis.REJECTED;
       case TIME_LIMIT, UNKNOWN ->
           collection == null ? Diagnosis.PASSING : new Diagnosis.Unexplained(collection);
-      // Without a collection, the lock is on Millrace's own tables. The statement has already
-      // waited long, so report it.
+      // If no collection was being written, another session locks Millrace's own tables. The
+      // statement has already waited long, so reconnect instead of repeating it.
       case LOCK ->
           collection == null ? Diagnosis.DISCONNECTED : new Diagnosis.Unexplained(collection);
       case PASSING -> Diagnosis.PASSING;

@@ -37,7 +37,7 @@ public final class TrialDatabase implements Database {
    * @param prepare runs first, instead of {@link Database#prepare}
    * @throws MillraceException if the trial throws it, or the database reports an error
    */
-  @SuppressWarnings("unchecked") // It is what the trial returned.
+  @SuppressWarnings("unchecked") // the exception carries the trial's result
   public static <T> T in(Database database, Work<?> prepare, Function<Database, T> trial) {
     try {
       database.write(

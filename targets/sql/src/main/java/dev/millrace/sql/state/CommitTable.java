@@ -24,8 +24,8 @@ public final class CommitTable {
   private final Dialect dialect;
   private final String pipeline;
 
-  /** False only if the stored commit point is known to be inconsistent, which saves an update. */
-  private boolean mayHold = true;
+  /** False if the stored row is known to say "inconsistent" already, so that it needs no update. */
+  private boolean mayBeConsistent = true;
 
   public CommitTable(Dialect dialect, String pipeline) {
     this.dialect = dialect;
@@ -62,15 +62,15 @@ public final class CommitTable {
   }
 
   public void rolledBack() {
-    mayHold = true;
+    mayBeConsistent = true;
   }
 
   /** Marks the last commit point as inconsistent, and keeps its time. */
   public void withdraw(Connection connection, String reason) throws SQLException {
-    if (!mayHold) {
+    if (!mayBeConsistent) {
       return;
     }
-    mayHold = false;
+    mayBeConsistent = false;
     Queries.enqueue(
         connection,
         "UPDATE %s SET consistent = ?, reason = ? WHERE pipeline = ? AND consistent"
@@ -85,7 +85,7 @@ public final class CommitTable {
    */
   public void write(Connection connection, CommitPoint point, long deadLetters)
       throws SQLException {
-    mayHold = point.consistent();
+    mayBeConsistent = point.consistent();
     boolean any = point.time() != ClusterTime.NONE;
     Queries.enqueue(
         connection,

@@ -94,7 +94,7 @@ public final class DeadLetters extends DeadLetterRules<Connection, SQLException>
   }
 
   @Override
-  protected void put(Connection connection, List<DeadLetter> letters) throws SQLException {
+  protected void put(Connection connection, List<DeadLetter> deadLetters) throws SQLException {
     String sql =
         """
         INSERT INTO %s AS held (code, reason, document,
@@ -107,16 +107,17 @@ public final class DeadLetters extends DeadLetterRules<Connection, SQLException>
         """
             .formatted(table(), dialect.dml().timestampParameter());
     StatementQueue.of(connection)
-        .addAll(sql, letters.stream().map(it -> reasonAndKey(it, it.version(), it.at())).toList());
+        .addAll(
+            sql, deadLetters.stream().map(it -> reasonAndKey(it, it.version(), it.at())).toList());
   }
 
   @Override
-  protected void updateReasons(Connection connection, List<DeadLetter> letters)
+  protected void updateReasons(Connection connection, List<DeadLetter> deadLetters)
       throws SQLException {
     StatementQueue.of(connection)
         .addAll(
             sql("UPDATE %s SET code = ?, reason = ?, document = ? WHERE %s AND id = ?"),
-            letters.stream().map(it -> reasonAndKey(it)).toList());
+            deadLetters.stream().map(it -> reasonAndKey(it)).toList());
   }
 
   @Override
@@ -129,7 +130,8 @@ public final class DeadLetters extends DeadLetterRules<Connection, SQLException>
         pipeline,
         database(collection),
         name(collection));
-    // The recount also notices dead letters that the user has deleted from the table.
+    // True makes the caller count the dead letters again, which also notices those that a user
+    // deleted.
     return true;
   }
 

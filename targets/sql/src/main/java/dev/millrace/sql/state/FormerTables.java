@@ -26,7 +26,7 @@ public final class FormerTables {
     this.table = dialect.quoted(NAME);
   }
 
-  boolean isThere() throws SQLException {
+  boolean exists() throws SQLException {
     return dialect.metadata().exists(connection, NAME);
   }
 

@@ -30,8 +30,8 @@ public final class PostponedChanges {
   private final ExclusiveStatements exclusive;
   private final UnfilledRows rows;
 
-  /** Whether {@link #tables} may have another result than at its last call. */
-  private boolean hasNews = true;
+  /** Whether a change may have been postponed since the last call of {@link #tables}. */
+  private boolean mayHaveChanged = true;
 
   public PostponedChanges(Dialect dialect, Connection connection, String pipeline) {
     this.dialect = dialect;
@@ -73,12 +73,12 @@ public final class PostponedChanges {
   }
 
   /** Whether {@code millrace_postponed} exists. Older versions of Millrace did not create it. */
-  public boolean isThere() throws SQLException {
+  public boolean exists() throws SQLException {
     return dialect.metadata().exists(connection, NAME);
   }
 
-  public boolean hasNews() {
-    return hasNews;
+  public boolean mayHaveChanged() {
+    return mayHaveChanged;
   }
 
   /** The pipeline's tables that have postponed changes, each with the last reason. */
@@ -90,12 +90,13 @@ public final class PostponedChanges {
             "SELECT table_name, reason, needs_person FROM %s WHERE pipeline = ? ORDER BY needs_person"),
         row -> tables.put(row.getString(1), new Refusal(row.getString(2), row.getBoolean(3))),
         pipeline);
-    hasNews = false;
+    mayHaveChanged = false;
     return tables;
   }
 
   /**
-   * Returns the fields of a table's late columns. Ignores entries of an earlier table of that name.
+   * Returns the fields whose columns are not yet added or filled, each with the reason. Ignores
+   * entries of an earlier table of that name.
    */
   public Map<String, Refusal> fields(String table) throws SQLException {
     Map<String, Refusal> fields = new HashMap<>();
@@ -122,7 +123,7 @@ public final class PostponedChanges {
           pipeline,
           table,
           pipeline);
-      hasNews = true;
+      mayHaveChanged = true;
     }
     return fields;
   }
@@ -154,7 +155,7 @@ public final class PostponedChanges {
         pipeline,
         dialect.storable(why.reason()),
         why.needsPerson());
-    hasNews = true;
+    mayHaveChanged = true;
   }
 
   public void setReason(String table, Refusal why) throws SQLException {
@@ -193,6 +194,6 @@ public final class PostponedChanges {
     Queries.enqueue(
         connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
     rows.rename(table, name);
-    hasNews = true;
+    mayHaveChanged = true;
   }
 }

@@ -137,7 +137,7 @@ public final class RelatedTables {
         connection, sql("UPDATE %s SET related_name = ? WHERE related_name = ?"), name, table);
   }
 
-  public boolean isThere() throws SQLException {
+  public boolean exists() throws SQLException {
     return dialect.metadata().exists(connection, NAME);
   }
 

@@ -49,7 +49,8 @@ final class StateParts {
   }
 
   /**
-   * Returns the text for {@code millrace_state}: the checkpoint, or only the head of a large one.
+   * Returns the text for {@code millrace_state}: the whole checkpoint, or only the small fixed part
+   * (the head) of a large one.
    */
   static String textOf(Checkpoint checkpoint) {
     return CheckpointDelta.isLarge(checkpoint)
@@ -96,7 +97,9 @@ final class StateParts {
   }
 
   /**
-   * @param base a checkpoint whose parts are stored; empty if that is not known
+   * Stores the parts of a large checkpoint that have changed.
+   *
+   * @param base the previously stored checkpoint; if empty, all parts are written
    */
   void write(Connection connection, Optional<Checkpoint> base, Checkpoint next)
       throws SQLException {

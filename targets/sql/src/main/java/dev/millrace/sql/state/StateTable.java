@@ -85,7 +85,12 @@ public final class StateTable {
     return read(connection, "", text -> parts.read(connection, table(), text));
   }
 
-  /** As {@link #read} or {@link #readToWrite}, with only the head of the checkpoint. */
+  /**
+   * Reads the pipeline's row without the checkpoint's progress for each collection, which can be
+   * large.
+   *
+   * @param toWrite whether to lock the row until this transaction ends
+   */
   public Optional<Stored> readHead(Connection connection, boolean toWrite) throws SQLException {
     return read(connection, toWrite ? dialect.locks().forUpdateClause() : "", StateParts::headIn);
   }
@@ -148,7 +153,7 @@ public final class StateTable {
   }
 
   /** Fails if a newer Millrace wrote the state. Its format version also covers the other tables. */
-  public void demandKnown(Connection connection) throws SQLException {
+  public void requireKnownFormat(Connection connection) throws SQLException {
     if (dialect.metadata().exists(connection, NAME)) {
       try (PreparedStatement select =
           prepare(connection, "SELECT format FROM %s WHERE pipeline = ?")) {
@@ -253,7 +258,8 @@ public final class StateTable {
   }
 
   /** Records the instance that runs the pipeline. Does nothing if the stored term differs. */
-  public void own(Connection connection, Term term, Optional<Owner> owner) throws SQLException {
+  public void setOwner(Connection connection, Term term, Optional<Owner> owner)
+      throws SQLException {
     try (PreparedStatement update =
         prepare(
             connection,
@@ -291,20 +297,20 @@ public final class StateTable {
         .addUpdateOfRow(sql, json, pipeline, term.number(), pattern)) {
       boolean isBehind =
           readHead(connection, false).filter(it -> it.term().compareTo(term) <= 0).isPresent();
-      throw isBehind ? Continuity.broken(database) : lost(term);
+      throw isBehind ? Continuity.broken(database) : fencingError(term);
     }
     parts.write(connection, link.base(), checkpoint);
   }
 
   /** Returns the fencing error: a newer leader has taken over the pipeline. */
-  public MillraceException lost(Term term) {
-    return lost(term, Term.NONE);
+  public MillraceException fencingError(Term term) {
+    return fencingError(term, Term.NONE);
   }
 
   /**
    * @param by the newer term
    */
-  public MillraceException lost(Term term, Term by) {
+  public MillraceException fencingError(Term term, Term by) {
     return Failure.fenced(
         "another instance has taken over pipeline %s, so the database rejects the writes of this one (term %s)"
             .formatted(pipeline, term),

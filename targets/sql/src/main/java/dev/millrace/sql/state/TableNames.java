@@ -56,7 +56,7 @@ public final class TableNames {
   }
 
   /** Whether a sink has ever written to this database. */
-  public boolean isThere() throws SQLException {
+  public boolean exists() throws SQLException {
     return dialect.metadata().exists(connection, NAME);
   }
 
@@ -169,7 +169,7 @@ public final class TableNames {
     return dialect.isReserved(name)
         || dialect.metadata().isNameBlocked(connection, name)
         || related.has(name)
-        || (former.isThere() && isReservedAgainst(namespace, name));
+        || (former.exists() && isReservedAgainst(namespace, name));
   }
 
   /** Records a table's new name. Ignores a table that belongs to no collection. */
@@ -234,7 +234,7 @@ public final class TableNames {
 
   /** Like {@link #free}, but works before the first start has created Millrace's own tables. */
   public String expected(Namespace namespace) throws SQLException {
-    if (former.isThere()) {
+    if (former.exists()) {
       return free(namespace);
     }
     String name = configured(namespace);

@@ -15,12 +15,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The rows that a repeated snapshot has found unchanged. They are not written, so their versions
- * cannot protect them from the sweep. A note in {@code millrace_unchanged_rows} has the version
- * instead, and {@code millrace_sweeps} has the collections with such notes. targets/sql/DESIGN.md
- * has the argument.
+ * Records the rows that a repeated snapshot has found unchanged. They are not written, so their old
+ * versions would let the sweep delete them. A note in {@code millrace_unchanged_rows} has the new
+ * version instead, and {@code millrace_sweeps} lists the collections with such notes.
  *
- * <p>Every method works inside the transaction that is open.
+ * <p>Every method works inside the open transaction.
  */
 public final class UnchangedRows {
   /** The id of an extra note. If it is missing, another program has emptied the table of notes. */
@@ -86,8 +85,8 @@ public final class UnchangedRows {
   }
 
   /**
-   * Returns a hash, which keeps each note small. It uses the collection's name, because the table's
-   * name can change during the snapshot.
+   * Identifies the collection by a hash, which keeps each note small. It hashes the collection's
+   * name, because the table's name can change during the snapshot.
    */
   private long key(Namespace collection) {
     return HexFormat.fromHexDigitsToLong(RowKey.sha256(pipeline + "\0" + collection), 0, 15);

@@ -66,13 +66,13 @@ public final class UnfilledRows {
     }
   }
 
-  public List<String> page(String table, @Nullable String after, int most) throws SQLException {
+  public List<String> page(String table, @Nullable String after, int limit) throws SQLException {
     return Queries.texts(
         connection,
         sql("SELECT id FROM %s WHERE table_name = ? AND id ")
             + (after == null ? ">=" : ">")
             + " ? ORDER BY id LIMIT "
-            + most,
+            + limit,
         table,
         after == null ? "" : after);
   }

@@ -98,7 +98,7 @@ public final class ChildTables implements RelatedRows {
       catalog.remove(known.get().name());
     }
     String name = names.unused(wantedName(parent.name(), path, rules));
-    make(name, List.of());
+    createTable(name, List.of());
     related.add(parent.name(), path, name);
     if (new TableRows(connection, dialect, parent).isAny(TableRows.ALL)) {
       lacking = "its child table %s is new".formatted(name);
@@ -110,7 +110,7 @@ public final class ChildTables implements RelatedRows {
     return parent + "__" + rules.columnName(path, "");
   }
 
-  private void make(String name, List<FieldColumn> columns) throws SQLException {
+  private void createTable(String name, List<FieldColumn> columns) throws SQLException {
     ColumnValues values = dialect.columnValues();
     Queries.enqueue(
         connection,
@@ -218,8 +218,8 @@ public final class ChildTables implements RelatedRows {
     Map<String, String> versions = versions(rows.keySet());
     Map<String, Row> current = new HashMap<>();
     rows.forEach((id, row) -> {
-      String held = versions.get(id);
-      if (held == null || held.compareTo(row.version()) <= 0) {
+      String stored = versions.get(id);
+      if (stored == null || stored.compareTo(row.version()) <= 0) {
         current.put(id, row);
       }
     });
@@ -270,7 +270,7 @@ public final class ChildTables implements RelatedRows {
 
   @Override
   public void close() {
-    // Has no statement open.
+    // Nothing to close: no statement stays open.
   }
 
   /** One child table. */
@@ -284,10 +284,10 @@ public final class ChildTables implements RelatedRows {
     Child(String path, String name) throws SQLException {
       this.path = path;
       this.name = name;
-      look();
+      reloadColumns();
     }
 
-    private void look() throws SQLException {
+    private void reloadColumns() throws SQLException {
       table = review.open(namespace, name, path + ".");
       columns = table.present();
       values = new FieldValues(dialect.columnValues(), columns, table.waiting());
@@ -339,7 +339,7 @@ public final class ChildTables implements RelatedRows {
       ColumnPlan plan = planner.plan(table, cells, table.isEmpty());
       if (!plan.isEmpty()) {
         review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan.fields()));
-        look();
+        reloadColumns();
       }
     }
 
@@ -351,7 +351,7 @@ public final class ChildTables implements RelatedRows {
           && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.metadata().attachments(connection, name, OWN).isEmpty()
           && review.late().dropUnused(name)) {
-        make(name, added);
+        createTable(name, added);
       } else {
         review.late().add(name, added, !table.waiting().isEmpty());
       }

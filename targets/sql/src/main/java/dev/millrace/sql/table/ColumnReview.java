@@ -41,7 +41,7 @@ public final class ColumnReview {
   private final ColumnWarnings warnings;
   private final LateColumns late;
 
-  /** The tables whose stored ids need no further check by {@code TextIds}. */
+  /** The tables that were already searched for ids that a join on {@code id} would miss. */
   private final Set<String> reviewedIds = new HashSet<>();
 
   ColumnReview(
@@ -129,7 +129,8 @@ public final class ColumnReview {
   }
 
   /**
-   * Records a plan's maps and reports its type conflicts, after its columns were added.
+   * Call it after new columns were added. Records which objects are stored whole, and warns of
+   * fields that have values of several types.
    *
    * @param table the table before the change
    */
@@ -204,27 +205,27 @@ public final class ColumnReview {
    */
   public void copied(TableColumns from, TableColumns to) throws SQLException {
     late.copied(from, to);
-    Map<String, ColumnType> held = new HashMap<>();
-    from.presentAndWaiting().forEach(column -> held.put(column.field(), column.type()));
+    Map<String, ColumnType> sourceTypes = new HashMap<>();
+    from.presentAndWaiting().forEach(column -> sourceTypes.put(column.field(), column.type()));
     String source = dialect.quoted(from.name());
     List<FieldColumn> lacking =
         having(
             to,
             it ->
-                (!held.containsKey(it.field()) && from.mayOmit(it.field()))
+                (!sourceTypes.containsKey(it.field()) && from.mayOmit(it.field()))
                     || (it.isMap()
                         && !from.maps().contains(it.field())
                         && from.hasColumnsInside(it.field())));
     List<FieldColumn> converted =
         to.presentAndWaiting().stream()
-            .filter(it -> held.getOrDefault(it.field(), it.type()) != it.type())
+            .filter(it -> sourceTypes.getOrDefault(it.field(), it.type()) != it.type())
             .toList();
     // A conversion can lose values: text and JSON do not show their original type, and a mismatched
     // value is stored as NULL.
     if (lacking.isEmpty()
         && !converted.isEmpty()
         && (converted.stream()
-                .map(it -> held.getOrDefault(it.field(), it.type()))
+                .map(it -> sourceTypes.getOrDefault(it.field(), it.type()))
                 .anyMatch(type -> type.accepts(ColumnType.TEXT))
             || new KeyRanges(connection, dialect, from.name())
                 .isAny(TableShape.MISMATCHES + " IS NOT NULL"))) {

@@ -20,8 +20,8 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Gives a history table the same columns as its collection's table. A column that is added late
- * there (see {@code LateColumns}) is late in the history too, because history rows are copies.
+ * Gives a history table the same columns as its collection's table. If a new column is postponed
+ * there, it is postponed in the history too, because history rows are copies.
  */
 final class HistoryColumns {
   private final Dialect dialect;
@@ -134,8 +134,8 @@ final class HistoryColumns {
     if (isNew) {
       adding.run();
     } else {
-      // Run it at once. A start opens histories too, and could not recover from the late error of a
-      // statement that was held back.
+      // Do not queue the ALTER TABLE. A queued statement's error fails the whole transaction, and
+      // that of a pipeline's start is not repeated.
       StatementQueue.of(connection).alone(adding);
     }
   }

@@ -45,7 +45,7 @@ public final class HistoryTable implements RelatedRows {
 
   private final Connection connection;
   private final Dialect dialect;
-  private final TableShape held;
+  private final TableShape source;
   private final ColumnCatalog catalog;
   private final String name;
   private final HistoryColumns fields;
@@ -53,35 +53,35 @@ public final class HistoryTable implements RelatedRows {
   /** Whether the history is new, or was switched off for a time. */
   private final boolean isBehind;
 
-  /** Columns of the collection's table. {@code copies} has their names in the history. */
-  private final List<String> copied = new ArrayList<>();
+  /** Columns of the collection's table. {@code historyColumns} has their names in the history. */
+  private final List<String> sourceColumns = new ArrayList<>();
 
-  private final List<String> copies = new ArrayList<>();
+  private final List<String> historyColumns = new ArrayList<>();
 
   /** Creates the table if it does not exist. {@link #catchUp} or {@link #replaced} must follow. */
   HistoryTable(
-      Connection connection, Dialect dialect, TableShape held, TableNames names, LateColumns late)
+      Connection connection, Dialect dialect, TableShape source, TableNames names, LateColumns late)
       throws SQLException {
     this.connection = connection;
     this.dialect = dialect;
-    this.held = held;
+    this.source = source;
     this.catalog = new ColumnCatalog(dialect, connection);
     RelatedTables related = new RelatedTables(dialect, connection);
-    Optional<RelatedTables.Related> known = related.of(held.name(), RelatedTables.HISTORY);
+    Optional<RelatedTables.Related> known = related.of(source.name(), RelatedTables.HISTORY);
     boolean exists = known.isPresent() && dialect.metadata().exists(connection, known.get().name());
     if (known.isPresent() && !exists) {
       related.remove(known.get());
       catalog.remove(known.get().name());
     }
-    this.name = exists ? known.get().name() : names.unused(wantedName(held.name()));
+    this.name = exists ? known.get().name() : names.unused(wantedName(source.name()));
     if (!exists) {
-      make();
-      related.add(held.name(), RelatedTables.HISTORY, name);
+      createTable();
+      related.add(source.name(), RelatedTables.HISTORY, name);
     }
     copy("id", "id");
     copy("document", "document");
     copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
-    this.fields = new HistoryColumns(dialect, connection, late, held, name);
+    this.fields = new HistoryColumns(dialect, connection, late, source, name);
     fields.open(!exists).forEach(this::copy);
     dialect.ddl().ensureReplicaIdentity(connection, name, !exists);
     this.isBehind = !exists || !known.get().isCurrent();
@@ -94,14 +94,14 @@ public final class HistoryTable implements RelatedRows {
     return table + "_history";
   }
 
-  private void make() throws SQLException {
+  private void createTable() throws SQLException {
     Queries.enqueue(
         connection,
         "CREATE TABLE %s (id %s NOT NULL, document %s, %s %s, %s %s, %s %s)"
             .formatted(
                 quoted(),
-                dialect.metadata().declaredType(connection, held.name(), "id"),
-                held.columns().documentType(),
+                dialect.metadata().declaredType(connection, source.name(), "id"),
+                source.columns().documentType(),
                 TableShape.MISMATCHES,
                 dialect.columnValues().mismatchesType(),
                 FROM,
@@ -110,12 +110,12 @@ public final class HistoryTable implements RelatedRows {
                 dialect.ddl().timestampType()));
     Queries.enqueue(connection, dialect.ddl().createIndexSql(connection, name, List.of("id", TO)));
     catalog.remove(name);
-    new PrivateNotes(dialect, connection).copy(held.name(), name);
+    new PrivateNotes(dialect, connection).copy(source.name(), name);
   }
 
   private void copy(String from, String to) {
-    copied.add(dialect.quotedColumn(from));
-    copies.add(dialect.quotedColumn(to));
+    sourceColumns.add(dialect.quotedColumn(from));
+    historyColumns.add(dialect.quotedColumn(to));
   }
 
   public static String freeColumn(Dialect dialect, String wanted, List<String> taken) {
@@ -135,12 +135,12 @@ public final class HistoryTable implements RelatedRows {
   }
 
   private String table() {
-    return dialect.quoted(held.name());
+    return dialect.quoted(source.name());
   }
 
   /** Returns the SQL condition for a row that is not marked as deleted. */
   private String alive() {
-    return held.columns().marking() ? "held.deleted_at IS NULL" : "held.id IS NOT NULL";
+    return source.columns().marking() ? "held.deleted_at IS NULL" : "held.id IS NOT NULL";
   }
 
   /** Returns an expression for {@code valid_to} that is never earlier than {@code valid_from}. */
@@ -170,15 +170,15 @@ public final class HistoryTable implements RelatedRows {
     """
         .formatted(
             quoted(),
-            String.join(", ", copies),
-            String.join(", ", copied),
+            String.join(", ", historyColumns),
+            String.join(", ", sourceColumns),
             table(),
             table(),
             dialect
                 .dml()
                 .areSame(
-                    copied.stream().map(it -> "held." + it).toList(),
-                    copies.stream().map(it -> "past." + it).toList()));
+                    sourceColumns.stream().map(it -> "held." + it).toList(),
+                    historyColumns.stream().map(it -> "past." + it).toList()));
   }
 
   /**
@@ -195,8 +195,8 @@ public final class HistoryTable implements RelatedRows {
     """
         .formatted(
             quoted(),
-            String.join(", ", copies),
-            String.join(", ", copied),
+            String.join(", ", historyColumns),
+            String.join(", ", sourceColumns),
             dialect.dml().laterOf(time, lastEnd),
             table(),
             alive(),
@@ -230,7 +230,7 @@ public final class HistoryTable implements RelatedRows {
         .alone(() -> {
           ranges(name).execute(endingGone(lastChange, ROW_BY_ROW));
           ranges(name).execute(ending(CHANGED, ROW_BY_ROW));
-          ranges(held.name()).execute(beginning(CHANGED, ROW_BY_ROW));
+          ranges(source.name()).execute(beginning(CHANGED, ROW_BY_ROW));
         });
   }
 
@@ -269,7 +269,7 @@ public final class HistoryTable implements RelatedRows {
     // The states begin at the rename, because the rows had another collection's name before.
     String arrival = dialect.dml().laterOf(CHANGED, dialect.columnValues().time());
     atTime(name, ending(arrival, ROW_BY_ROW), version);
-    atTime(held.name(), beginning(arrival, ROW_BY_ROW), version);
+    atTime(source.name(), beginning(arrival, ROW_BY_ROW), version);
   }
 
   /** Ends all current states, and keeps the history table. */
@@ -292,6 +292,6 @@ public final class HistoryTable implements RelatedRows {
 
   @Override
   public void close() {
-    // Has no statement open.
+    // Nothing to close: no statement stays open.
   }
 }

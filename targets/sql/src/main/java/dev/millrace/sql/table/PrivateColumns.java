@@ -106,8 +106,8 @@ public final class PrivateColumns {
       List<String> hidden = hiddenIn(prefix, column);
       if (present.contains(column.name())
           && !entry.privatePaths().orElse(List.of()).containsAll(hidden)) {
-        // Only warn: the text may already be a hash or a mask, of which these rows have the only
-        // copy.
+        // It is unknown whether the column has clear values or hashes. Emptying it could destroy
+        // the only copy of the hashes, so only warn.
         if (entry.privatePaths().isEmpty() && column.type().accepts(ColumnType.TEXT)) {
           unknown.add(column);
           continue;

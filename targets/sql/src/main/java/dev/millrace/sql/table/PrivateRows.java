@@ -163,7 +163,7 @@ public final class PrivateRows {
         Namespace present = owners.get(each.table());
         Optional<Namespace> owner =
             present == null ? former.ownerOf(each.table()) : Optional.of(present);
-        // Without a known owner, the table most likely had the name of its collection.
+        // If the history's collection was not recorded, assume that the table was named after it.
         review(
             owner.orElseGet(() -> new Namespace("*", each.table())),
             each.name(),

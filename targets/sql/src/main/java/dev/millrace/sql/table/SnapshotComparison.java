@@ -67,7 +67,7 @@ final class SnapshotComparison {
     rows.forEach((id, row) -> {
       if (row instanceof Row.Put put && unchanged.contains(id)) {
         unchangedByVersion.computeIfAbsent(put.version(), any -> new ArrayList<>()).add(id);
-        // A snapshot counts the mismatches of all rows again.
+        // Convert the skipped row anyway, to count its values that do not fit their columns.
         writer.values().of(put.fields().cells());
       } else {
         changed.put(id, row);

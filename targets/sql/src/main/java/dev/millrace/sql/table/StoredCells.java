@@ -66,7 +66,7 @@ public final class StoredCells {
               .toList();
       return known.isEmpty() ? null : FieldValues.array(known);
     } catch (JsonParseException | BsonInvalidOperationException e) {
-      // Another program wrote it, and the comparison reports the row.
+      // Another program wrote an invalid value. Keep it, so that verify reports the row.
       return stored;
     }
   }
@@ -89,11 +89,11 @@ public final class StoredCells {
     }
     List<Cell> cells = new ArrayList<>();
     Map<String, ColumnType> types = new HashMap<>();
-    FieldValues.Fitted held = row(dialect, fields.get(), row, at);
-    for (int i = 0; i < held.stored().length; i++) {
+    FieldValues.Fitted values = row(dialect, fields.get(), row, at);
+    for (int i = 0; i < values.stored().length; i++) {
       FieldColumn column = fields.get().get(i);
       types.put(column.field(), column.type());
-      Object stored = held.stored()[i];
+      Object stored = values.stored()[i];
       if (stored != null) {
         cells.add(
             new Cell(
@@ -102,8 +102,8 @@ public final class StoredCells {
                 dialect.columnValues().original(column.type(), stored)));
       }
     }
-    if (held.mismatches() != null) {
-      for (String field : FieldValues.fieldNames(held.mismatches())) {
+    if (values.mismatches() != null) {
+      for (String field : FieldValues.fieldNames(values.mismatches())) {
         cells.add(new Cell(field, types.getOrDefault(field, ColumnType.TEXT), null));
       }
     }

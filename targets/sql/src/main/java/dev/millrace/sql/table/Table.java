@@ -106,7 +106,7 @@ public final class Table implements AutoCloseable {
     for (RelatedRows each : related) {
       each.writing(written);
     }
-    // Discards the counts of a write that failed.
+    // Discard the counts of mismatches that an earlier, failed write has left.
     rows.values().takeMissing();
     Map<String, Row> changed =
         comparison.isPresent() ? comparison.get().withoutUnchanged(written, rows) : written;

@@ -65,7 +65,7 @@ public final class TableRows {
 
   /** Converts a stored row to the change to write, or to null to skip it. */
   @FunctionalInterface
-  private interface Made {
+  private interface RowConverter {
     @Nullable Row of(String version, byte @Nullable [] document, boolean marked, RowFields fields);
   }
 
@@ -102,8 +102,8 @@ public final class TableRows {
                       NO_DOCUMENT,
                       range + " AND " + condition,
                       rows(namespace, oneByOne),
-                      (held, document, marked, fields) ->
-                          new Row.Gone(held.compareTo(version) > 0 ? held : version)));
+                      (stored, document, marked, fields) ->
+                          new Row.Gone(stored.compareTo(version) > 0 ? stored : version)));
     }
   }
 
@@ -154,18 +154,18 @@ public final class TableRows {
 
   /** Whether each field that has a column in both tables has the same type in both. */
   private boolean hasSameTypes(TableShape to) {
-    Map<String, FieldColumn> held = byField();
+    Map<String, FieldColumn> stored = byField();
     return to.fields().orElse(List.of()).stream()
         .allMatch(column -> {
-          FieldColumn from = held.get(column.field());
+          FieldColumn from = stored.get(column.field());
           return from == null || from.type() == column.type();
         });
   }
 
   private Map<String, FieldColumn> byField() {
-    Map<String, FieldColumn> held = new HashMap<>();
-    fields.orElse(List.of()).forEach(column -> held.put(column.field(), column));
-    return held;
+    Map<String, FieldColumn> stored = new HashMap<>();
+    fields.orElse(List.of()).forEach(column -> stored.put(column.field(), column));
+    return stored;
   }
 
   private String copying(TableShape to, String range) {
@@ -183,9 +183,9 @@ public final class TableRows {
       values.append(columns.marking() ? ", deleted_at" : ", NULL");
     }
     if (to.fields().isPresent()) {
-      Map<String, FieldColumn> held = byField();
+      Map<String, FieldColumn> stored = byField();
       for (FieldColumn column : to.fields().get()) {
-        FieldColumn from = held.get(column.field());
+        FieldColumn from = stored.get(column.field());
         copy(column.name(), from == null ? null : from.name(), names, values, sets);
       }
       for (String own : List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES)) {
@@ -248,8 +248,8 @@ public final class TableRows {
     try {
       statements.run();
     } catch (SQLException e) {
-      TableError trouble = dialect.errors().classify(e);
-      if (!trouble.isOfDocument() && trouble != TableError.TIME_LIMIT) {
+      TableError errorKind = dialect.errors().classify(e);
+      if (!errorKind.isOfDocument() && errorKind != TableError.TIME_LIMIT) {
         throw e;
       }
       accepted = false;
@@ -268,12 +268,12 @@ public final class TableRows {
     return rows -> oneByOne.write(new TableStep.Rows(Map.of(namespace, rows), Map.of(), false));
   }
 
-  private void each(String document, String condition, Rows written, Made made)
+  private void each(String document, String condition, Rows written, RowConverter converter)
       throws SQLException {
     String last = null;
     do {
       Map<String, Row> rows = new LinkedHashMap<>();
-      last = page(document, condition, last, rows, made);
+      last = page(document, condition, last, rows, converter);
       if (!rows.isEmpty()) {
         written.write(rows);
       }
@@ -282,7 +282,11 @@ public final class TableRows {
 
   /** Returns the last id of the page; null after the last page. */
   private @Nullable String page(
-      String document, String condition, @Nullable String after, Map<String, Row> rows, Made made)
+      String document,
+      String condition,
+      @Nullable String after,
+      Map<String, Row> rows,
+      RowConverter converter)
       throws SQLException {
     String last = null;
     boolean cells = !document.equals(NO_DOCUMENT);
@@ -305,7 +309,7 @@ public final class TableRows {
         while (row.next()) {
           last = row.getString(1);
           Row next =
-              made.of(
+              converter.of(
                   row.getString(3),
                   row.getBytes(2),
                   row.getString(4) != null,

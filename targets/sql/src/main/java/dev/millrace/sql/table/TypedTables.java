@@ -124,12 +124,13 @@ public final class TypedTables {
   }
 
   /** Creates a collection's table, with columns for the fields of these rows and of a sample. */
-  public void make(Namespace namespace, String table, List<List<Cell>> rows) throws SQLException {
+  public void createTable(Namespace namespace, String table, List<List<Cell>> rows)
+      throws SQLException {
     TableColumns none = TableColumns.none(namespace, table, rules(namespace));
     ColumnPlan plan = planner.plan(none, rows, true);
     List<FieldColumn> columns =
         plan.isEmpty() ? List.of() : columns(namespace, plan.fields(), List.of());
-    make(table, columns);
+    createTable(table, columns);
     indexKey(table, rules(namespace), columns);
     review.added(none, plan, columns);
   }
@@ -146,7 +147,7 @@ public final class TypedTables {
         .columns(fields, declared.of(namespace), taken);
   }
 
-  private void make(String table, List<FieldColumn> columns) throws SQLException {
+  private void createTable(String table, List<FieldColumn> columns) throws SQLException {
     List<String> definitions = new ArrayList<>();
     definitions.add(dialect.ddl().keyColumn());
     columns.forEach(column -> definitions.add(catalog.definition(column)));
@@ -255,7 +256,7 @@ public final class TypedTables {
       review.added(table, plan, List.of());
     } else if (isUnused && table.isEmpty() && late.dropUnused(name)) {
       List<FieldColumn> columns = columns(table.namespace(), plan.fields(), List.of());
-      make(name, columns);
+      createTable(name, columns);
       indexKey(name, table.rules(), columns);
       review.added(table, plan, columns);
     } else {

@@ -18,7 +18,7 @@ class StatementSizeTest {
       pace.passed(1);
     }
 
-    assertThat(pace.most()).isEqualTo(2);
+    assertThat(pace.maxRows()).isEqualTo(2);
   }
 
   @Test
@@ -26,11 +26,11 @@ class StatementSizeTest {
     pace.begins();
     nanos += 300;
     pace.exceeded(1_000);
-    assertThat(pace.most()).isEqualTo(500);
+    assertThat(pace.maxRows()).isEqualTo(500);
     pace.begins();
     nanos += 200;
     pace.passed(500);
-    assertThat(pace.most()).isEqualTo(500);
+    assertThat(pace.maxRows()).isEqualTo(500);
   }
 
   @Test
@@ -41,8 +41,8 @@ class StatementSizeTest {
     pace.begins();
     nanos += 10;
     pace.passed(100);
-    assertThat(pace.most()).isEqualTo(500);
+    assertThat(pace.maxRows()).isEqualTo(500);
     pace.passed(500);
-    assertThat(pace.most()).isEqualTo(1_000);
+    assertThat(pace.maxRows()).isEqualTo(1_000);
   }
 }

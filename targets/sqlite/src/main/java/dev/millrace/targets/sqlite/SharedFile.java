@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * <p>It opens its own connection if no sink is open, or if the sink is busy for too long.
  */
 final class SharedFile implements Database {
-  private static final Duration PATIENCE = Duration.ofSeconds(1);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(1);
   private static final Map<Key, SqliteFile> OF_SINKS = new ConcurrentHashMap<>();
 
   private final Path file;
@@ -52,7 +52,7 @@ final class SharedFile implements Database {
     if (shared == null) {
       return work.apply(own());
     }
-    if (!shared.reserve(PATIENCE)) {
+    if (!shared.reserve(LOCK_TIMEOUT)) {
       // If the file was deleted, a new connection would create an empty one.
       return work.apply(shared.isClosed() || Files.exists(file) ? own() : shared);
     }

@@ -32,7 +32,7 @@ final class SqliteFile implements Database {
   /** How long SQLite waits for a lock. Between two waits, Millrace checks whether it must close. */
   private static final int BUSY_MILLIS = 200;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration LOCK_TIMEOUT = Duration.ofSeconds(10);
 
   /** The size of the page cache. Pages of a large transaction that do not fit are written twice. */
   private static final int CACHE_KIB = 16_384;
@@ -169,7 +169,7 @@ final class SqliteFile implements Database {
    */
   @Override
   public void prepare() {
-    if (!exclusively("opening", () -> patiently(this::useWriteAheadLog))) {
+    if (!exclusively("opening", () -> retryWhileBusy(this::useWriteAheadLog))) {
       LOG.warn(
           "{}: the file system does not support SQLite's write-ahead log, so readers must wait"
               + " while Millrace writes",
@@ -214,7 +214,7 @@ final class SqliteFile implements Database {
   }
 
   private <T> T committed(Work<T> work) throws SQLException {
-    patiently(() -> {
+    retryWhileBusy(() -> {
       execute("BEGIN IMMEDIATE");
       return true;
     });
@@ -230,7 +230,7 @@ final class SqliteFile implements Database {
 
   @Override
   public <T> T read(String doing, Work<T> work) {
-    return exclusively(doing, () -> patiently(() -> rolledBack(work)));
+    return exclusively(doing, () -> retryWhileBusy(() -> rolledBack(work)));
   }
 
   private <T> T rolledBack(Work<T> work) throws SQLException {
@@ -257,11 +257,11 @@ final class SqliteFile implements Database {
   /**
    * Keeps other threads from beginning a transaction until {@link #release}.
    *
-   * @return false if a transaction outlasts {@code patience}, or if the file is closed
+   * @return false if a transaction outlasts {@code timeout}, or if the file is closed
    */
-  boolean reserve(Duration patience) {
+  boolean reserve(Duration timeout) {
     try {
-      if (closed || !inUse.tryLock(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+      if (closed || !inUse.tryLock(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
         return false;
       }
     } catch (InterruptedException e) {
@@ -283,9 +283,9 @@ final class SqliteFile implements Database {
     return closed;
   }
 
-  /** Repeats the step while another connection holds the lock, for up to {@code PATIENCE}. */
-  private <T> T patiently(Step<T> step) throws SQLException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+  /** Repeats the step while another connection holds the lock, for up to {@code LOCK_TIMEOUT}. */
+  private <T> T retryWhileBusy(Step<T> step) throws SQLException {
+    long deadline = System.nanoTime() + LOCK_TIMEOUT.toNanos();
     while (true) {
       try {
         return step.run();

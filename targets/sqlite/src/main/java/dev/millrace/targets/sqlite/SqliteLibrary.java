@@ -40,7 +40,7 @@ final class SqliteLibrary {
 
   /** The folder in the cache that has the library; unpacks it if it is not there yet. */
   static Path unpacked(Path cache) throws IOException {
-    // Machines of several kinds can share a home folder.
+    // The folder's name includes the platform, because different machines can share a home folder.
     String resources = LibraryLoaderUtil.getNativeLibResourcePath();
     String platform = resources.substring(resources.indexOf("/native/")).replace('/', '-');
     Path folder = cache.resolve("sqlite-" + SQLiteJDBCLoader.getVersion() + platform);
@@ -56,7 +56,7 @@ final class SqliteLibrary {
         Files.deleteIfExists(part);
       }
     }
-    // It may be another user's, or on a file system that runs no programs.
+    // The file may belong to another user, or be on a file system that is mounted with noexec.
     if (!Files.isReadable(library) || !Files.isExecutable(library)) {
       throw new AccessDeniedException(library.toString());
     }

@@ -7,7 +7,7 @@ import java.sql.Connection;
 final class SqliteLocks implements SqlLocks {
   @Override
   public void lockSetup(Connection connection) {
-    // Held since the transaction began.
+    // Nothing to do: the transaction has held the write lock since it began.
   }
 
   @Override

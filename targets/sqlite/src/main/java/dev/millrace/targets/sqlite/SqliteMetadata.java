@@ -30,7 +30,7 @@ final class SqliteMetadata implements SqlMetadata {
     try {
       return Queries.any(connection, "SELECT 1 FROM pragma_table_info(?)", name);
     } catch (SQLException e) {
-      // It is a view that refers to a dropped object.
+      // The pragma fails for a view that refers to a dropped object, and such a view exists.
       return true;
     }
   }

@@ -28,7 +28,8 @@ public final class SqlitePositionFile implements PositionFile {
 
   @Override
   public List<Finding> check(Path file, Trial trial) {
-    // The checkpoint's mark describes the data of the real target, which is not in this file.
+    // Leave out the checkpoint: it identifies the target's data, so a trial on this file would
+    // reject it.
     Optional<CheckpointStore.Stored> termOnly =
         trial
             .stored()
@@ -46,7 +47,7 @@ public final class SqlitePositionFile implements PositionFile {
     }
 
     @Override
-    public boolean isThere() {
+    public boolean exists() {
       return Files.exists(file);
     }
 

@@ -31,7 +31,7 @@ final class SqliteRetyping {
 
   private SqliteRetyping() {}
 
-  /** As {@link SqliteDdl#changeColumnTypesSql}. */
+  /** Returns the statements that give these columns their new types. */
   static List<String> statements(
       Connection connection, String table, Map<FieldColumn, ColumnType> columns)
       throws SQLException {

@@ -57,10 +57,10 @@ public record SqliteTarget(Path file, TableOptions tables)
       return List.of(
           Finding.fault("MR-SQLITE-FOLDER", "the folder %s does not exist".formatted(folder)));
     }
-    if (!Files.isWritable(written())) {
+    if (!Files.isWritable(fileOrFolder())) {
       return List.of(
           Finding.fault(
-              "MR-SQLITE-FOLDER", "Millrace has no write access to %s".formatted(written())));
+              "MR-SQLITE-FOLDER", "Millrace has no write access to %s".formatted(fileOrFolder())));
     }
     List<Finding> findings = new ArrayList<>(SqliteCheck.run(this, trial));
     if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
@@ -88,7 +88,7 @@ public record SqliteTarget(Path file, TableOptions tables)
       return Optional.empty();
     }
     try (SqliteFile database = SqliteFile.openToRead(file)) {
-      return ExistingRows.look(database, tables, pipeline);
+      return ExistingRows.check(database, tables, pipeline);
     }
   }
 
@@ -110,11 +110,11 @@ public record SqliteTarget(Path file, TableOptions tables)
 
   @Override
   public Probe probe() {
-    return () -> Files.isWritable(written());
+    return () -> Files.isWritable(fileOrFolder());
   }
 
   /** The file, or its folder if there is no file yet. */
-  private Path written() {
+  private Path fileOrFolder() {
     return Files.exists(file) ? file : folder();
   }
 

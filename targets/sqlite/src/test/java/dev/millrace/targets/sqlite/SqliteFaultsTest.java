@@ -7,11 +7,11 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.ColumnSetup;
-import dev.millrace.sql.database.Database;
-import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.Reading;
 import dev.millrace.sql.SqlCheckpointStore;
 import dev.millrace.sql.SqlSink;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
 import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TransactionalTarget;
@@ -95,8 +95,8 @@ class SqliteFaultsTest extends FaultContractTest {
     }
 
     @Override
-    public boolean isThere() {
-      return place.isThere();
+    public boolean exists() {
+      return place.exists();
     }
 
     @Override

@@ -2,9 +2,9 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.sink.Sink;
-import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.Reading;
+import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
@@ -56,7 +56,7 @@ record SqliteFolder(Path folder) implements FreshDatabase {
   }
 
   @Override
-  public boolean isThere() {
+  public boolean exists() {
     return Files.exists(file());
   }
 

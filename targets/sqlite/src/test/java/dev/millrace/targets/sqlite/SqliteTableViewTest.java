@@ -22,6 +22,6 @@ class SqliteTableViewTest extends TableViewCases {
   void createsNoFile() {
     assertThatThrownBy(() -> place().view(TableOptions.USUAL, "p"))
         .hasMessageStartingWith("MR-VERIFY-NOTHING: ");
-    assertThat(place().isThere()).isFalse();
+    assertThat(place().exists()).isFalse();
   }
 }

@@ -37,7 +37,7 @@ public final class StdoutSink implements Sink {
   private final JsonMode mode;
   private final OutputStream out;
   private final ExecutorService writer = WrittenBeside.thread("millrace-stdout");
-  private Future<?> underWay = CompletableFuture.completedFuture(null);
+  private Future<?> inFlight = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
 
   /** Creates a sink that writes to the process's standard output. */
@@ -66,7 +66,7 @@ public final class StdoutSink implements Sink {
 
   @Override
   public Parcel newParcel() {
-    return new StdoutParcel(mode, this::write);
+    return new StdoutBatch(mode, this::write);
   }
 
   private void write(JsonBuffer lines) {
@@ -75,8 +75,8 @@ public final class StdoutSink implements Sink {
 
   private synchronized Future<?> begin(JsonBuffer lines) {
     refuseIfClosed();
-    underWay = writer.submit(() -> print(lines));
-    return underWay;
+    inFlight = writer.submit(() -> print(lines));
+    return inFlight;
   }
 
   private void print(JsonBuffer lines) {
@@ -86,7 +86,7 @@ public final class StdoutSink implements Sink {
         out.write(lines.array(), 0, lines.size());
         out.flush();
       } catch (IOException e) {
-        throw gone(e);
+        throw readerEnded(e);
       }
     }
   }
@@ -101,7 +101,7 @@ public final class StdoutSink implements Sink {
     return Failure.transientFailure("MR-STDOUT-CLOSED-HERE", "standard output was closed", e);
   }
 
-  private static MillraceException gone(IOException e) {
+  private static MillraceException readerEnded(IOException e) {
     return Failure.fatal(
         "MR-STDOUT-CLOSED",
         "the process that reads Millrace's standard output has ended (%s)"
@@ -116,7 +116,7 @@ public final class StdoutSink implements Sink {
   @Override
   public synchronized void close() {
     closed = true;
-    underWay.cancel(false);
+    inFlight.cancel(false);
     writer.shutdown();
   }
 }

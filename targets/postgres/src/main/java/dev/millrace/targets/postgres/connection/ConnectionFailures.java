@@ -67,28 +67,30 @@ public final class ConnectionFailures {
   }
 
   private static boolean lacksPassword(SQLException e) {
-    return says(e, "The server requested SCRAM-based authentication, but no password was provided.")
-        || says(
+    return hasDriverMessage(
+            e, "The server requested SCRAM-based authentication, but no password was provided.")
+        || hasDriverMessage(
             e,
             "The server requested SCRAM-based authentication, but the password is an empty string.")
-        || says(
+        || hasDriverMessage(
             e,
             "The server requested password-based authentication, but no password was provided by plugin {0}");
   }
 
   private static Optional<String> network(SQLException e) {
-    if (says(e, "The server does not support SSL.")) {
+    if (hasDriverMessage(e, "The server does not support SSL.")) {
       return Optional.of(
           "the URL requires TLS, but the server does not offer it. Set ssl=on on the server, or sslmode=disable in the URL");
     }
-    // A pooler uses the same state for errors of its own, which come with a server's message.
+    // A pooler reports its own errors with the same SQLSTATE, but those include a server message.
     boolean isUnreadable =
-        PostgresFailures.state(e).equals(PROTOCOL_VIOLATION) && PostgresFailures.said(e) == null;
+        PostgresFailures.state(e).equals(PROTOCOL_VIOLATION)
+            && PostgresFailures.serverMessage(e) == null;
     return (isUnreadable ? Optional.of(ConnectionProblem.OTHER_PROTOCOL) : ConnectionProblem.of(e))
         .map(problem -> problem.explain(SERVER));
   }
 
-  private static boolean says(SQLException e, String english) {
+  private static boolean hasDriverMessage(SQLException e, String english) {
     return GT.tr(english, "null").equals(e.getMessage());
   }
 }

@@ -57,7 +57,7 @@ final class DrainingSocket extends Socket {
         }
         isWatched = isWriting;
       } catch (IOException e) {
-        // The write fails too, and reports it.
+        // The socket is broken. The blocked write fails too, and reports the error.
         isWatched = false;
       }
       if (isWatched) {

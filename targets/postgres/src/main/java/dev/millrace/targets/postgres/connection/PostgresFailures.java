@@ -67,16 +67,19 @@ public final class PostgresFailures {
       case LOCK_NOT_AVAILABLE -> TableError.LOCK;
       // A prepared statement that the session behind a pooler already has.
       case "42P05" -> TableError.DATABASE;
-      // The next connection writes fewer tables at once.
+      // Probably a full lock table. Reconnect, because the next connection writes fewer tables at
+      // once.
       case OUT_OF_MEMORY -> TableError.DATABASE;
       // The outcome is unknown, or data is damaged.
       case "40003", "XX001", "XX002" -> TableError.DATABASE;
       case "54000" -> isWraparound(e) ? TableError.PASSING : TableError.DOCUMENT;
       default ->
           switch (state.substring(0, 2)) {
-            // A value, a constraint, a view's check, a size, and what a trigger raises.
+            // An invalid value, a violated constraint or view check, a size limit, or a trigger's
+            // error.
             case "22", "23", "44", "54", "P0" -> TableError.DOCUMENT;
-            // Dependent objects, the schema, a definition or a privilege.
+            // Dependent objects, a missing schema, a missing table or column, or a missing
+            // privilege.
             case "2B", "3F", "42" -> TableError.TABLE;
             // A conflict with another transaction, resources, a snapshot that is too old.
             case "40", "53", "72" -> TableError.PASSING;
@@ -87,8 +90,9 @@ public final class PostgresFailures {
   }
 
   private static boolean isWraparound(SQLException e) {
-    ServerErrorMessage said = said(e);
-    return said != null && WRAPAROUND.matcher(String.valueOf(said.getRoutine())).matches();
+    ServerErrorMessage serverMessage = serverMessage(e);
+    return serverMessage != null
+        && WRAPAROUND.matcher(String.valueOf(serverMessage.getRoutine())).matches();
   }
 
   /**
@@ -96,10 +100,10 @@ public final class PostgresFailures {
    * and, for class 22, in quotes.
    */
   public static String reason(SQLException e) {
-    ServerErrorMessage said = said(e);
-    String message = said == null ? null : said.getMessage();
-    String state = said == null ? null : said.getSQLState();
-    if (said == null || message == null || state == null) {
+    ServerErrorMessage serverMessage = serverMessage(e);
+    String message = serverMessage == null ? null : serverMessage.getMessage();
+    String state = serverMessage == null ? null : serverMessage.getSQLState();
+    if (serverMessage == null || message == null || state == null) {
       return String.valueOf(e.getMessage());
     }
     return switch (state.substring(0, 2)) {
@@ -107,14 +111,14 @@ public final class PostgresFailures {
           TRANSLATION.contains(state) ? message : QUOTED.matcher(message).replaceAll("\"…\"");
       case "23", "44", "54", "P0", "XX" -> message;
       default ->
-          Stream.of(message, said.getDetail(), said.getHint())
+          Stream.of(message, serverMessage.getDetail(), serverMessage.getHint())
               .filter(Objects::nonNull)
               .collect(Collectors.joining(". "));
     };
   }
 
   /** Returns the first server message in the chain of exceptions, which a failed JDBC batch has. */
-  public static @Nullable ServerErrorMessage said(SQLException e) {
+  public static @Nullable ServerErrorMessage serverMessage(SQLException e) {
     for (Throwable each : e) {
       if (each instanceof PSQLException failed && failed.getServerErrorMessage() != null) {
         return failed.getServerErrorMessage();
@@ -188,7 +192,8 @@ public final class PostgresFailures {
     return switch (state.substring(0, 2)) {
       case "22", "23", "44", "P0" ->
           Failure.fatal("MR-POSTGRES-MISFIT", failed + "the table rejected a document" + answer, e);
-      // Connection; transaction rolled back or ended; resources; operator; system.
+      // A connection error, an aborted transaction, a lack of resources, a shutdown, or a system
+      // error.
       case "08", "25", "40", "53", "57", "58" ->
           Failure.transientFailure(
               "MR-POSTGRES-AWAY",

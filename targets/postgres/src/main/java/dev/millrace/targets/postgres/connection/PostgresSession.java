@@ -185,7 +185,10 @@ public final class PostgresSession {
     }
   }
 
-  /** Behind a pooler the process is unknown, so any long statement of the pipeline counts. */
+  /**
+   * Asks {@code pg_stat_activity} whether the session is working. Behind a pooler its process id is
+   * unknown, so any long statement of the pipeline counts.
+   */
   private boolean readActivity(Duration recently) throws SQLException {
     try (Connection other = connectBriefly()) {
       return Queries.any(

@@ -80,7 +80,7 @@ public final class PostgresSslFactory extends WrappedFactory {
         .map(certificate ->
             new Identity(
                 certificate,
-                // The driver's default comes before libpq's.
+                // Try the JDBC driver's default key file first, then libpq's.
                 key.or(() -> existingAtHome("postgresql.pk8"))
                     .orElseGet(() -> atHome("postgresql.key")),
                 Optional.ofNullable(options.getProperty("sslpassword")).map(Secret::new)));

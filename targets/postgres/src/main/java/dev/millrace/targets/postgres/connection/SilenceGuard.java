@@ -29,9 +29,9 @@ public final class SilenceGuard implements AutoCloseable {
     this.database = database;
   }
 
-  /** Starts to watch. A silent transaction is aborted after one to two times {@code patience}. */
-  public void start(Duration patience) {
-    Thread.ofVirtual().name("millrace-postgres-guard").start(() -> watch(patience));
+  /** Starts to watch. A silent transaction is aborted after one to two times {@code timeout}. */
+  public void start(Duration timeout) {
+    Thread.ofVirtual().name("millrace-postgres-guard").start(() -> watch(timeout));
   }
 
   public <T> T during(Supplier<T> transaction) {
@@ -47,15 +47,15 @@ public final class SilenceGuard implements AutoCloseable {
     return hasAborted;
   }
 
-  private void watch(Duration patience) {
+  private void watch(Duration timeout) {
     try {
       for (long before = 0;
-          !hasAborted && !closed.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+          !hasAborted && !closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
           before = phase.get()) {
-        if (before % 2 == 0 || phase.get() != before || session.hadTraffic(patience)) {
+        if (before % 2 == 0 || phase.get() != before || session.hadTraffic(timeout)) {
           continue;
         }
-        if (session.isMakingProgress(patience)) {
+        if (session.isMakingProgress(timeout)) {
           LOG.warn("{}: waiting for a slow statement, which pg_stat_activity shows", database);
         } else if (phase.get() == before) {
           hasAborted = true;

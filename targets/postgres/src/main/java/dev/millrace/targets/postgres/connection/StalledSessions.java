@@ -14,15 +14,19 @@ import org.slf4j.LoggerFactory;
 public final class StalledSessions {
   private static final Logger LOG = LoggerFactory.getLogger(StalledSessions.class);
 
-  /** A condition on {@code pg_stat_activity}. PgBouncer can add the client's address to a name. */
+  /**
+   * Selects the sessions in {@code pg_stat_activity} with this application name. Ignores the
+   * client's address, which PgBouncer can append.
+   */
   static final String SAME_APPLICATION =
       "split_part(application_name, ' - ', 1) = split_part(current_setting('application_name'), ' - ', 1)";
 
   private StalledSessions() {}
 
   /**
-   * Ends only sessions of the same user, which is all that an ordinary user may end. Other programs
-   * can share a name that the URL sets, so such a session must also be writing the state.
+   * Ends stalled sessions of the same database user, which needs no privilege. If the URL sets a
+   * custom application name, other programs may share it, so a session must also be writing {@code
+   * millrace_state}.
    */
   public static void end(Connection connection, Dialect dialect, String database)
       throws SQLException {

@@ -38,7 +38,7 @@ public final class UrlOptions {
           "require_auth", "requireAuth",
           "sslnegotiation", "sslNegotiation");
 
-  /** The driver translates these itself. */
+  /** The options of libpq that the JDBC driver understands under the same names. */
   private static final Set<String> ADDRESS = Set.of("host", "port", "dbname");
 
   /** Options of libpq, with the values that describe what Millrace does anyway. */
@@ -100,7 +100,7 @@ public final class UrlOptions {
       }
     }
     checkTogether();
-    needOfAnotherFactory().ifPresent(this::checkBeside);
+    needOfAnotherFactory().ifPresent(this::checkOtherFactory);
   }
 
   /** Returns the query of the JDBC URL, with its question mark; empty without options. */
@@ -232,7 +232,7 @@ public final class UrlOptions {
    * Reports the options that another SSL factory would ignore. The driver's factory also treats
    * "system" as a file name.
    */
-  private void checkBeside(String need) {
+  private void checkOtherFactory(String need) {
     List<String> lost = new ArrayList<>(PostgresSslFactory.OWN_OPTIONS);
     lost.removeIf(name -> !tls.containsKey(name));
     if (PostgresSslFactory.SYSTEM.equals(tls.getProperty("sslrootcert"))

@@ -100,13 +100,14 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
   @Override
   public boolean dependsOnOtherRows(SQLException e) {
     String state = PostgresFailures.state(e);
-    ServerErrorMessage said = PostgresFailures.said(e);
+    ServerErrorMessage serverMessage = PostgresFailures.serverMessage(e);
     return switch (state) {
       // A violation of NOT NULL.
       case "23502" -> false;
       // A CHECK constraint has a name. Without one, a trigger may have raised the error.
       case "23514" ->
-          said == null || Objects.requireNonNullElse(said.getConstraint(), "").isEmpty();
+          serverMessage == null
+              || Objects.requireNonNullElse(serverMessage.getConstraint(), "").isEmpty();
       default -> state.startsWith("23") || state.startsWith("P0");
     };
   }

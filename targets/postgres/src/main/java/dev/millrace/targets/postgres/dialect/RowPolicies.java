@@ -30,8 +30,8 @@ final class RowPolicies {
   }
 
   /**
-   * A command reaches a row if one permissive policy and all restrictive ones allow it. With a
-   * WHERE clause, it needs the same for SELECT.
+   * Returns a query for the tables whose policies can hide rows. A command reaches all rows if one
+   * permissive policy and all restrictive ones allow that, both for the command and for SELECT.
    */
   private static String limitedSql(String needed) {
     return """
@@ -84,10 +84,10 @@ final class RowPolicies {
 
   /** Whether a policy has rejected a row. The state is that of a missing privilege. */
   static boolean isViolated(SQLException e) {
-    ServerErrorMessage said = PostgresFailures.said(e);
-    return said != null
+    ServerErrorMessage serverMessage = PostgresFailures.serverMessage(e);
+    return serverMessage != null
         && PostgresFailures.state(e).equals("42501")
-        && "ExecWithCheckOptions".equals(said.getRoutine());
+        && "ExecWithCheckOptions".equals(serverMessage.getRoutine());
   }
 
   static String remedy(String quotedTable, String quotedUser) {

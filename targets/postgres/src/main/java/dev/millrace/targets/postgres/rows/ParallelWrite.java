@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParallelWrite {
   /** The minimum size of a share of the rows. A smaller one is not worth a transaction. */
-  private static final int FEWEST_BYTES = 128 << 10;
+  private static final int MIN_BYTES = 128 << 10;
 
   /**
    * How often the waiting main transaction sends a query, because {@code StalledSessions} ends one
@@ -80,7 +80,7 @@ final class ParallelWrite {
 
   /** The main transaction must have written the state, and must hold no statements back. */
   void write(RowColumns rows) throws SQLException {
-    int wanted = (int) Math.min(rows.ids.size(), rows.bytes() / FEWEST_BYTES) - 1;
+    int wanted = (int) Math.min(rows.ids.size(), rows.bytes() / MIN_BYTES) - 1;
     if (wanted < 1) {
       writer.write(main, rows);
       return;
@@ -134,7 +134,8 @@ final class ParallelWrite {
     try {
       return Queries.any(main, "SELECT 1");
     } catch (SQLException e) {
-      // The caller is throwing the error that has failed the transaction.
+      // This state only repeats an earlier error of the transaction, which the caller already
+      // reports.
       return PostgresFailures.state(e).equals(IN_FAILED_TRANSACTION);
     }
   }

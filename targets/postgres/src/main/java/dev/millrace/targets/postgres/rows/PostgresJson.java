@@ -19,15 +19,15 @@ final class PostgresJson {
   private PostgresJson() {}
 
   /** Returns UTF-8 JSON that PostgreSQL accepts; the same array if nothing needs escaping. */
-  static byte[] fitting(byte[] json) {
-    return isAt(json, 0, json.length) ? escaped(json) : json;
+  static byte[] escapeNul(byte[] json) {
+    return containsNulEscape(json, 0, json.length) ? escaped(json) : json;
   }
 
   /**
    * Whether the range contains the six characters of the JSON escape for U+0000. It also matches if
    * their backslash is itself escaped.
    */
-  private static boolean isAt(byte[] json, int from, int to) {
+  private static boolean containsNulEscape(byte[] json, int from, int to) {
     int i = from;
     while (i <= to - NUL.length) {
       // Test the last character first. Most characters rule out six start positions at once.
@@ -82,7 +82,7 @@ final class PostgresJson {
   private static boolean hasNul(byte[] json, int from, int end) {
     for (int at = from; at < end; at++) {
       if (json[at] == '\\') {
-        if (isAt(json, at, Math.min(end, at + NUL.length))) {
+        if (containsNulEscape(json, at, Math.min(end, at + NUL.length))) {
           return true;
         }
         at++;

@@ -136,7 +136,7 @@ public final class PostgresRows implements RowWriter {
       ArrayParameters parameters = new ArrayParameters(connection);
       parameters.addTexts(gone.ids);
       parameters.addTexts(gone.versions);
-      parameters.addTexts(gone.marks);
+      parameters.addTexts(gone.deletedAt);
       Queries.enqueue(connection, delete, parameters.all());
     }
   }
@@ -169,7 +169,7 @@ public final class PostgresRows implements RowWriter {
       parameters.addTexts(rows.versions);
     }
     if (columns.marking()) {
-      parameters.addTexts(rows.marks);
+      parameters.addTexts(rows.deletedAt);
     }
     if (fields.isPresent()) {
       parameters.addFields(fields.get(), rows.fields);
@@ -186,6 +186,6 @@ public final class PostgresRows implements RowWriter {
 
   @Override
   public void close() {
-    // The driver caches the statements.
+    // Nothing to close: the driver caches the prepared statements.
   }
 }

@@ -44,7 +44,7 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   @Override
   public @Nullable Object stored(ColumnType type, Object value) {
     return switch (value) {
-      case byte[] json when type == ColumnType.JSON -> PostgresJson.fitting(json);
+      case byte[] json when type == ColumnType.JSON -> PostgresJson.escapeNul(json);
       case byte[] bytes -> bytes;
       default -> {
         String text = value.toString();

@@ -12,27 +12,27 @@ import org.jspecify.annotations.Nullable;
 final class RowColumns {
   private static final int DIGITS_OF_SECONDS = 8;
 
-  private final boolean binary;
+  private final boolean isJsonb;
   final List<String> ids = new ArrayList<>();
   final List<byte[]> documents = new ArrayList<>();
   final List<String> versions = new ArrayList<>();
-  final List<@Nullable String> marks = new ArrayList<>();
+  final List<@Nullable String> deletedAt = new ArrayList<>();
   final List<FieldValues.Fitted> fields = new ArrayList<>();
   private long bytes;
 
   /**
-   * @param binary whether documents are {@code jsonb}
+   * @param isJsonb whether documents are {@code jsonb}
    */
-  RowColumns(boolean binary) {
-    this.binary = binary;
+  RowColumns(boolean isJsonb) {
+    this.isJsonb = isJsonb;
   }
 
   void add(String id, byte[] document, String version, @Nullable String mark) {
     ids.add(id);
-    documents.add(binary ? PostgresJson.fitting(document) : document);
+    documents.add(isJsonb ? PostgresJson.escapeNul(document) : document);
     bytes += documents.getLast().length;
     versions.add(version);
-    marks.add(mark);
+    deletedAt.add(mark);
   }
 
   private void add(RowColumns from, int row) {
@@ -40,14 +40,14 @@ final class RowColumns {
     documents.add(from.documents.get(row));
     bytes += documents.getLast().length;
     versions.add(from.versions.get(row));
-    marks.add(from.marks.get(row));
+    deletedAt.add(from.deletedAt.get(row));
     fields.add(from.fields.get(row));
   }
 
   void add(String id, String version) {
     ids.add(id);
     versions.add(version);
-    marks.add(RowVersion.instant(version));
+    deletedAt.add(RowVersion.instant(version));
   }
 
   /** The size of the documents. */
@@ -60,7 +60,7 @@ final class RowColumns {
     if (IntStream.range(0, ids.size()).allMatch(test)) {
       return this;
     }
-    RowColumns some = new RowColumns(binary);
+    RowColumns some = new RowColumns(isJsonb);
     for (int row = 0; row < ids.size(); row++) {
       if (test.test(row)) {
         some.add(this, row);
@@ -78,7 +78,7 @@ final class RowColumns {
     long before = 0;
     for (int row = 0; row < ids.size(); row++) {
       if (before * parts >= bytes * all.size()) {
-        all.add(new RowColumns(binary));
+        all.add(new RowColumns(isJsonb));
       }
       all.getLast().add(this, row);
       before += documents.get(row).length;

@@ -32,12 +32,12 @@ final class RowWidth {
   /** Values below this size are compressed only by lz4. */
   private static final int COMPRESSED_FROM = 32;
 
-  /** A value with more different bytes cannot be compressed to {@link #INLINE}. */
+  /** A value with more distinct bytes than this cannot be compressed enough to stay in the row. */
   private static final int FEW_DIFFERENT_BYTES = 12;
 
   private RowWidth() {}
 
-  /** As {@link PostgresValues#columnsWithRoom}. */
+  /** Returns how many of the first columns fit into one row with these values. */
   static int columnsWithRoom(List<FieldColumn> columns, @Nullable Object[] stored) {
     if (stored.length * WIDEST <= ROOM) {
       return stored.length;
@@ -70,7 +70,10 @@ final class RowWidth {
     };
   }
 
-  /** A header, and two bytes for four digits. A fraction or exponent can add to both. */
+  /**
+   * Estimates a numeric: a header, and two bytes for every four digits. A fraction or exponent can
+   * add two bytes.
+   */
   private static int ofNumber(String text) {
     boolean isInteger = text.indexOf('.') < 0 && text.indexOf('E') < 0;
     return Math.min(INLINE, (isInteger ? 3 : 5) + 2 * Math.ceilDiv(text.length(), 4));
@@ -105,7 +108,10 @@ final class RowWidth {
     return WIDEST;
   }
 
-  /** lz4 finds repeats of at least four bytes, so each different group of four costs it a byte. */
+  /**
+   * Whether lz4 may compress a short value enough to stay in the row. Each distinct sequence of
+   * four bytes costs it at least one byte.
+   */
   private static boolean isRepetitive(byte[] value) {
     ByteBuffer bytes = ByteBuffer.wrap(value);
     return IntStream.rangeClosed(0, value.length - Integer.BYTES)

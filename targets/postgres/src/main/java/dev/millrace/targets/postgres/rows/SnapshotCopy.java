@@ -127,7 +127,7 @@ final class SnapshotCopy {
         out.jsonb(rows.documents.get(row));
         out.value(BinaryValues.text(rows.versions.get(row)));
         if (shape.columns().marking()) {
-          add(ColumnType.TIMESTAMP, rows.marks.get(row), out);
+          add(ColumnType.TIMESTAMP, rows.deletedAt.get(row), out);
         }
         if (shape.fields().isPresent()) {
           addFields(

@@ -17,13 +17,19 @@ import java.util.function.IntPredicate;
 
 /** Chooses the fastest way that a table allows for the rows of a snapshot, in each batch. */
 final class SnapshotWriter {
-  /** Below both limits, the additional round trips of COPY cost more than it saves. */
-  private static final int FEWEST_ROWS = 500;
+  /**
+   * COPY is used from this many rows or bytes. For less, its additional round trips cost more than
+   * it saves.
+   */
+  private static final int MIN_ROWS = 500;
 
-  private static final int FEWEST_BYTES = 1 << 20;
+  private static final int MIN_BYTES = 1 << 20;
 
-  /** The limit if upserts could share a round trip with other tables, which COPY cannot. */
-  private static final int FEWEST_ROWS_AMONG_TABLES = 2_000;
+  /**
+   * The higher minimum for COPY in a batch with several tables, whose upserts would share one round
+   * trip.
+   */
+  private static final int MIN_ROWS_AMONG_TABLES = 2_000;
 
   private final Connection main;
   private final Dialect dialect;
@@ -48,7 +54,7 @@ final class SnapshotWriter {
   /** Writes rows, of which any number may come from change events. */
   void write(RowColumns rows) throws SQLException {
     StatementQueue queue = StatementQueue.of(main);
-    int fewest = queue.isShared() ? FEWEST_ROWS_AMONG_TABLES : FEWEST_ROWS;
+    int fewest = queue.isShared() ? MIN_ROWS_AMONG_TABLES : MIN_ROWS;
     boolean isBulk = !PipelinedStatements.isRecording(main) && hasManyOfSnapshot(rows, fewest);
     switch (isBulk ? way() : Way.UPSERTS) {
       case UPSERTS -> upsert.write(main, rows);
@@ -59,7 +65,7 @@ final class SnapshotWriter {
 
   private static boolean hasManyOfSnapshot(RowColumns rows, int fewest) {
     RowColumns read = rows.where(row -> RowVersion.isOfSnapshot(rows.versions.get(row)));
-    return read.ids.size() >= fewest || read.bytes() >= FEWEST_BYTES;
+    return read.ids.size() >= fewest || read.bytes() >= MIN_BYTES;
   }
 
   /**
@@ -107,7 +113,7 @@ final class SnapshotWriter {
     if (!early.ids.isEmpty()) {
       new ParallelWrite(main, dialect, shape, sides(), this::copyOrUpsert).write(early);
     }
-    if (hasManyOfSnapshot(rest, FEWEST_ROWS)) {
+    if (hasManyOfSnapshot(rest, MIN_ROWS)) {
       copyOrUpsert(main, rest);
     } else if (!rest.ids.isEmpty()) {
       upsert.write(main, rest);

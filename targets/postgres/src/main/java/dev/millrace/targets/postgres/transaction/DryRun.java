@@ -60,7 +60,7 @@ public final class DryRun {
   private static final Pattern QUOTED_OR_PARAMETER = Pattern.compile("\"[^\"]*\"|'[^']*'|\\?");
 
   /** Limits the memory of a run. The writes after that are not tried. */
-  private static final int MOST_CHARACTERS = 8 << 20;
+  private static final int MAX_CHARACTERS = 8 << 20;
 
   private DryRun() {}
 
@@ -82,12 +82,15 @@ public final class DryRun {
     return errors;
   }
 
-  /** A write is a list of steps. A step has the index of its statement, and then the parameters. */
+  /**
+   * Encodes the writes as JSON for the DO block. Each write is a list of steps, and each step is an
+   * array of a statement's index and its parameters.
+   */
   private static String job(Connection connection, List<Task> writes) throws SQLException {
     Map<String, Integer> indexes = new LinkedHashMap<>();
     BsonArray all = new BsonArray();
     long characters = 0;
-    for (int i = 0; i < writes.size() && characters < MOST_CHARACTERS; i++) {
+    for (int i = 0; i < writes.size() && characters < MAX_CHARACTERS; i++) {
       BsonArray steps = new BsonArray();
       for (PipelinedStatements.Queued each :
           PipelinedStatements.record(connection, writes.get(i))) {

@@ -14,7 +14,10 @@ public final class LockBudget {
   /** The reduced budgets. Static, because a pipeline connects again after each failure. */
   private static final Map<LockTable, Integer> REDUCED = new ConcurrentHashMap<>();
 
-  /** A reduction does not apply to a lock table of another size. */
+  /**
+   * Identifies a reduced budget. It includes the size, so that enlarging the server's lock table
+   * ends the reduction.
+   */
   private record LockTable(String database, long locks) {}
 
   private final String database;

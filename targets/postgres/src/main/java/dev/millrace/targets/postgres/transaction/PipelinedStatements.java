@@ -29,7 +29,7 @@ import org.postgresql.jdbc.PreferQueryMode;
  */
 public final class PipelinedStatements implements StatementQueue {
   /** The driver's limit for one JDBC statement. */
-  private static final int MOST_PARAMETERS = 65_535;
+  private static final int MAX_PARAMETERS = 65_535;
 
   /**
    * Queued statements are sent after this time. Tasks can wait one after the other for samples from
@@ -173,7 +173,7 @@ public final class PipelinedStatements implements StatementQueue {
   }
 
   private void enqueue(Queued statement) throws SQLException {
-    if (parameterCount + statement.parameters().length > MOST_PARAMETERS || isSilentTooLong()) {
+    if (parameterCount + statement.parameters().length > MAX_PARAMETERS || isSilentTooLong()) {
       send();
     }
     queued.add(statement);
@@ -230,7 +230,7 @@ public final class PipelinedStatements implements StatementQueue {
   public void alone(Task task) throws SQLException {
     send();
     boolean wasHolding = isHolding;
-    // The task may hold statements back itself, and must not give the others a turn then.
+    // Take no turns with other tasks meanwhile, even if this task holds statements back itself.
     Lockstep others = tasks;
     tasks = null;
     List<Queued> recording = recorded;

@@ -27,7 +27,7 @@ public final class SideConnections implements AutoCloseable {
 
   private final String database;
   private final String pipeline;
-  private final int most;
+  private final int maxConnections;
   private final Supplier<SideDatabase> opener;
   private final Set<SideConnection> all = new HashSet<>();
   private final Queue<SideConnection> idle = new ArrayDeque<>();
@@ -40,10 +40,10 @@ public final class SideConnections implements AutoCloseable {
   private volatile EarlyWrites permitted = EarlyWrites.NONE;
 
   public SideConnections(
-      String database, String pipeline, int most, Supplier<SideDatabase> opener) {
+      String database, String pipeline, int maxConnections, Supplier<SideDatabase> opener) {
     this.database = database;
     this.pipeline = pipeline;
-    this.most = most;
+    this.maxConnections = maxConnections;
     this.opener = opener;
   }
 
@@ -53,7 +53,7 @@ public final class SideConnections implements AutoCloseable {
 
   /** The rows of the open batch that these connections may write. */
   public EarlyWrites permitted() {
-    return most == 0 ? EarlyWrites.NONE : permitted;
+    return maxConnections == 0 ? EarlyWrites.NONE : permitted;
   }
 
   public void permit(EarlyWrites rows) {
@@ -67,8 +67,8 @@ public final class SideConnections implements AutoCloseable {
 
   private synchronized List<SideConnection> take(int wanted, int spare) {
     usedAtNanos = System.nanoTime();
-    int allowed = isClosed ? 0 : Math.clamp(all.size() + spare, 0, most);
-    if (allowed < most) {
+    int allowed = isClosed ? 0 : Math.clamp(all.size() + spare, 0, maxConnections);
+    if (allowed < maxConnections) {
       reportFewer("the server, the database or the role is near its limit of connections");
     }
     while (all.size() > allowed && !idle.isEmpty()) {
@@ -92,7 +92,10 @@ public final class SideConnections implements AutoCloseable {
     }
     if (hasWritten && !hasReportedUse) {
       hasReportedUse = true;
-      LOG.info("{}: writing the snapshot over several connections, up to {}", database, most + 1);
+      LOG.info(
+          "{}: writing the snapshot over several connections, up to {}",
+          database,
+          maxConnections + 1);
     }
   }
 

@@ -28,12 +28,12 @@ class PostgresJsonTest {
       String kept = "\"" + text + "\"";
       String expected =
           hasNul ? "{\"$escaped\": \"" + text.toString().replace("\\", "\\\\") + "\"}" : kept;
-      assertThat(fitting("{\"a\": " + kept + "}")).isEqualTo("{\"a\": " + expected + "}");
+      assertThat(escapeNul("{\"a\": " + kept + "}")).isEqualTo("{\"a\": " + expected + "}");
     }
   }
 
-  private static String fitting(String json) {
+  private static String escapeNul(String json) {
     return new String(
-        PostgresJson.fitting(json.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8);
+        PostgresJson.escapeNul(json.getBytes(StandardCharsets.UTF_8)), StandardCharsets.UTF_8);
   }
 }

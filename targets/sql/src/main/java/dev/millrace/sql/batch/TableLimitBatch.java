@@ -14,23 +14,23 @@ import java.util.Set;
  * A batch that is also full when it writes to many tables, because its transaction holds locks for
  * each. A transaction of the source still stays whole.
  */
-public final class TableLimitParcel implements Parcel {
-  private final Parcel parcel;
+public final class TableLimitBatch implements Parcel {
+  private final Parcel batch;
   private final ColumnRules rules;
-  private final int mostTables;
+  private final int maxTables;
   private final Set<Namespace> counted = new HashSet<>();
   private int tables;
   private int collections;
 
-  public TableLimitParcel(Parcel parcel, ColumnRules rules, int mostTables) {
-    this.parcel = parcel;
+  public TableLimitBatch(Parcel batch, ColumnRules rules, int maxTables) {
+    this.batch = batch;
     this.rules = rules;
-    this.mostTables = mostTables;
+    this.maxTables = maxTables;
   }
 
   @Override
   public void add(Change change) {
-    parcel.add(change);
+    batch.add(change);
     if (change instanceof Change.Committed) {
       return;
     }
@@ -39,7 +39,7 @@ public final class TableLimitParcel implements Parcel {
       count(renamed.to());
     }
     if (change instanceof Change.Renamed || change instanceof Change.Dropped) {
-      // The next table of this name has locks of its own.
+      // If the collection is created again in this batch, its new table needs more locks.
       counted.remove(change.namespace());
     }
   }
@@ -55,26 +55,26 @@ public final class TableLimitParcel implements Parcel {
   @Override
   public boolean isFull() {
     // More changes of a single collection need no more locks.
-    return (collections > 1 && tables >= mostTables) || parcel.isFull();
+    return (collections > 1 && tables >= maxTables) || batch.isFull();
   }
 
   @Override
   public int changes() {
-    return parcel.changes();
+    return batch.changes();
   }
 
   @Override
   public long bytes() {
-    return parcel.bytes();
+    return batch.bytes();
   }
 
   @Override
   public int room() {
-    return parcel.room();
+    return batch.room();
   }
 
   @Override
   public Delivery send(Checkpoint through) {
-    return parcel.send(through);
+    return batch.send(through);
   }
 }

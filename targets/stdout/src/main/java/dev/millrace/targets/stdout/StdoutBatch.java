@@ -14,7 +14,7 @@ import dev.millrace.sink.Parcel;
 import java.util.function.Consumer;
 
 /** A batch for standard output: collects changes as lines of JSON. */
-final class StdoutParcel implements Parcel {
+final class StdoutBatch implements Parcel {
   private static final int FIRST_BYTES = 64 << 10;
   private static final int FULL_BYTES = 1 << 20;
 
@@ -26,7 +26,7 @@ final class StdoutParcel implements Parcel {
   /**
    * @param writing writes the lines, and returns when the operating system has accepted them
    */
-  StdoutParcel(JsonMode mode, Consumer<JsonBuffer> writing) {
+  StdoutBatch(JsonMode mode, Consumer<JsonBuffer> writing) {
     this.mode = mode;
     this.writing = writing;
   }

@@ -33,12 +33,12 @@ import java.util.stream.Collectors;
  * Applies the steps of a batch in the open transaction, in an order that suits foreign keys: it
  * writes parents before their children, and then deletes children before their parents.
  */
-public final class ParcelTransaction {
+public final class BatchTransaction {
   private final Parts parts;
   private final Catalog tables;
   private final Connection connection;
   private final Checkpoint through;
-  private final Care care;
+  private final Savepoints savepoints;
   private final WaitingRows waiting;
   private final CollectionJobs jobs;
   private final CascadeWatch cascades;
@@ -54,60 +54,60 @@ public final class ParcelTransaction {
       Database database,
       Catalog tables,
       RowSteps rows,
-      DeadLetters letters,
+      DeadLetters deadLetters,
       CommitTable commits,
       SuspendedTables suspended,
       Recovery recovery) {}
 
   /** Which writes get a savepoint. */
-  enum Care {
-    NOTHING,
-    EACH_TABLE
+  enum Savepoints {
+    NONE,
+    PER_TABLE
   }
 
   /** A table has rolled back the whole transaction, for example with a trigger. */
-  static final class Ended extends RuntimeException {
+  static final class RolledBackByTable extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private final transient Map<Namespace, String> because = new HashMap<>();
+    private final transient Map<Namespace, String> reasons = new HashMap<>();
 
-    Ended(Set<Namespace> names, Exception failure, SQLException cause) {
+    RolledBackByTable(Set<Namespace> names, Exception failure, SQLException cause) {
       super(cause);
-      names.forEach(name -> because.put(name, String.valueOf(failure.getMessage())));
+      names.forEach(name -> reasons.put(name, String.valueOf(failure.getMessage())));
     }
 
-    Map<Namespace, String> because() {
-      return because;
+    Map<Namespace, String> reasons() {
+      return reasons;
     }
   }
 
   /**
    * @param through the checkpoint that this transaction stores
-   * @param unsafe collections that are suspended without trying, each with the reason
+   * @param toSuspend collections that are suspended without trying, each with the reason
    */
-  ParcelTransaction(
+  BatchTransaction(
       Parts parts,
       Connection connection,
       Checkpoint through,
-      Care care,
-      Map<Namespace, String> unsafe) {
+      Savepoints savepoints,
+      Map<Namespace, String> toSuspend) {
     this.parts = parts;
     this.connection = connection;
     this.tables = parts.tables();
     this.through = through;
-    this.care = care;
+    this.savepoints = savepoints;
     this.waiting = parts.rows().newWaitingRows(connection, tables);
-    this.cascades = new CascadeWatch(dialect(), connection, tables, parts.letters());
-    this.jobs = new CollectionJobs(parts, connection, through, care, unsafe, waiting);
+    this.cascades = new CascadeWatch(dialect(), connection, tables, parts.deadLetters());
+    this.jobs = new CollectionJobs(parts, connection, through, savepoints, toSuspend, waiting);
   }
 
   /** Classifies an error. It is {@link TableError#DATABASE} if no collection was being written. */
-  TableError trouble(Exception failure) {
-    return jobs.isWriting() || isChecking ? ofPart(failure) : TableError.DATABASE;
+  TableError classify(Exception failure) {
+    return jobs.isWriting() || isChecking ? classifyTableError(failure) : TableError.DATABASE;
   }
 
   /** Classifies an error that may have come from the statements of a collection. */
-  TableError ofPart(Exception failure) {
-    return jobs.ofPart(failure);
+  TableError classifyTableError(Exception failure) {
+    return jobs.classifyTableError(failure);
   }
 
   private Dialect dialect() {
@@ -115,12 +115,13 @@ public final class ParcelTransaction {
   }
 
   void apply(List<TableStep> steps) throws SQLException {
-    if (care == Care.EACH_TABLE) {
+    if (savepoints == Savepoints.PER_TABLE) {
       Queries.execute(connection, dialect().locks().shortTimeoutSql());
       // Check constraints at once, so that an error occurs under the savepoint of its cause.
       Queries.execute(connection, dialect().constraints().checkSql());
     }
-    // The engine withdraws the commit point too, but other changes may come before that.
+    // The tables are inconsistent during a snapshot. Record that first, because other changes may
+    // precede the engine's own announcement.
     if (through.copy().isAnyPending()) {
       parts.commits().withdraw(connection, "a snapshot is not complete");
     }
@@ -134,11 +135,11 @@ public final class ParcelTransaction {
       keys().reachedByDeletes(damaged).forEach(child -> restore(child, damaged));
     }
     for (CommitPoint point : points) {
-      parts.commits().write(connection, point, parts.letters().recount(connection));
+      parts.commits().write(connection, point, parts.deadLetters().recount(connection));
     }
     parts.suspended().addIncomplete(connection, tables.incomplete(), through);
     parts.suspended().saveIn(connection);
-    parts.letters().prepareCommit(connection);
+    parts.deadLetters().prepareCommit(connection);
     if (isAnySuspended()) {
       parts.commits().withdraw(connection, "a collection is suspended");
     }
@@ -172,7 +173,7 @@ public final class ParcelTransaction {
    * new key may have caused the error.
    */
   private ForeignKeys keys() throws SQLException {
-    return care == Care.EACH_TABLE ? currentKeys() : tables.foreignKeys().known();
+    return savepoints == Savepoints.PER_TABLE ? currentKeys() : tables.foreignKeys().known();
   }
 
   private ForeignKeys currentKeys() throws SQLException {
@@ -185,8 +186,8 @@ public final class ParcelTransaction {
 
   private void write(List<CollectionRows> step) throws SQLException {
     if (step.stream().anyMatch(it -> jobs.hasRowsOf(it.collection()))) {
-      // A collection's next rows must not overtake queued rows of other tables, which may refer to
-      // its earlier ones.
+      // Write the queued rows first. They may have foreign keys to rows that this step changes
+      // again.
       jobs.finish();
     }
     replaceWaitingRows(step);
@@ -234,7 +235,7 @@ public final class ParcelTransaction {
                     tables,
                     rows,
                     waiting,
-                    StatementQueue.of(connection).isHolding() ? Care.NOTHING : care));
+                    StatementQueue.of(connection).isHolding() ? Savepoints.NONE : savepoints));
   }
 
   private void addDeletes(CollectionRows deletes) throws SQLException {
@@ -305,7 +306,7 @@ public final class ParcelTransaction {
         () -> {
           waiting.settle(row -> row.collection().equals(name));
           if (!sweep.keepsRows()) {
-            parts.letters().swept(connection, name, sweep.version());
+            parts.deadLetters().swept(connection, name, sweep.version());
             tables.rowSecurity().noteRemoval(name);
           }
           tables.sweeps().sweep(sweep, this::oneByOne);
@@ -325,7 +326,7 @@ public final class ParcelTransaction {
           tables.rowSecurity().noteDrop(to);
           tables.rowSecurity().noteMove(from);
           tables.rowSecurity().verify();
-          parts.letters().renamed(connection, from, to);
+          parts.deadLetters().renamed(connection, from, to);
           if (keys.isReferenced(to)) {
             tables.dropsAndRenames().refillReferenced(rename, isSnapshotDue, this::oneByOne);
           } else {
@@ -356,7 +357,7 @@ public final class ParcelTransaction {
         () -> {
           tables.rowSecurity().noteDrop(name);
           tables.rowSecurity().verify();
-          parts.letters().dropped(connection, name);
+          parts.deadLetters().dropped(connection, name);
           tables.dropsAndRenames().drop(name, version, this::oneByOne);
           parts.suspended().end(name);
           if (tables.dropsAndRenames().deletesRows()) {

@@ -26,7 +26,7 @@ import java.util.Optional;
  *
  * @param path the array that the child table stores
  */
-record ShownItems(
+record ChildTableView(
     String path, String table, List<FieldColumn> columns, FieldValues values, Dialect dialect) {
   /** The index of the first field column in a result, after the parent's id and the position. */
   private static final int FIRST_FIELD = 3;
@@ -39,9 +39,9 @@ record ShownItems(
   record Element(String position, FieldValues.Fitted cells) {}
 
   /** Returns a reader for each existing child table that the pipeline updates. */
-  static List<ShownItems> of(Connection connection, Dialect dialect, FieldRules rules, String table)
-      throws SQLException {
-    List<ShownItems> all = new ArrayList<>();
+  static List<ChildTableView> of(
+      Connection connection, Dialect dialect, FieldRules rules, String table) throws SQLException {
+    List<ChildTableView> all = new ArrayList<>();
     for (String path : rules.childTables()) {
       Optional<RelatedTables.Related> child =
           new RelatedTables(dialect, connection).of(table, path);
@@ -51,7 +51,7 @@ record ShownItems(
         String name = child.get().name();
         List<FieldColumn> columns = new ColumnCatalog(dialect, connection).presentWithMaps(name);
         all.add(
-            new ShownItems(
+            new ChildTableView(
                 path, name, columns, new FieldValues(dialect.columnValues(), columns), dialect));
       }
     }
@@ -59,7 +59,7 @@ record ShownItems(
   }
 
   /** Whether the other is the same child table, perhaps with more columns. */
-  boolean isPartOf(ShownItems other) {
+  boolean isPartOf(ChildTableView other) {
     return path.equals(other.path)
         && table.equals(other.table)
         && other.columns.containsAll(columns);

@@ -8,15 +8,15 @@ import java.util.function.ToIntFunction;
  * fields in the same order, and {@link dev.millrace.table.CellReader} reuses the string of each
  * name. So a comparison of references replaces a map lookup. Not thread-safe.
  */
-final class FieldMemory {
-  private static final int MOST = 512;
+final class FieldLookupCache {
+  private static final int MAX_FIELDS = 512;
 
-  private final ToIntFunction<String> question;
-  private final String[] fields = new String[MOST];
-  private final int[] answers = new int[MOST];
+  private final ToIntFunction<String> lookup;
+  private final String[] fields = new String[MAX_FIELDS];
+  private final int[] results = new int[MAX_FIELDS];
 
-  FieldMemory(ToIntFunction<String> question) {
-    this.question = question;
+  FieldLookupCache(ToIntFunction<String> lookup) {
+    this.lookup = lookup;
   }
 
   /**
@@ -27,13 +27,13 @@ final class FieldMemory {
   @SuppressWarnings("ReferenceEquality") // an equal but distinct string is only a cache miss
   int of(Cell cell, int at) {
     String field = cell.field();
-    if (at >= MOST) {
-      return question.applyAsInt(field);
+    if (at >= MAX_FIELDS) {
+      return lookup.applyAsInt(field);
     }
     if (fields[at] != field) {
-      answers[at] = question.applyAsInt(field);
+      results[at] = lookup.applyAsInt(field);
       fields[at] = field;
     }
-    return answers[at];
+    return results[at];
   }
 }
