@@ -29,7 +29,9 @@ import org.jspecify.annotations.Nullable;
  */
 final class ParallelScan implements AutoCloseable {
   private static final int MOST_ROWS = 2_000;
-  private static final long PAGE_BYTES = 3L << 19;
+
+  /** The driver pools buffers in powers of two. A reply of this size fits into one of 1 MiB. */
+  private static final long PAGE_BYTES = 960L << 10;
 
   /** The size of a document if the user may not read statistics. */
   private static final long ASSUMED_BYTES = 64 << 10;

@@ -56,6 +56,14 @@ class LauncherTest {
   }
 
   @ParameterizedTest
+  @CsvSource({"-Dother=1, 3", "-XX:SurvivorRatio=5, 5", "-Xmx64m, 8", "-XX:+UseG1GC, 8"})
+  void verifyGetsLargerSurvivorSpacesUnlessTheUserShapesTheHeap(String given, String ratio)
+      throws Exception {
+    assertThat(option("SurvivorRatio", "verify", Map.of("JAVA_TOOL_OPTIONS", given)))
+        .isEqualTo(ratio);
+  }
+
+  @ParameterizedTest
   @ValueSource(strings = {"@", "-XX:VMOptionsFile="})
   void aFileOfOptionsChoosesTheCollector(String prefix) throws Exception {
     Path file = Files.writeString(folder.resolve("options"), "-Xmx64m\r\n-XX:+UseG1GC\r\n");
