@@ -21,7 +21,7 @@ public final class DocumentKey {
    * @return empty if neither gives the {@code _id}
    */
   public static Optional<BsonValue> of(String id, @Nullable String document) {
-    return ofId(id).or(() -> ofDocument(document)).filter(key -> RowKey.isOf(key, id));
+    return ofId(id).or(() -> ofDocument(document).filter(key -> RowKey.isOf(key, id)));
   }
 
   private static Optional<BsonValue> ofId(String id) {

@@ -74,25 +74,43 @@ final class JsonFingerprint {
 
   private long string() {
     long hash = mix('"');
-    boolean isEscaped = false;
-    while (at < end) {
-      byte next = json[at++];
-      if (next == '"' && !isEscaped) {
+    while (true) {
+      hash = addPlainBytes(hash);
+      if (at == end) {
+        isInvalid = true;
+        return 0;
+      }
+      if (json[at++] == '"') {
         return mix(hash);
       }
-      isEscaped = next == '\\' && !isEscaped;
-      int character = isEscaped ? escapedBeyondAscii() : NONE;
-      if (character == NONE) {
-        hash = (hash ^ next) * FNV_PRIME;
-        continue;
-      }
-      isEscaped = false;
-      for (byte each : Character.toString(character).getBytes(StandardCharsets.UTF_8)) {
-        hash = (hash ^ each) * FNV_PRIME;
-      }
+      hash = addEscape(hash);
     }
-    isInvalid = true;
-    return 0;
+  }
+
+  /** Consumes the bytes before the next quote or backslash. */
+  private long addPlainBytes(long hash) {
+    int next = at;
+    for (; next < end && json[next] != '"' && json[next] != '\\'; next++) {
+      hash = add(hash, json[next]);
+    }
+    at = next;
+    return hash;
+  }
+
+  /** Consumes what follows a backslash. */
+  private long addEscape(long hash) {
+    int character = escapedBeyondAscii();
+    if (character == NONE) {
+      return at == end ? hash : add(add(hash, (byte) '\\'), json[at++]);
+    }
+    for (byte each : Character.toString(character).getBytes(StandardCharsets.UTF_8)) {
+      hash = add(hash, each);
+    }
+    return hash;
+  }
+
+  private static long add(long hash, byte next) {
+    return (hash ^ next) * FNV_PRIME;
   }
 
   /** After a backslash: consumes and returns a character that PostgreSQL shows unescaped. */
@@ -127,7 +145,7 @@ final class JsonFingerprint {
   private long literal() {
     long hash = mix('0');
     for (; at < end && !endsLiteral(json[at]); at++) {
-      hash = (hash ^ json[at]) * FNV_PRIME;
+      hash = add(hash, json[at]);
     }
     return mix(hash);
   }

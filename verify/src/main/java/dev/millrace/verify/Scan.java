@@ -67,8 +67,8 @@ final class Scan {
 
   private Set<String> compare(List<Row> rows, TableView tables) {
     DocumentComparer documents = new DocumentComparer(tables);
-    Map<String, Row> wanted = new LinkedHashMap<>();
-    Map<String, RawValue> contents = new HashMap<>();
+    Map<String, Row> wanted = LinkedHashMap.newLinkedHashMap(rows.size());
+    Map<String, RawValue> contents = HashMap.newHashMap(rows.size());
     for (Row row : rows) {
       String key = tables.key(row.id());
       wanted.put(key, row);
@@ -78,7 +78,7 @@ final class Scan {
       wanted.remove(key);
       pair(key);
     }
-    Map<String, Boolean> same = new LinkedHashMap<>();
+    Map<String, Boolean> same = HashMap.newHashMap(wanted.size());
     tables.rows(
         namespace,
         wanted.keySet(),
