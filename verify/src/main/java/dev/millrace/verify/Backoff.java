@@ -12,8 +12,8 @@ final class Backoff {
   private final long until;
   private long pause = FIRST_PAUSE;
 
-  Backoff(Duration most) {
-    this.until = System.nanoTime() + most.toNanos();
+  Backoff(Duration limit) {
+    this.until = System.nanoTime() + limit.toNanos();
   }
 
   /** Also true for an interrupted thread, which cannot pause. */

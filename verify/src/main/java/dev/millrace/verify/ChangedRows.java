@@ -23,7 +23,7 @@ import java.util.Set;
  */
 final class ChangedRows {
   /** The maximum number of change times that are kept per document. */
-  private static final int MOST_TIMES = 100;
+  private static final int MAX_TIMES = 100;
 
   private static final long POLL_MILLIS = 50;
 
@@ -86,7 +86,7 @@ final class ChangedRows {
         if (differs != null) {
           List<Long> times = rows.computeIfAbsent(row, any -> new ArrayList<>());
           long time = change.event().clusterTime();
-          if (times.size() < MOST_TIMES && !ClusterTime.isAfter(differs.since(), time)) {
+          if (times.size() < MAX_TIMES && !ClusterTime.isAfter(differs.since(), time)) {
             times.add(time);
           }
         }

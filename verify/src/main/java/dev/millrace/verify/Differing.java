@@ -12,7 +12,7 @@ import org.bson.BsonValue;
  * @param obstacle empty if a repair helps
  */
 public record Differing(Difference how, BsonValue id, Optional<Obstacle> obstacle) {
-  private static final int MOST_ADVICE = 20;
+  private static final int MAX_ADVICE = 20;
 
   /** The sentence that tells how many of the differing rows a command or the audit repairs. */
   public static String repair(String subject, long repairable, long all) {
@@ -27,7 +27,7 @@ public record Differing(Difference how, BsonValue id, Optional<Obstacle> obstacl
         .flatMap(it -> it.obstacle().stream())
         .map(Obstacle::advice)
         .distinct()
-        .limit(MOST_ADVICE)
+        .limit(MAX_ADVICE)
         .toList();
   }
 }

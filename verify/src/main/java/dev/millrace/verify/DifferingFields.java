@@ -22,9 +22,9 @@ final class DifferingFields {
   private static final int ROWS_AT_ONCE = 20;
 
   /** A document can have a million fields. If it has more than these, none is named. */
-  private static final int MOST_FIELDS = 5_000;
+  private static final int MAX_FIELDS = 5_000;
 
-  private static final int MOST_NAMES = 10;
+  private static final int MAX_NAMES = 10;
   private static final int LONGEST_NAME = 100;
 
   /** The fields under which a {@link TableView} shows columns and child tables. */
@@ -85,7 +85,7 @@ final class DifferingFields {
     all.addAll(row.keySet());
     return all.stream()
         .filter(name -> !Objects.equals(document.get(name), row.get(name)))
-        .limit(MOST_NAMES)
+        .limit(MAX_NAMES)
         .map(name -> name.length() <= LONGEST_NAME ? name : name.substring(0, LONGEST_NAME) + "…")
         .toList();
   }
@@ -115,7 +115,7 @@ final class DifferingFields {
                 : prefix + name,
             RowKey.sha256(JsonValue.value(json)));
       }
-      if (hashes.size() > MOST_FIELDS) {
+      if (hashes.size() > MAX_FIELDS) {
         return false;
       }
     }

@@ -31,18 +31,19 @@ final class HashComparison {
   /**
    * How a row differs.
    *
-   * @param held the hash of the row; null if there is no row
+   * @param rowHash the hash of the row; null if there is no row
    * @param since the cluster time of the row's version; {@link ClusterTime#NONE} if it has none
    */
-  record Differs(Difference how, @Nullable String held, long since, Optional<Obstacle> obstacle) {
-    Differs(Difference how, @Nullable String held, long since) {
-      this(how, held, since, Optional.empty());
+  record Differs(
+      Difference how, @Nullable String rowHash, long since, Optional<Obstacle> obstacle) {
+    Differs(Difference how, @Nullable String rowHash, long since) {
+      this(how, rowHash, since, Optional.empty());
     }
   }
 
-  /** What a document asks of its row. */
+  /** The row that is expected for a document. */
   private record Expected(String hash, List<MissingPart> missing) {
-    /** Empty if a repair has something to do. */
+    /** Returns why a repair would not help; empty if it would. */
     Optional<Obstacle> obstacle() {
       return missing.stream().anyMatch(it -> it.advice().isEmpty())
           ? Optional.empty()
@@ -123,23 +124,23 @@ final class HashComparison {
         rows.stream().filter(it -> wanted.containsKey(it.key())).map(suspects::get).toList(),
         after,
         id -> shared.add(tables.key(id)));
-    Map<String, String> held = new HashMap<>();
+    Map<String, String> rowHashes = new HashMap<>();
     Map<String, Long> since = new HashMap<>();
     Predicate<String> isRead = key -> hashesExtras || wanted.containsKey(key);
     List<String> unread = keys.stream().filter(isRead.negate()).toList();
     if (!unread.isEmpty()) {
-      tables.existing(namespace, unread).forEach(key -> held.put(key, NO_HASH));
+      tables.existing(namespace, unread).forEach(key -> rowHashes.put(key, NO_HASH));
     }
     tables.rows(
         namespace,
         keys.stream().filter(isRead).toList(),
         (key, json, version) -> {
-          held.put(key, json == null ? NO_HASH : JsonValue.hash(json, json.length));
+          rowHashes.put(key, json == null ? NO_HASH : JsonValue.hash(json, json.length));
           since.put(key, RowVersion.time(version));
         });
     for (RowId row : rows) {
       Expected document = wanted.get(row.key());
-      String json = held.get(row.key());
+      String json = rowHashes.get(row.key());
       long from = since.getOrDefault(row.key(), ClusterTime.NONE);
       if (document == null) {
         if (json != null && extras) {

@@ -10,7 +10,7 @@ import java.util.OptionalLong;
  * is much slower. Numbers count as they are spelled: different fingerprints prove no difference.
  */
 final class JsonFingerprint {
-  private static final int MOST_DEPTH = 200;
+  private static final int MAX_DEPTH = 200;
   private static final int NONE = -1;
   private static final int ESCAPE_BYTES = 6;
   private static final long FNV_PRIME = 0x100000001b3L;
@@ -34,7 +34,7 @@ final class JsonFingerprint {
   }
 
   private long value(int depth) {
-    if (depth > MOST_DEPTH) {
+    if (depth > MAX_DEPTH) {
       isInvalid = true;
       return 0;
     }

@@ -34,14 +34,14 @@ final class JsonValue {
   /** Numbers with more digits get an exponent. */
   private static final int PLAIN_DIGITS = 40;
 
-  private static final int MOST_DEPTH = 2_000;
+  private static final int MAX_DEPTH = 2_000;
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder(
               JsonFactory.builder()
                   .streamReadConstraints(
                       StreamReadConstraints.builder()
-                          .maxNestingDepth(MOST_DEPTH)
+                          .maxNestingDepth(MAX_DEPTH)
                           .maxNameLength(Integer.MAX_VALUE)
                           .maxStringLength(Integer.MAX_VALUE)
                           .maxNumberLength(10_000)

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  * For one thread.
  */
 final class ParallelScan implements AutoCloseable {
-  private static final int MOST_ROWS = 2_000;
+  private static final int MAX_ROWS = 2_000;
 
   /** The driver pools buffers in powers of two. A reply of this size fits into one of 1 MiB. */
   private static final long PAGE_BYTES = 960L << 10;
@@ -50,7 +50,7 @@ final class ParallelScan implements AutoCloseable {
   private final Set<Namespace> leftOut = new HashSet<>();
   private final Map<Namespace, Long> unreadable = new HashMap<>();
 
-  /** Only the first one shows its progress. */
+  /** The collections that are not compared completely yet. Progress is shown for the first. */
   private final SequencedSet<Namespace> unfinished = new LinkedHashSet<>();
 
   private long documents;
@@ -116,7 +116,7 @@ final class ParallelScan implements AutoCloseable {
   }
 
   private static int pageRows(long documentBytes) {
-    return Math.clamp(PAGE_BYTES / documentBytes, 1, MOST_ROWS);
+    return Math.clamp(PAGE_BYTES / documentBytes, 1, MAX_ROWS);
   }
 
   private void countPage() {
@@ -180,9 +180,9 @@ final class ParallelScan implements AutoCloseable {
       part = Progress.Part.ROWS;
       step(
           0,
-          () -> views.with(tables -> tables.keys(name, after, MOST_ROWS)),
+          () -> views.with(tables -> tables.keys(name, after, MAX_ROWS)),
           keys -> {
-            if (keys.size() >= MOST_ROWS) {
+            if (keys.size() >= MAX_ROWS) {
               readKeys(keys.getLast(), estimated);
             }
             if (!keys.isEmpty()) {
@@ -238,7 +238,7 @@ final class ParallelScan implements AutoCloseable {
   }
 
   /**
-   * @param settled what has become of the suspects
+   * @param settled the result of checking the suspects again
    */
   Findings findings(Selection selection, RecheckResult settled, long time) {
     return new Findings(

@@ -31,7 +31,7 @@ final class PastStates {
         new LinkedHashSet<>(List.of(compared.since(), ClusterTime.before(position), position));
     times.addAll(changes);
     times.remove(ClusterTime.NONE);
-    List<String> wanted = compared.held() == null ? List.of() : List.of(compared.held());
+    List<String> wanted = compared.rowHash() == null ? List.of() : List.of(compared.rowHash());
     return times.stream().anyMatch(time -> was(row, id, wanted, time));
   }
 

@@ -30,7 +30,7 @@ final class ProvenScan {
   /** So many change events are read even for a smaller collection. */
   private static final long FEW_CHANGES = 10_000;
 
-  private static final int MOST_NAMED = 5;
+  private static final int MAX_NAMED = 5;
 
   private final TableView tables;
   private final Proofs proofs;
@@ -166,7 +166,7 @@ final class ProvenScan {
             "    %s all documents of %s, because %s"
                 .formatted(
                     work,
-                    names.size() > MOST_NAMED
+                    names.size() > MAX_NAMED
                         ? names.size() + " collections"
                         : String.join(", ", names),
                     why)));

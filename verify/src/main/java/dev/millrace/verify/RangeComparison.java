@@ -172,8 +172,8 @@ public final class RangeComparison implements AutoCloseable {
   }
 
   /** As {@link TableView#count}. */
-  public OptionalLong countRows(Namespace namespace, long most) {
-    return tables.count(namespace, most);
+  public OptionalLong countRows(Namespace namespace, long limit) {
+    return tables.count(namespace, limit);
   }
 
   /**
@@ -182,13 +182,13 @@ public final class RangeComparison implements AutoCloseable {
    * @return empty if the source has replaced or dropped the collection
    * @throws MillraceException if the source refuses the read
    */
-  public Optional<Range> compare(ComparedCollection collection, Place from, int most) {
+  public Optional<Range> compare(ComparedCollection collection, Place from, int limit) {
     SuspectedDifferences suspects = new SuspectedDifferences();
     Namespace name = collection.namespace();
     Scan scan = new Scan(name, collection.listedAt(), new TableViews(tables), lookup, suspects);
     return switch (from) {
       case Place.Documents(BsonValue after) ->
-          read(collection, new Span(after, null, null), most)
+          read(collection, new Span(after, null, null), limit)
               .map(page -> {
                 scan.compare(page);
                 return new Range(
@@ -199,17 +199,17 @@ public final class RangeComparison implements AutoCloseable {
                     scan.missingValues());
               });
       case Place.Rows(String after) -> {
-        List<String> keys = extras ? tables.keys(name, after, most) : List.of();
+        List<String> keys = extras ? tables.keys(name, after, limit) : List.of();
         scan.lookForDocuments(keys);
         Optional<Place> next =
-            keys.size() < most ? Optional.empty() : Optional.of(new Place.Rows(keys.getLast()));
+            keys.size() < limit ? Optional.empty() : Optional.of(new Place.Rows(keys.getLast()));
         yield Optional.of(
             new Range(keys.size(), scan.unreadable(), suspects.found(), next, Map.of()));
       }
     };
   }
 
-  private Optional<Outcome.Rows> read(ComparedCollection collection, Span span, int most) {
+  private Optional<Outcome.Rows> read(ComparedCollection collection, Span span, int limit) {
     Chunk chunk =
         new Chunk(
             collection.namespace(),
@@ -217,7 +217,7 @@ public final class RangeComparison implements AutoCloseable {
             span,
             collection.listedAt(),
             false,
-            most);
+            limit);
     return switch (source.read(chunk)) {
       case Outcome.Rows page -> Optional.of(page);
       case Outcome.Gone gone -> Optional.empty();

@@ -24,7 +24,7 @@ import org.bson.BsonValue;
  * collects suspected differences. Thread-safe.
  */
 final class Scan {
-  private static final int MOST_PAIRED = 100_000;
+  private static final int MAX_PAIRED = 100_000;
 
   private final Namespace namespace;
   private final long since;
@@ -122,7 +122,7 @@ final class Scan {
   }
 
   private void pair(String key) {
-    if (RowIds.mayBeUnreadable(key) && paired.size() < MOST_PAIRED) {
+    if (RowIds.mayBeUnreadable(key) && paired.size() < MAX_PAIRED) {
       paired.add(key);
     }
   }

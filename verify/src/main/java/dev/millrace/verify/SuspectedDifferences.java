@@ -11,7 +11,7 @@ import org.bson.BsonValue;
  */
 final class SuspectedDifferences {
   private static final int MOST = 100_000;
-  private static final long MOST_CHARACTERS = 32L << 20;
+  private static final long MAX_CHARACTERS = 32L << 20;
 
   private final Map<RowId, BsonValue> found = new LinkedHashMap<>();
   private long characters;
@@ -24,7 +24,7 @@ final class SuspectedDifferences {
 
   /** Whether further rows are ignored. */
   synchronized boolean isFull() {
-    return found.size() >= MOST || characters >= MOST_CHARACTERS;
+    return found.size() >= MOST || characters >= MAX_CHARACTERS;
   }
 
   /** Returns a copy, ordered by collection. */

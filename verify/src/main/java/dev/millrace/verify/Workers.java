@@ -23,7 +23,7 @@ final class Workers implements AutoCloseable {
   static final int COUNT = Math.clamp(Runtime.getRuntime().maxMemory() / (100L << 20), 2, 4);
 
   /** For all running steps together. A larger step runs alone. */
-  private static final long MOST_BYTES = 8L << 20;
+  private static final long MAX_BYTES = 8L << 20;
 
   private static final long STOP_SECONDS = 10;
 
@@ -62,7 +62,7 @@ final class Workers implements AutoCloseable {
   }
 
   private boolean hasRoomFor(Step<?> step) {
-    return running == 0 || (running < COUNT && bytes + step.bytes() <= MOST_BYTES);
+    return running == 0 || (running < COUNT && bytes + step.bytes() <= MAX_BYTES);
   }
 
   private <T> void start(Step<T> step) {

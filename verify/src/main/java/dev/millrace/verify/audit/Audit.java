@@ -28,7 +28,7 @@ public final class Audit implements AutoCloseable {
   /** How long a turn checks rows that keep changing. */
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  /** A thread that waits for a server ends later. It writes nothing more. */
+  /** How long closing waits for the audit's thread. After that, the thread writes nothing. */
   private static final Duration STOP_WITHIN = Duration.ofSeconds(2);
 
   private final AuditedPipeline pipeline;

@@ -33,7 +33,7 @@ record AuditContext(
     }
   }
 
-  /** Whether what was just read of a collection still counts. */
+  /** Whether the results that were just read for a collection are still valid. */
   boolean isCurrent(ComparedCollection collection) throws InterruptedException {
     pace.requireRunning();
     return !pipeline.isIncomplete(collection.namespace())

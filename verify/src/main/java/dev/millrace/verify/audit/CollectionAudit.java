@@ -29,10 +29,10 @@ public record CollectionAudit(
     Optional<Result> last,
     List<ConfirmedDifference> differences,
     List<ConfirmedDifference> repaired) {
-  private static final int MOST_REPAIRED = 200;
+  private static final int MAX_REPAIRED = 200;
 
   /** Limits the stored text. A key can be as large as a document. */
-  private static final int MOST_KEY_CHARACTERS = 1 << 20;
+  private static final int MAX_KEY_CHARACTERS = 1 << 20;
 
   public CollectionAudit {
     differences = List.copyOf(differences);
@@ -122,7 +122,7 @@ public record CollectionAudit(
             each.key(),
             new ConfirmedDifference(
                 each.key(), each.id(), each.how(), each.fields(), before.found(), each.obstacle()));
-      } else if (characters + each.key().length() <= MOST_KEY_CHARACTERS
+      } else if (characters + each.key().length() <= MAX_KEY_CHARACTERS
           && free.merge(each.isExtra(), -1, Integer::sum) >= 0) {
         listed.put(each.key(), each);
         characters += each.key().length();
@@ -170,7 +170,7 @@ public record CollectionAudit(
     rows.forEach(it -> left.remove(it.key()));
     List<ConfirmedDifference> all = new ArrayList<>(repaired);
     rows.stream()
-        .filter(it -> it.key().length() <= MOST_KEY_CHARACTERS / MOST_REPAIRED)
+        .filter(it -> it.key().length() <= MAX_KEY_CHARACTERS / MAX_REPAIRED)
         .forEach(all::add);
     return new CollectionAudit(
         identity,
@@ -178,6 +178,6 @@ public record CollectionAudit(
         pass.map(it -> it.with(it.tally().plusUnlisted(-unlisted, 0))),
         pass.isPresent() ? last : last.map(it -> it.with(it.tally().plusUnlisted(-unlisted, 0))),
         List.copyOf(left.values()),
-        all.subList(Math.max(0, all.size() - MOST_REPAIRED), all.size()));
+        all.subList(Math.max(0, all.size() - MAX_REPAIRED), all.size()));
   }
 }

@@ -18,9 +18,9 @@ import java.util.stream.Collectors;
  */
 final class Counts {
   /** Counting more rows would keep the target busy for seconds. */
-  static final long MOST_ROWS = 5_000_000;
+  static final long MAX_ROWS = 5_000_000;
 
-  /** Counting gets one part in so many of the budget. */
+  /** Counting gets the audit's budget divided by this number. */
   private static final int SHARE = 10;
 
   /** So many counted rows cost as much as one compared document. */
@@ -55,7 +55,7 @@ final class Counts {
     return (int) Math.max(LEAST_COST, collection.documents() / ROWS_PER_DOCUMENT);
   }
 
-  /** Chooses the collections that have waited longest, as many as the time has paid for. */
+  /** Chooses the collections that have waited longest, as many as the budget allows. */
   List<ComparedCollection> choose(Collection<ComparedCollection> all, Duration sinceLast) {
     Set<Namespace> names =
         all.stream().map(ComparedCollection::namespace).collect(Collectors.toSet());
@@ -66,7 +66,7 @@ final class Counts {
             allowance + sharePerSecond * sinceLast.toMillis() / 1e3);
     List<ComparedCollection> waiting =
         all.stream()
-            .filter(it -> it.exists() && it.documents() >= 0 && it.documents() < MOST_ROWS)
+            .filter(it -> it.exists() && it.documents() >= 0 && it.documents() < MAX_ROWS)
             .sorted(
                 Comparator.<ComparedCollection>comparingLong(it -> gap(it.namespace()).counting())
                     .thenComparingLong(ComparedCollection::documents))

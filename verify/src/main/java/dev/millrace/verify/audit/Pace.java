@@ -19,7 +19,7 @@ final class Pace {
   private final AuditSettings settings;
   private final Consumer<Boolean> givingWay;
 
-  /** When all work so far is paid for, as {@link System#nanoTime}. */
+  /** The earliest time at which the budget allows more work, as {@link System#nanoTime}. */
   private long paidAt = System.nanoTime();
 
   /** Ends the work of a session. */
@@ -41,7 +41,7 @@ final class Pace {
     this.givingWay = givingWay;
   }
 
-  /** Waits until the earlier work is paid for, and the pipeline does not lag. */
+  /** Waits until the budget allows more work, and the pipeline does not lag. */
   void await() throws InterruptedException {
     pause(Duration.ofNanos(paidAt - System.nanoTime()));
     while (isLagging()) {
@@ -49,11 +49,11 @@ final class Pace {
       pause(LOOK_EVERY);
     }
     givingWay.accept(false);
-    // Time without work earns nothing, so no burst follows a pause.
+    // Unused budget is not saved up, so no burst follows a pause.
     paidAt = System.nanoTime();
   }
 
-  /** Records work, in documents. The next {@link #await} pays for it. */
+  /** Records work, in documents. The next {@link #await} waits accordingly. */
   void spent(long documents) {
     paidAt += TimeUnit.SECONDS.toNanos(documents) / settings.rate();
   }

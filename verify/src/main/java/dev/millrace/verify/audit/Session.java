@@ -130,7 +130,7 @@ final class Session {
       context.pace().requireRunning();
       context.pace().spent(Counts.cost(each));
       try {
-        OptionalLong rows = context.comparison().countRows(name, Counts.MOST_ROWS);
+        OptionalLong rows = context.comparison().countRows(name, Counts.MAX_ROWS);
         boolean isDue = schedule.isDue(ledger.of(name), Instant.now());
         if (rows.isPresent()
             && counts.isSuspicious(each, withoutKept(rows.getAsLong(), each), isDue)) {
@@ -144,7 +144,7 @@ final class Session {
     return true;
   }
 
-  /** An archive's surplus grows with each delete, and is no reason for an early pass. */
+  /** If the target keeps deleted rows, having more rows is no reason for an early pass. */
   private long withoutKept(long rows, ComparedCollection collection) {
     return context.comparison().findsExtraRows() ? rows : Math.min(rows, collection.documents());
   }

@@ -131,7 +131,7 @@ class ScheduleTest {
         List.of(
             collection("a", 1_000_000),
             collection("b", 2_000_000),
-            collection("c", Counts.MOST_ROWS));
+            collection("c", Counts.MAX_ROWS));
 
     assertThat(counts.choose(all, Duration.ZERO)).containsExactly(all.get(0));
     counts.isSuspicious(all.get(0), 0, false);
