@@ -29,7 +29,7 @@ import java.util.Map;
 
 /**
  * Changes existing columns to the configured types. Only a new snapshot can fill them again,
- * because the stored plain JSON does not distinguish a date from text.
+ * because the plain JSON in the column {@code document} does not distinguish a date from text.
  *
  * <p>Every method works inside the open transaction.
  */

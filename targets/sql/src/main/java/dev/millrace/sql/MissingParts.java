@@ -97,7 +97,10 @@ final class MissingParts {
     return postponed.exists() && postponed.hasColumns(table) ? postponed.fields(table) : Map.of();
   }
 
-  /** Whether one of these tables has a late column that Millrace will complete without a user. */
+  /**
+   * Whether one of these tables has a postponed column that Millrace will add or fill later,
+   * without any action by a user.
+   */
   boolean areOnTheirWay(Connection connection, List<String> tables) throws SQLException {
     for (String table : tables) {
       if (lateFields(connection, table).values().stream().anyMatch(it -> !it.needsPerson())) {

@@ -24,7 +24,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Renames tables and columns, and updates Millrace's notes about them. No row is rewritten.
+ * Renames tables and columns, and updates their entries in Millrace's own tables. No row is
+ * rewritten.
  *
  * <p>Every method works inside the transaction that is open.
  */
@@ -62,7 +63,10 @@ final class NameUpgrade {
             : List.of();
   }
 
-  /** Returns the pending renames. Their statements leave out the temporary names. */
+  /**
+   * Returns the pending renames. The listed statements rename directly to the final names, without
+   * the intermediate step through temporary names.
+   */
   List<Part> left() {
     List<Part> parts = new ArrayList<>();
     for (NameChange change : changes) {

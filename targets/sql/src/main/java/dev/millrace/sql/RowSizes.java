@@ -33,10 +33,10 @@ final class RowSizes {
   }
 
   /**
-   * Adds the rows of a table.
+   * Adds the sizes of this table's rows to the totals of their documents.
    *
-   * @param key the column that has the keys
-   * @param text an expression that is read beside the columns
+   * @param key the column that has the document's key
+   * @param text a SQL expression whose length is counted in addition to that of {@code columns}
    */
   void add(String table, String key, String text, List<FieldColumn> columns) throws SQLException {
     // One expression for all columns would be too deep for SQLite.

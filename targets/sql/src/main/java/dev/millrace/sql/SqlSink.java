@@ -57,14 +57,15 @@ import org.bson.BsonValue;
  * the {@code _id} in {@code id}, the JSON in {@code document}, and a {@link RowVersion} in {@code
  * version}. It can also have columns for fields, and {@code deleted_at} for soft deletes.
  *
- * <p>Changes arrive in order, so versions are needed in only two cases. The sweep after a snapshot
- * deletes the rows with older versions. And if the resume position is set back, old changes replace
- * no newer row.
+ * <p>Changes arrive in order, so versions are needed in only two cases. After a snapshot, the rows
+ * that it did not find are recognized by their older versions, and deleted. And if the resume
+ * position is set back, old changes replace no newer row.
  *
- * <p>A batch is one transaction. Its first statement checks the term and the previous batch, and
- * writes the checkpoint to {@code millrace_state}. So rows and resume position always agree, and an
- * old leader writes nothing. Only {@code EarlyWrites} can commit before it. A separate thread
- * writes, so that the next batch is converted meanwhile.
+ * <p>A batch is one transaction. Its first statement checks that no newer leader has taken over and
+ * that the previous batch is stored, and writes the checkpoint to {@code millrace_state}. So rows
+ * and resume position always agree, and an old leader writes nothing. Only some snapshot rows,
+ * which other connections write ({@code EarlyWrites}), can commit before their batch. A separate
+ * thread writes, so that the next batch is converted meanwhile.
  */
 public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
 
@@ -173,8 +174,9 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   }
 
   /**
-   * False for a table without versions, which cannot show whether a snapshot row or an event is
-   * newer. Waits for the batch in flight, whose connection it needs.
+   * Whether the collection's snapshot may run while its change events are delivered. False for a
+   * table without the column {@code version}, which cannot show whether a snapshot row or an event
+   * is newer. Waits for the batch in flight, whose connection it needs.
    *
    * @throws MillraceException when the database cannot be read
    */

@@ -75,7 +75,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   private static final Duration PAUSE = Duration.ofSeconds(1);
 
-  /** The placeholder version for rows of a table without versions. */
+  /** The placeholder version for rows of a table without the column {@code version}. */
   private static final String UNKNOWN = RowVersion.afterAll(1);
 
   private final Database database;
@@ -279,7 +279,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   /**
-   * Fails if another process has taken the pipeline. Later statements wait only briefly for locks.
+   * Locks and returns the pipeline's state row, and sets a short lock timeout for the rest of the
+   * transaction. Fails if another process has taken over the pipeline with a newer term.
    */
   private Optional<Stored> lockState(Connection connection, Term term) throws SQLException {
     Optional<Stored> stored = state.readToWrite(connection);

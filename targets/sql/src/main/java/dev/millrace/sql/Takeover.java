@@ -75,8 +75,9 @@ final class Takeover {
    */
   Result run(Connection connection, Term term, Optional<Checkpoint> stored) throws SQLException {
     state.create(connection);
-    // Read the state first: its format version also applies to the other tables.
-    // The lock waits for a batch of an earlier start whose COMMIT is under way.
+    // Read the state row first, because its format version also applies to Millrace's other tables.
+    // Locking the row waits for any batch of an earlier start whose COMMIT is under way, so the
+    // checkpoint that is read includes that batch.
     Optional<Stored> before = state.readToWrite(connection);
     Layout layout = layout(connection, before.flatMap(Stored::checkpoint));
     Catalog opened =
@@ -164,7 +165,10 @@ final class Takeover {
                 "{}: {}: {}", database.dialect().code(AdoptedTables.OVER), database.name(), rows));
   }
 
-  /** Creates related tables, and asks for the snapshots that changed settings require. */
+  /**
+   * Creates the configured child tables and history tables, and asks for the snapshots that changed
+   * settings require.
+   */
   private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> inTarget)
       throws SQLException {
     Optional<ColumnRules> before =
@@ -187,8 +191,8 @@ final class Takeover {
       suspended.saveIn(connection);
     }
     ownTables.keySet().removeIf(suspended::contains);
-    // Review tables now: the user may have restored a column, and the next write may come much
-    // later.
+    // Check the tables' columns now instead of at their next write, which may come much later. The
+    // user may have added a dropped column again, and that column lacks its values.
     Map<Namespace, String> toReview = new HashMap<>(ownTables);
     if (before.isEmpty()) {
       toReview.values().retainAll(lacking);
@@ -201,7 +205,10 @@ final class Takeover {
     }
   }
 
-  /** Returns the stored layout, or the configured one for a new pipeline. */
+  /**
+   * Returns whether the tables have columns for fields: as stored, or as configured if the pipeline
+   * is new.
+   */
   private Layout layout(Connection connection, Optional<Checkpoint> inTarget) throws SQLException {
     TableNames tables = new TableNames(database.dialect(), connection, config.name());
     // A pipeline that has only a position from `position set` is still new.

@@ -32,6 +32,9 @@ import java.util.stream.Collectors;
 /**
  * Applies the steps of a batch in the open transaction, in an order that suits foreign keys: it
  * writes parents before their children, and then deletes children before their parents.
+ *
+ * <p>A waiting row has violated a constraint that later rows may satisfy, and is tried again before
+ * the commit ({@code WaitingRows}).
  */
 public final class BatchTransaction {
   private final Parts parts;
@@ -43,7 +46,10 @@ public final class BatchTransaction {
   private final CollectionJobs jobs;
   private final CascadeWatch cascades;
 
-  /** The commit points are written last, because they include the number of dead letters. */
+  /**
+   * The batch's commit points: cluster times at which all tables are consistent with the source.
+   * They are written after the rows, because they include the number of dead letters.
+   */
   private final List<CommitPoint> points = new ArrayList<>();
 
   private boolean hasReadKeys;
@@ -120,8 +126,8 @@ public final class BatchTransaction {
       // Check constraints at once, so that an error occurs under the savepoint of its cause.
       Queries.execute(connection, dialect().constraints().checkSql());
     }
-    // The tables are inconsistent during a snapshot. Record that first, because other changes may
-    // precede the engine's own announcement.
+    // The tables are inconsistent during a snapshot. Record that in millrace_commits now: the
+    // engine reports it too, but other changes may arrive before that report.
     if (through.copy().isAnyPending()) {
       parts.commits().withdraw(connection, "a snapshot is not complete");
     }
@@ -248,7 +254,8 @@ public final class BatchTransaction {
       add(deletes);
       return;
     }
-    // Postpone the deletes: they could cascade to a waiting row that still has its former parent.
+    // Postpone the deletes. A waiting row may be an update that gives a child another parent. Until
+    // it is written, deleting the former parent would cascade to that child.
     jobs.addRows(
         name,
         () -> {
@@ -258,8 +265,8 @@ public final class BatchTransaction {
   }
 
   /**
-   * Tries each waiting row once more before a newer state replaces it, because a history needs both
-   * states.
+   * Discards the waiting rows for which this step has a newer state. Tries to write them once more
+   * first, because a history table should record both states.
    */
   private void replaceWaitingRows(List<CollectionRows> step) throws SQLException {
     for (CollectionRows next : step) {

@@ -27,9 +27,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes one batch in one transaction. The first attempt holds its statements back ({@link
- * StatementQueue}), and usually costs two round trips. Later attempts use savepoints to find the
- * table or row that has failed.
+ * Writes one batch in one transaction. The first attempt queues its statements to send them
+ * together ({@link StatementQueue}), and usually costs two round trips. Later attempts use
+ * savepoints to find the table or row that has failed.
  */
 public final class BatchWrite {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWrite.class);
@@ -99,7 +99,8 @@ public final class BatchWrite {
     for (Namespace name : altered()) {
       CollectionCopy copy = through.copy().collections().get(name);
       if (copy != null && copy.isPending()) {
-        // Rows may have lost their versions, which the sweep needs to find outdated rows.
+        // Suspend the collection. The change of columns may have erased the rows' versions, which
+        // are needed at the end of the snapshot to find and delete outdated rows.
         toSuspend.put(name, "the table's columns changed during the snapshot");
       }
     }
@@ -127,8 +128,8 @@ public final class BatchWrite {
     StatementQueue queue = StatementQueue.of(connection);
     boolean isHeld =
         savepoints == Savepoints.NONE && queue.canHold() && !(database instanceof TrialDatabase);
-    // A repeated attempt saves the state separately, so that its errors are not blamed on a
-    // table.
+    // Only the first attempt queues the checkpoint's update together with the rows. Later attempts
+    // run it separately, so that an error of that update is not blamed on a collection's table.
     boolean holdsState = isHeld && isFirst;
     if (!holdsState) {
       state.save(connection, link, database.name());
@@ -163,7 +164,10 @@ public final class BatchWrite {
     parts.commits().rolledBack();
   }
 
-  /** Stops the pipeline if changes are missing and no snapshot can replace them. */
+  /**
+   * Stops the pipeline if suspended collections have missed changes, and {@code snapshot: never}
+   * forbids the snapshot that would repair their tables.
+   */
   private void refuseIncomplete() {
     if (suspended.cannotBeRepaired(through)) {
       throw Failure.fatal(

@@ -31,12 +31,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Runs the work of a transaction so that an error in one table does not stop the others. The first
  * attempt uses no savepoints, which is faster. After an error of one table, the sink repeats the
- * transaction with {@link Care#PER_TABLE}: each collection then has a savepoint, and is suspended
- * if its table rejects writes.
+ * transaction with {@code Savepoints.PER_TABLE}: each collection then has a savepoint, and is
+ * suspended if its table rejects writes.
  *
- * <p>If the {@link StatementQueue} can hold statements back, several collections share round trips,
- * and an error does not show which one caused it. So the repeated transaction halves the list of
- * jobs under savepoints, keeping their order, until it has found the job that fails.
+ * <p>If the {@link StatementQueue} can hold statements back to send them together, several
+ * collections share round trips, and an error does not show which one caused it. So the repeated
+ * transaction halves the list of jobs under savepoints, keeping their order, until it has found the
+ * job that fails.
  */
 final class CollectionJobs {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionJobs.class);
@@ -87,7 +88,7 @@ final class CollectionJobs {
   TableError classifyTableError(Exception failure) {
     return switch (failure) {
       case SQLException e -> dialect().errors().classify(e);
-      // Another object has the table's name.
+      // Another database object has the table's name, which affects only this collection.
       case MillraceException e when e.failure().code().equals(dialect().code("TABLE")) ->
           TableError.TABLE;
       default -> TableError.DATABASE;
@@ -260,8 +261,8 @@ final class CollectionJobs {
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
       // The rollback may have removed tables or columns that the catalog has cached.
       parts.tables().forget(names);
-      // Waiting rows need no retry: their collection is suspended next, or the whole batch is
-      // repeated.
+      // Discard these collections' rows that wait for a retry after a constraint violation. Either
+      // the collections are suspended next, or the whole batch is repeated.
       waiting.discard(row -> names.contains(row.collection()));
     } catch (SQLException e) {
       if (!dialect().errors().isSavepointMissing(e)) {

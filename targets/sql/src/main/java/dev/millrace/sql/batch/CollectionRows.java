@@ -12,7 +12,8 @@ import java.util.function.Predicate;
 /**
  * The rows that a batch writes to one collection's table, by their ids.
  *
- * @param renewed the ids of refreshed rows, which replace any stored version
+ * @param renewed the ids of refreshed rows: their documents were read again, and they replace the
+ *     stored row even if its version is newer
  * @param retried the ids in {@code renewed} that are automatic retries of dead letters
  */
 record CollectionRows(

@@ -21,7 +21,7 @@ import java.util.Optional;
 /**
  * Writes rows under a savepoint, and finds those that their tables reject. It halves the number of
  * rows after a failure, and doubles it after a success. If many are rejected, the server finds them
- * in a dry run.
+ * in a dry run: it tries many writes in one round trip, reports their errors, and undoes them all.
  *
  * <p>Deferred constraints are checked at the end of each attempt, so their errors belong to its
  * rows.
@@ -156,7 +156,8 @@ final class RowAttempts {
     boolean hasRelatedRows = false;
     for (List<RowChange> group : groups) {
       Table table = tables.table(group.getFirst().collection());
-      // A dry run leaves out related tables, on which a delete or a deferred constraint may depend.
+      // A dry run does not write child tables or history tables. A delete or a deferred constraint
+      // may depend on their rows, so for a table that has them the dry run tests neither.
       hasRelatedRows |= table.hasRelatedRows();
       boolean suits =
           group.getFirst().row() instanceof Row.Put put
@@ -227,8 +228,9 @@ final class RowAttempts {
   }
 
   /**
-   * Nests the writes of the tables, so that one statement writes the rows of all of them. Child
-   * tables and histories are written before and after it.
+   * Writes the rows of several collections in one statement. Each level of the recursion begins one
+   * table's write and adds its main part to {@code ownRows}; the deepest level runs these together.
+   * So each table can update its child tables and history before and after that statement.
    */
   private void put(Iterator<List<RowChange>> collections, List<Task> ownRows) throws SQLException {
     if (collections.hasNext()) {
@@ -247,7 +249,10 @@ final class RowAttempts {
     queue.await();
   }
 
-  /** Lets the refreshed rows replace any version, and returns all rows by their ids. */
+  /**
+   * Clears the stored versions of the rows that are refreshed (read again from the source), so that
+   * the write replaces them even if they were newer. Returns all rows by their ids.
+   */
   private static Map<String, Row> outdating(Table table, List<RowChange> changes)
       throws SQLException {
     table.outdate(RowChange.ids(changes.stream().filter(RowChange::isRenewed).toList()));

@@ -12,7 +12,8 @@ import java.util.stream.Collectors;
 /**
  * One row of a batch.
  *
- * @param isRenewed whether it is a refresh, which replaces any stored version
+ * @param isRenewed whether it is a refresh: the document was read again, and replaces the stored
+ *     row even if that has a newer version
  * @param isRetried whether it is the automatic retry of a dead letter
  */
 record RowChange(Namespace collection, String id, Row row, boolean isRenewed, boolean isRetried) {

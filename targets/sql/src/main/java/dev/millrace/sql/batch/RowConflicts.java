@@ -64,7 +64,8 @@ final class RowConflicts {
 
   /** Returns the rows that stay rejected. */
   Map<RowChange, SQLException> resolve() throws SQLException {
-    // A cascade comes last: it would delete rows that are about to get another parent.
+    // Leave deletes that cascade for last. They would delete child rows whose change to another
+    // parent is not written yet.
     retry(row -> !cascades(row));
     if (exchange() || !select(this::cascades).isEmpty()) {
       retry(row -> true);
@@ -130,8 +131,9 @@ final class RowConflicts {
   }
 
   /**
-   * Frees the unique values of rows, and then writes them. If one is still rejected, all is undone
-   * and repeated without it, so that it keeps its old state.
+   * Resolves rows that have exchanged unique values: removes these values from the stored rows, and
+   * then writes the new rows. If one is still rejected, all is undone and repeated without that
+   * row, so that it stays as it was stored.
    *
    * @return whether rows were written
    */

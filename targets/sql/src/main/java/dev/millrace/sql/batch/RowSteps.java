@@ -23,11 +23,16 @@ import java.util.Set;
 
 /**
  * Writes the rows of one table. The first attempt writes them all at once. If that fails, the
- * repeated transaction finds the rejected ones with {@link RowAttempts}. These become dead letters,
- * or {@link WaitingRows} if other rows may cure their errors.
+ * repeated transaction finds the rejected ones with {@link RowAttempts}. If writing other rows may
+ * resolve a row's error, as with a foreign key, the row joins the {@link WaitingRows} for a retry.
+ * Any other rejected row becomes a dead letter, or stops the pipeline under {@code
+ * MisfitPolicy.STOP}.
  */
 public final class RowSteps {
-  /** For how many writes a table gets savepoints from the start, after it has rejected a row. */
+  /**
+   * After a table has rejected a row, this many of its next writes use savepoints already in a
+   * batch's first attempt. Applies only while statements are queued to share round trips.
+   */
   private static final int WRITES_WITH_SAVEPOINTS = 20;
 
   private final Dialect dialect;
@@ -95,7 +100,10 @@ public final class RowSteps {
         || dialect.constraints().dependsOnOtherRows(error);
   }
 
-  /** Writes rows that failed as a group. Only a row that also fails alone becomes a dead letter. */
+  /**
+   * Writes rows that failed as a group, in smaller groups under savepoints. Only a row that also
+   * fails alone counts as rejected.
+   */
   void oneByOne(Connection connection, Catalog tables, TableStep.Rows step) throws SQLException {
     WaitingRows waiting = newWaitingRows(connection, tables);
     for (CollectionRows rows : CollectionRows.of(step)) {
@@ -156,7 +164,9 @@ public final class RowSteps {
         switch (dialect.errors().classify(error)) {
           case DOCUMENT, DUPLICATE -> true;
           case TIME_LIMIT -> rows > 1;
-          // An unknown error must not stop the pipeline.
+          // Under STOP a rejected row stops the pipeline, which an error of unknown cause must not
+          // do. So under STOP such an error is never blamed on a row, and is thrown to the caller
+          // instead.
           case UNKNOWN -> rejections.policy() != MisfitPolicy.STOP && recovery.blames(name, error);
           case LOCK, TABLE, PASSING, DATABASE -> false;
         };
@@ -166,8 +176,9 @@ public final class RowSteps {
   }
 
   /**
-   * Attributes an unknown error to the table, and throws it, if the table has accepted no document.
-   * Refreshed rows do not count, so a dead letter that fails again stays a dead letter.
+   * If the table has accepted no document, throws the first error of unknown cause, so that the
+   * table is blamed instead of its rows. Ignores the errors of refreshed rows (documents that were
+   * read again), so a dead letter whose retry fails stays a dead letter.
    */
   private void throwIfOfWholeTable(List<RowChange> rows, Map<RowChange, SQLException> rejected)
       throws SQLException {

@@ -39,7 +39,8 @@ public final class TableLimitBatch implements Parcel {
       count(renamed.to());
     }
     if (change instanceof Change.Renamed || change instanceof Change.Dropped) {
-      // If the collection is created again in this batch, its new table needs more locks.
+      // Count the collection again if this batch recreates it, because its new table needs locks of
+      // its own.
       counted.remove(change.namespace());
     }
   }

@@ -131,7 +131,10 @@ public final class Catalog {
     return parts;
   }
 
-  /** Must come before {@link #sweeps}, and before a table is opened. */
+  /**
+   * Creates the bookkeeping for sweeps, which remove the rows that a snapshot did not find. Call it
+   * before {@link #sweeps}, and before a table is opened.
+   */
   public void prepareSweeps(String pipeline) throws SQLException {
     unchanged = Optional.of(new UnchangedRows(dialect, connection, pipeline));
     unchanged.get().create();
@@ -308,7 +311,10 @@ public final class Catalog {
     open.close(namespace);
   }
 
-  /** Returns the open tables whose standard columns another program has changed. */
+  /**
+   * Returns the collections in whose open tables another program has changed Millrace's own
+   * columns, such as {@code version} or {@code deleted_at}.
+   */
   public Set<Namespace> altered() throws SQLException {
     return open.altered();
   }

@@ -29,9 +29,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fills columns that were added late (see {@code LateColumns}) from the stored documents. Each
- * statement changes one row, but not its version or {@code changed_at}. Works inside the open
- * transaction.
+ * Fills columns that could be added only after their rows were written (see {@code LateColumns}).
+ * The values come from the stored documents. Each statement changes one row, but not its version or
+ * {@code changed_at}. Works inside the open transaction.
  */
 final class ColumnFill {
   /** Limits the size of the documents that one transaction reads, and of the updates in memory. */
@@ -173,8 +173,8 @@ final class ColumnFill {
     List<Cell> cells = fitting(fields.cells(), row.mismatches());
     String end = row.end();
     if (!owner.isHistory()) {
-      // No snapshot replaces a soft-deleted row, so its document can still have the clear value of
-      // a private field.
+      // Leave out the fields that have become private. No snapshot replaces a soft-deleted row, so
+      // its document can still have their clear values.
       cells.removeIf(it -> end != null && newlyPrivate.contains(it.field()));
       set(cells, "id = ?", List.of(row.id()));
     } else if (end == null) {

@@ -186,7 +186,8 @@ public final class DropsAndRenames {
   private void dropRelated(Namespace namespace, String name, String version) throws SQLException {
     if (typed.isPresent() && typed.get().rules(namespace).hasRelatedTables()) {
       if (!dialect.metadata().exists(connection, name)) {
-        // A user dropped the table, but its history and child tables still exist.
+        // A user dropped the table, but its history and child tables still exist. Create it again,
+        // because they can be opened only with its definition.
         definitions.create(namespace, name, List.of());
       }
       for (RelatedRows each : typed.get().related(namespace, definitions.shape(name))) {
@@ -330,7 +331,8 @@ public final class DropsAndRenames {
 
   private Table withColumnsOf(TableColumns source, Table target, Namespace to) throws SQLException {
     ColumnPlan plan = typed.orElseThrow().planLike(target.columns(), source);
-    // A table without columns is new, and has no readers yet.
+    // Add the columns at once, unless their lock would block readers during a long copy of rows. A
+    // table without columns for fields is new, so it has no readers to block.
     if (plan.isEmpty() || target.columns().isEmpty() || !wouldKeepReadersOut(source.name())) {
       return tables.withColumns(target, to, plan);
     }
@@ -357,7 +359,8 @@ public final class DropsAndRenames {
     names.remove(from);
     String next = names.freeOfOthers(to);
     if (dialect.isSameName(next, name)) {
-      // A database that ignores case rejects a rename that changes only the case.
+      // Keep the table's name. The new one differs at most in case, and a database that ignores
+      // case would reject that rename.
       names.add(to, name);
       return true;
     }

@@ -28,7 +28,11 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Completes the postponed changes of one table in small steps. Each step is one transaction. */
+/**
+ * Completes the postponed changes of one table in small steps. These are changes that a batch could
+ * not make at once: adding and filling columns, or dropping the table. Each step is one
+ * transaction.
+ */
 final class PostponedTable {
   /**
    * The longest lock timeout, for a table that overlapping queries use all the time. Readers wait
@@ -57,7 +61,10 @@ final class PostponedTable {
   sealed interface Outcome {}
 
   /**
-   * @param history the table's history, whose own changes may have waited for these
+   * The table has no postponed changes left.
+   *
+   * @param history the name of its history table, whose own postponed changes may have waited for
+   *     this table's
    */
   record Done(Optional<String> history) implements Outcome {}
 
@@ -128,7 +135,10 @@ final class PostponedTable {
     return new Continues(messages.due());
   }
 
-  /** Removes the notes about columns that no longer exist. */
+  /**
+   * Abandons the work for columns that no longer exist. Each call deletes one page of the list of
+   * rows to fill, and the last call deletes the record of the postponed change.
+   */
   private Outcome discard() throws SQLException {
     List<String> ids = postponed.rows().page(name, null, UnfilledRows.PAGE);
     if (!ids.isEmpty()) {

@@ -65,7 +65,10 @@ public final class RowSecurity {
     }
   }
 
-  /** Records that the reset or the sweep of a snapshot removes rows. */
+  /**
+   * Records that a snapshot removes outdated rows, at its start or its end, so that {@code verify}
+   * checks the policies for that removal.
+   */
   public void noteRemoval(Namespace collection) throws SQLException {
     noteRemoval(collection, ofSnapshots);
   }
@@ -112,9 +115,9 @@ public final class RowSecurity {
   }
 
   /**
-   * Checks the removals of snapshots. If Millrace may remove all rows that it sees, hidden rows
-   * only cause a warning. They belong to no existing document, or the snapshot would have failed to
-   * write them.
+   * Checks whether row security hides outdated rows that a snapshot should remove. If Millrace may
+   * remove all rows that it sees, hidden rows only cause a warning. They belong to no existing
+   * document, or the snapshot would have failed to write them.
    */
   private void verifySnapshots() throws SQLException {
     List<Access> accesses = List.copyOf(ofSnapshots);

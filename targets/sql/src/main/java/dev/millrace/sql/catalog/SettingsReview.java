@@ -114,7 +114,8 @@ public final class SettingsReview {
           && (!rules.history() || named.contains(List.of(table, RelatedTables.HISTORY)))) {
         complete.add(entry);
       } else {
-        // One after the other, because two new tables can ask for the same name.
+        // This collection needs a new child table or history. Open it now, not interleaved with the
+        // others below, because two new tables could then choose the same name.
         openIfWritable(entry.getKey(), table);
       }
     }

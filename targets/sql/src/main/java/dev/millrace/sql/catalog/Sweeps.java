@@ -20,6 +20,10 @@ import java.util.Optional;
 /**
  * Prepares a table for a snapshot, and sweeps it afterwards: removes the rows whose documents the
  * snapshot did not find.
+ *
+ * <p>The sweep recognizes these rows by the column {@code version}, which is older than the
+ * snapshot's start. Rows that the snapshot found unchanged and did not write are exempt; {@code
+ * UnchangedRows} lists them.
  */
 public final class Sweeps {
 
@@ -43,15 +47,16 @@ public final class Sweeps {
 
   /**
    * Prepares the table for a snapshot. Existing rows stay readable until the sweep. In a table
-   * without versions, a sweep cannot recognize outdated rows, so all rows are removed now, unless
-   * the step keeps rows.
+   * without the column {@code version}, a sweep cannot recognize outdated rows, so all rows are
+   * removed now, unless the step keeps rows.
    */
   public void reset(TableStep.Reset step, RowsOneByOne oneByOne) throws SQLException {
     tables.mismatches().cleared(step.namespace());
     Namespace namespace = step.namespace();
     Table table = tables.table(namespace);
     if (typed.isPresent() && ColumnReview.hasUnjoinableIds(table.columns(), dialect, connection)) {
-      // Add the column for text ids now: every row needs a value, so only a snapshot can fill it.
+      // Some keys in the column id are quoted or encoded, so joins miss them. Add the column with
+      // the _id as plain text now: every row needs a value, so only a snapshot can fill it.
       table = tables.withColumns(table, namespace, TextIds.COLUMN);
     }
     tables.incomplete().remove(namespace);
@@ -125,7 +130,10 @@ public final class Sweeps {
     tables.incomplete().put(namespace, reason);
   }
 
-  /** Excludes rows with exactly this version, which the snapshot has read at its start time. */
+  /**
+   * Returns the SQL condition for rows that are older than this version. It excludes rows with
+   * exactly this version, which the snapshot has read at its start time.
+   */
   private static String olderThan(String version) {
     return "coalesce(version, '') < '%s'".formatted(version);
   }
@@ -153,8 +161,9 @@ public final class Sweeps {
     boolean hasOlderRows = step.keepsRows() && rows(table).ranges().isAny(unseen);
     if (hasOlderRows) {
       if (privateRows.kept(namespace, name, earlier) && noted.isPresent() && table.isVersioned()) {
-        // The warning tells the user to delete the rows with old versions. Give the unchanged rows
-        // their new versions, so that the user does not delete them too.
+        // kept() has warned of clear values of private fields, and asked the user to delete the
+        // rows with old versions. Give the unchanged rows their new versions, so that the user does
+        // not delete them too.
         rows(table)
             .ranges()
             .execute(

@@ -19,8 +19,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Finds the tables that have no versions, were dropped, or were filled by another program. It
- * changes nothing.
+ * Finds the tables that are unversioned, were dropped by a user, or were filled by another program.
+ * It changes nothing. An unversioned table lacks the column {@code version}, so it cannot show
+ * which of two states of a document is newer.
  *
  * <p>Every method works inside the open transaction.
  */
@@ -38,7 +39,7 @@ public final class TableInventory {
   /**
    * The collections that need special handling at a start.
    *
-   * @param unversioned those whose tables have no versions
+   * @param unversioned those whose tables lack the column {@code version}
    * @param droppedByUser those whose tables a user dropped
    */
   public record Findings(List<Namespace> unversioned, Set<Namespace> droppedByUser) {}
@@ -65,7 +66,10 @@ public final class TableInventory {
     return found;
   }
 
-  /** Whether the collection's rows are, or would be, in a table without versions. */
+  /**
+   * Whether the collection's table lacks the column {@code version}. If it has no table yet, checks
+   * the existing table that it would adopt, if there is one.
+   */
   public boolean isUnversioned(Namespace namespace) throws SQLException {
     Optional<String> known = names.of(namespace);
     return isUnversioned(known.isPresent() ? known.get() : names.free(namespace));
@@ -99,7 +103,13 @@ public final class TableInventory {
         .isPresent();
   }
 
-  /** The filled tables that these collections would take from another program or pipeline. */
+  /**
+   * Finds the collections whose present or future tables have rows of another program or pipeline.
+   *
+   * @param recorded the collections whose registered tables belong to this pipeline, and are
+   *     skipped
+   * @return for each collection found, the word "table" and the table's name, for messages
+   */
   public Map<Namespace, String> foreign(Set<Namespace> collections, Set<Namespace> recorded)
       throws SQLException {
     Map<Namespace, String> known = names.exists() ? names.known() : Map.of();

@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
 public final class ColumnPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
 
-  /** A path is part of a key of {@code millrace_columns}, and PostgreSQL limits a key's size. */
+  /**
+   * The longest field path that gets a column. The path is part of a key of {@code
+   * millrace_columns}, and PostgreSQL limits a key's size.
+   */
   private static final int PATH_BYTES = 2_000;
 
   /**
@@ -40,7 +43,8 @@ public final class ColumnPlanner {
    */
   private static final int SAMPLE_WEIGHT = 25;
 
-  // Which values of a field require a new column: none, or all except flattened objects.
+  // Results of need(): either no value of the field requires a new column, or every value does
+  // except an object that is flattened into the columns of its own fields.
   private static final int NO_VALUE = 0;
   private static final int ALL_BUT_OBJECTS = 1;
 

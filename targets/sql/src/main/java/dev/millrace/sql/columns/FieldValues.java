@@ -37,8 +37,8 @@ public final class FieldValues {
   }
 
   /**
-   * @param waiting the columns that the table will get later. Until then, a row records only which
-   *     values will not fit them
+   * @param waiting the columns that the table will get later. Until then, their values are not
+   *     stored, but a value that will not fit is already listed in the row's {@code _mismatches}
    */
   public FieldValues(ColumnStorage database, List<FieldColumn> present, List<FieldColumn> waiting) {
     this.database = database;

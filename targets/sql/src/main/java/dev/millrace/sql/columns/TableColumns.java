@@ -140,7 +140,10 @@ public final class TableColumns {
     return byField.isEmpty();
   }
 
-  /** Returns how many more columns the table may get. The {@code _id} as text does not count. */
+  /**
+   * Returns how many more columns {@code max_columns} allows. The extra column that stores the
+   * {@code _id} as text is exempt from that limit.
+   */
   public int room() {
     return Math.max(
         0,

@@ -46,8 +46,9 @@ public final class TextIds {
   }
 
   /**
-   * Returns the prefixes of the ids that no column can join. Each ends with a quote, so {@code #},
-   * the next character, gives the upper bound of its range.
+   * Returns the prefixes of the values of {@code id} that a join would miss, because no other
+   * column has their plain value. Each prefix ends with a double quote. Replacing that by {@code
+   * #}, the next character, gives the upper bound for a range query.
    */
   public static List<String> unjoinable(TableColumns table) {
     if (table.column(FieldRules.ID_AS_TEXT).isPresent()

@@ -9,7 +9,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Reads all samples before a trial begins, because the trial's locks block a running pipeline. */
+/**
+ * Reads all samples of documents before the trial writes of {@code millrace check} begin. Their
+ * locks block a running pipeline, so they should not be held while MongoDB is read.
+ */
 public final class TrialSamples implements DeclaredTypes {
   private static final long MAX_BYTES = 32L << 20;
 

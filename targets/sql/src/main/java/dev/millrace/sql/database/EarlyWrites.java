@@ -46,8 +46,8 @@ public final class EarlyWrites {
     Set<TableShape> tables = new HashSet<>();
     for (Namespace name : withoutRefreshes(steps)) {
       if (early.continuesSnapshot(name) && hasOneTable(rules.of(name))) {
-        // Leave out tables with postponed columns: a row must commit together with its entry in
-        // millrace_unfilled.
+        // Leave out tables with columns that could not be added yet. Their rows must commit
+        // together with the entries in millrace_unfilled that list them for filling later.
         openTables.apply(name).filter(it -> it.waiting().isEmpty()).ifPresent(tables::add);
       }
     }
@@ -55,8 +55,9 @@ public final class EarlyWrites {
   }
 
   /**
-   * Returns the written collections that have no refreshed rows. A refreshed row looks like a
-   * snapshot row, but the batch's transaction locks it before it is written.
+   * Returns the written collections that have no refreshed rows (documents that were read again).
+   * Such a row looks like a snapshot row, but the batch's transaction locks it before it is
+   * written, so another connection could not write it.
    */
   private static Set<Namespace> withoutRefreshes(List<TableStep> steps) {
     Set<Namespace> written = new HashSet<>();

@@ -54,8 +54,9 @@ public final class ExclusiveStatements {
   }
 
   /**
-   * Runs all of the statements, or none. If the queue holds statements back, they do not wait for
-   * the lock, and an error appears later. The sink then repeats them without holding them.
+   * Runs all of the statements, or runs none and returns the reason. If the {@code StatementQueue}
+   * is collecting statements to send them together, they do not wait for the lock, and an error
+   * appears only when they are sent. The sink then repeats them without queueing.
    */
   public Optional<Refusal> attempt(String table, List<String> statements) throws SQLException {
     return attempt(table, statements, SHORT_WAIT);
@@ -133,7 +134,8 @@ public final class ExclusiveStatements {
     for (String statement : statements) {
       Queries.enqueue(connection, statement);
     }
-    // Readers wait until the commit, so the rest of the transaction must not wait long either.
+    // The exclusive lock blocks readers until the commit, so keep the lock waits in the rest of the
+    // transaction short too.
     Queries.enqueue(connection, dialect.locks().shortTimeoutSql());
   }
 }

@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  * because the table is large. All statements belong to the open transaction.
  *
  * <p>Ranges grow while they are fast. One that exceeds the server's time limit is repeated in
- * smaller parts. If statements are held back, that error ends the transaction instead, and the sink
- * repeats it without holding them.
+ * smaller parts. If the {@code StatementQueue} holds statements back to send them together, that
+ * error ends the transaction instead, and the sink repeats it without holding them.
  *
  * <p>The bounds are literals. With parameters, the server could keep a plan that it has made while
  * a table was still small.
@@ -149,7 +149,8 @@ public final class KeyRanges {
   }
 
   private long countIn(String range, String condition, long limit) throws SQLException {
-    // With LIMIT, the server would scan the whole table in the hope of an early match.
+    // Use no LIMIT if the table is divided into ranges. With LIMIT, the server would scan the whole
+    // table instead of the range, in the hope of an early match.
     String sql =
         "SELECT count(*) FROM (SELECT 1 FROM %s WHERE %s AND %s%s) AS counted"
             .formatted(table, range, condition, divides ? "" : " LIMIT " + limit);

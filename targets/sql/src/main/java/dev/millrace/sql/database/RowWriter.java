@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Writes rows to one table. If the table has versions, an older change never replaces a newer row.
- * This matters after the resume position was set back. A row without a version, as after a user has
- * added the column, counts as the oldest.
+ * Writes rows to one table. If the table has the column {@code version}, an older change never
+ * replaces a newer row. This matters after the resume position was set back. A row without a
+ * version, as after a user has added the column, counts as the oldest.
  */
 public interface RowWriter extends AutoCloseable {
   /** Writes the rows in any order, because each belongs to a different document. */

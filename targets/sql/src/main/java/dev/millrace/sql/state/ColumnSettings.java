@@ -98,8 +98,8 @@ public final class ColumnSettings {
 
   /**
    * Whether the new rules can put more values into this table's columns: {@code max_columns} was
-   * raised for a full table, an object is no longer flattened, or a setting now names a key of a
-   * map.
+   * raised for a full table, an object is no longer flattened, or a setting now names a field
+   * inside an object that one column stores whole.
    */
   public static boolean giveMoreColumns(FieldRules before, TableColumns table) {
     FieldRules after = table.rules();

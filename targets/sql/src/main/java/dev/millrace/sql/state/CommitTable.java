@@ -14,7 +14,8 @@ import java.util.List;
 /**
  * A pipeline's row in {@code millrace_commits}: whether the tables are consistent with each other,
  * and as of which time. A query that reads the row and the tables in one transaction sees that
- * state. There is no row before the first commit point.
+ * state. A time at which the tables are consistent is called a commit point. There is no row before
+ * the first one.
  *
  * <p>Every method works inside the open transaction.
  */
@@ -65,7 +66,9 @@ public final class CommitTable {
     mayBeConsistent = true;
   }
 
-  /** Marks the last commit point as inconsistent, and keeps its time. */
+  /**
+   * Records that the tables are no longer consistent. The row keeps the time when they last were.
+   */
   public void withdraw(Connection connection, String reason) throws SQLException {
     if (!mayBeConsistent) {
       return;

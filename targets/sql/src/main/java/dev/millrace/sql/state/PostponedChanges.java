@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The changes of tables that a batch has left to {@code PostponedWork}: the rows of {@code
- * millrace_postponed}.
+ * Records in {@code millrace_postponed} the new columns and table drops that a batch could not
+ * apply, for example because the table was in use. {@code PostponedWork} completes them later.
  *
  * <p>Every method works inside the transaction that is open.
  */

@@ -15,7 +15,8 @@ import org.bson.BsonDocument;
 
 /**
  * The parts of a large checkpoint, one in each row of {@code millrace_state_parts}. The pipeline's
- * row in the {@link StateTable} then has only the head, and its lock covers these rows too.
+ * row in the {@link StateTable} then has only the checkpoint's small fixed part (the head), and
+ * that row's lock covers these rows too.
  */
 final class StateParts {
   private static final String NAME = "millrace_state_parts";

@@ -34,7 +34,10 @@ public final class StateTable {
   private static final String NAME = "millrace_state";
   private static final String COLUMNS = "columns";
 
-  /** The format while a sweep depends on {@link UnchangedRows}. */
+  /**
+   * The state's format version while a snapshot skips unchanged rows and lists them in {@link
+   * UnchangedRows}. It keeps older versions of Millrace from starting: see {@code raiseFormat}.
+   */
   public static final int FORMAT_WITH_NOTES = 3;
 
   private final Dialect dialect;
@@ -180,7 +183,10 @@ public final class StateTable {
             : Optional.of(new Owner(instance, address == null ? "" : address)));
   }
 
-  /** Returns the stored layout. Older pipelines have none, which means {@code DOCUMENTS}. */
+  /**
+   * Returns the stored layout, which shows whether the tables have columns for fields. Older
+   * pipelines have none, which means {@code DOCUMENTS}.
+   */
   public Layout layout(Connection connection) throws SQLException {
     if (!dialect.metadata().exists(connection, NAME)
         || !dialect.metadata().hasColumn(connection, NAME, COLUMNS)) {
@@ -230,8 +236,8 @@ public final class StateTable {
   }
 
   /**
-   * Records that a snapshot may skip unchanged rows. Older versions of Millrace, whose sweep would
-   * delete these rows, then refuse to start.
+   * Records that a snapshot may skip unchanged rows. Older versions of Millrace, which would delete
+   * these rows as outdated at the end of the snapshot, then refuse to start.
    */
   void raiseFormat(Connection connection) throws SQLException {
     setFormat(connection, FORMAT_WITH_NOTES, "TRUE");
@@ -276,7 +282,8 @@ public final class StateTable {
   }
 
   /**
-   * Writes the checkpoint if the stored row has the same term and the previous batch's mark.
+   * Writes the checkpoint if the stored row has the same term and the previous batch's mark. A mark
+   * is the unique id of a batch in its checkpoint, so another mark reveals lost commits.
    *
    * @param database its name, for messages
    * @throws MillraceException {@code Fenced} after a takeover; {@code Transient} if the database

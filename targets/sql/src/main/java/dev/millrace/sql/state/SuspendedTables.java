@@ -19,7 +19,12 @@ import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Stores a pipeline's suspensions in {@code millrace_suspended}. */
+/**
+ * Stores a pipeline's suspensions in {@code millrace_suspended}.
+ *
+ * <p>A collection is suspended if its table rejects writes or needs a new snapshot. The sink leaves
+ * out its changes meanwhile.
+ */
 public final class SuspendedTables extends Suspensions {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
   private static final String NAME = "millrace_suspended";
@@ -96,7 +101,10 @@ public final class SuspendedTables extends Suspensions {
     restore(stored);
   }
 
-  /** Lets a trial write to suspended tables, because a real start with snapshots tries them too. */
+  /**
+   * Lets the trial writes of {@code millrace check} go to suspended tables, because a real start
+   * with snapshots tries them too.
+   */
   public void retryIfTrial(Checkpoint start) {
     if (isTrial && start.copy().active()) {
       restore(Map.of());
@@ -171,7 +179,8 @@ public final class SuspendedTables extends Suspensions {
       Namespace name = entry.getKey();
       CollectionCopy copy = through.copy().collections().get(name);
       if (copy != null && copy.status() == CollectionCopy.Status.LEFT) {
-        // The pipeline does not follow the collection's new name, so its rows stay as they are.
+        // The collection was renamed to a name that the pipeline does not replicate. Its rows stay
+        // as they are, so request no snapshot.
         continue;
       }
       if (through.copy().active()) {

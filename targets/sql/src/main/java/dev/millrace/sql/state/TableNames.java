@@ -141,7 +141,10 @@ public final class TableNames {
     }
   }
 
-  /** Warns if a table lacks the configured name because another database has it. */
+  /**
+   * Warns if a table lacks the configured name because a collection of another MongoDB database has
+   * a table of that name.
+   */
   public Optional<Finding> sharedName(Namespace namespace, String table) throws SQLException {
     if (table.equals(configured(namespace)) || PrivateFields.isTemporary(namespace)) {
       return Optional.empty();

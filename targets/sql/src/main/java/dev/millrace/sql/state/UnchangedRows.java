@@ -15,9 +15,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records the rows that a repeated snapshot has found unchanged. They are not written, so their old
- * versions would let the sweep delete them. A note in {@code millrace_unchanged_rows} has the new
- * version instead, and {@code millrace_sweeps} lists the collections with such notes.
+ * Records the rows that a repeated snapshot has found unchanged. A snapshot ends with a sweep,
+ * which deletes the rows whose versions are older than the snapshot. Unchanged rows are not
+ * written, so the sweep would delete them too. To prevent that, each gets a note: a row in {@code
+ * millrace_unchanged_rows} with its new version. {@code millrace_sweeps} lists the collections with
+ * such notes.
+ *
+ * <p>While a sweep depends on notes, the format version in {@code millrace_state} is raised, so
+ * that older versions of Millrace, which ignore notes, refuse to start.
  *
  * <p>Every method works inside the open transaction.
  */
@@ -40,9 +45,9 @@ public final class UnchangedRows {
   /** Whether a snapshot has ended since the state's format was last lowered. */
   private boolean mayLowerFormat;
 
-  /** What shows a sweep which rows the snapshot has found. */
+  /** The information from which a sweep can tell which rows the snapshot has found. */
   public enum Evidence {
-    /** The snapshot has written all its rows. */
+    /** The snapshot has skipped no row, so the versions of the rows are enough. */
     VERSIONS,
     VERSIONS_AND_NOTES,
     /** Another program has deleted the notes. */
@@ -153,7 +158,8 @@ public final class UnchangedRows {
   }
 
   /**
-   * Returns false if it is missing. The lock keeps others from emptying the table during the sweep.
+   * Locks the collection's {@code SENTINEL} note, and returns false if that note is missing. The
+   * lock keeps other programs from emptying the table of notes during the sweep.
    */
   private boolean lockSentinel(Namespace collection) throws SQLException {
     return Queries.any(

@@ -11,8 +11,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The documents whose rows lack the value of a late column: the rows of {@code millrace_unfilled}.
- * With them, filling a column takes as long in a large table as in a small one.
+ * Lists in {@code millrace_unfilled} the documents whose rows were written before a column that
+ * they need could be added. Filling the column later reads only these rows, not the whole table.
  *
  * <p>Every method works inside the transaction that is open.
  */
@@ -55,7 +55,7 @@ public final class UnfilledRows {
     }
   }
 
-  /** Adds the id of each row of a collection's table. */
+  /** Lists every id of the table {@code source} as still to be filled in {@code table}. */
   public void addAllOf(String source, String table) throws SQLException {
     String select = "SELECT id FROM " + dialect.quoted(source) + " WHERE id ";
     String page = " ORDER BY id LIMIT " + PAGE;

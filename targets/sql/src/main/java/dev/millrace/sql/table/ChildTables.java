@@ -208,8 +208,8 @@ public final class ChildTables implements RelatedRows {
   }
 
   /**
-   * Returns the rows for which the table has no newer version. The stored version can be older,
-   * because a snapshot does not write unchanged rows.
+   * Returns the rows for which the parent table stores no newer version. An older stored version
+   * passes too, even after the write, because a snapshot does not write unchanged rows.
    */
   private Map<String, Row> current(Map<String, Row> rows) throws SQLException {
     if (!parent.columns().versioned()) {

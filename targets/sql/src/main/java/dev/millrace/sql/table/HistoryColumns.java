@@ -134,18 +134,18 @@ final class HistoryColumns {
     if (isNew) {
       adding.run();
     } else {
-      // Do not queue the ALTER TABLE. A queued statement's error fails the whole transaction, and
-      // that of a pipeline's start is not repeated.
+      // Do not queue the ALTER TABLE: a queued statement's error fails the whole transaction. This
+      // may be the transaction that starts the pipeline, which, unlike a batch, is not repeated.
       StatementQueue.of(connection).alone(adding);
     }
   }
 
-  /** Records which of these rows need values once the late columns exist. */
+  /** Records which of these rows need values once the postponed columns exist. */
   void written(Map<String, Row> rows) throws SQLException {
     late.written(name, waiting, rows, fields -> Stream.of(fields.cells()));
   }
 
-  /** Records that all rows need values for the late columns, if there are any. */
+  /** Records that all rows need values for the postponed columns, if there are any. */
   void allWritten() throws SQLException {
     if (isAnyLate) {
       late.postponed().rows().addAllOf(parent.name(), name);

@@ -148,7 +148,11 @@ public final class HistoryTable implements RelatedRows {
     return dialect.dml().laterOf(time, "past.valid_from");
   }
 
-  /** Ends the states of rows whose documents differ. Conditions on {@code past.id} can follow. */
+  /**
+   * Returns SQL that ends each current state whose row in the collection's table has another
+   * document or is marked as deleted. The caller can append conditions on {@code past.id}, the
+   * history row's id.
+   */
   private String ending(String time, String lookup) {
     return """
     UPDATE %s AS past SET valid_to = (SELECT %s FROM %s AS held WHERE held.id = past.id)
@@ -160,8 +164,9 @@ public final class HistoryTable implements RelatedRows {
   }
 
   /**
-   * Copies the columns of rows that were written again with the same document, as by a snapshot
-   * that fills new columns. Conditions on {@code past.id} can follow.
+   * Returns SQL that copies to the history the columns of rows that were written again with the
+   * same document, as by a snapshot that fills new columns. Conditions on {@code past.id} can
+   * follow.
    */
   private String refreshing() {
     return """
@@ -182,8 +187,8 @@ public final class HistoryTable implements RelatedRows {
   }
 
   /**
-   * Begins a state for each row that has none, if Millrace wrote the row. Conditions on {@code
-   * held.id} can follow.
+   * Returns SQL that begins a state for each row without a current one, if Millrace wrote the row.
+   * The caller can append conditions on {@code held.id}, the id in the collection's table.
    */
   private String beginning(String time, String lookup) {
     String lastEnd =
@@ -205,7 +210,7 @@ public final class HistoryTable implements RelatedRows {
   }
 
   /**
-   * Ends the states of deleted rows. Conditions on {@code past.id} can follow.
+   * Returns SQL that ends the states of deleted rows. Conditions on {@code past.id} can follow.
    *
    * @param time a SQL expression for the time of the change
    */
@@ -214,7 +219,9 @@ public final class HistoryTable implements RelatedRows {
         .formatted(quoted(), end(time), table(), alive(), lookup);
   }
 
-  /** Records the present state of all rows, if the history has not followed them. */
+  /**
+   * Records the present state of all rows, if the history is new or was switched off for a time.
+   */
   void catchUp() throws SQLException {
     if (!isBehind) {
       return;
@@ -225,7 +232,9 @@ public final class HistoryTable implements RelatedRows {
       return;
     }
     String lastChange = "(SELECT max(changed_at) FROM %s)".formatted(table());
-    // Do not hold these statements back: unlike a batch, a start is not repeated after a timeout.
+    // Run these statements at once, so that a range that times out can be retried in smaller parts.
+    // If they were queued, a timeout would fail the transaction, and the transaction that starts a
+    // pipeline is not repeated as a batch is.
     StatementQueue.of(connection)
         .alone(() -> {
           ranges(name).execute(endingGone(lastChange, ROW_BY_ROW));

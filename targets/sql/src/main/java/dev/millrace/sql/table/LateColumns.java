@@ -24,9 +24,10 @@ import java.util.stream.Stream;
  * Adds columns to tables that exist, at once or later. A column is <i>late</i> from the batch that
  * could not add it until it is filled, and <i>waits</i> while the table lacks it.
  *
- * <p>A late column has its name and type in {@code millrace_columns} from the start. So a row that
- * is written meanwhile lists a value of another type in {@code _mismatches}, and every other value
- * can be read from {@code document}, although plain JSON does not tell a date from text.
+ * <p>A late column has its name and type in {@code millrace_columns} as soon as it is chosen. So a
+ * row that is written meanwhile lists a value of another type in {@code _mismatches}, and every
+ * other value can be read from {@code document}, although plain JSON does not tell a date from
+ * text.
  *
  * <p>Every method works inside the transaction that is open.
  */
@@ -84,7 +85,9 @@ public final class LateColumns {
     }
   }
 
-  /** Notes the rows that have values for waiting columns. */
+  /**
+   * Records the rows that have values for columns which the table still lacks, to fill them later.
+   */
   void written(TableColumns table, Map<String, Row> rows) throws SQLException {
     written(table.name(), table.waiting(), rows, table::rowsOf);
   }

@@ -68,14 +68,16 @@ public final class PrivateRows {
     return true;
   }
 
-  /** Records that no field is hidden, because the table has rows of another program. */
+  /**
+   * Records that any field may have clear values, because the table has rows of another program.
+   */
   public void takenOver(String table) throws SQLException {
     notes.set(table, Note.NONE);
   }
 
   /**
-   * Removes fields that are no longer private from the notes of a table and its history, before
-   * clear values are written.
+   * Removes fields that are no longer private from the entries of a table and its history in {@code
+   * millrace_private_fields}, before clear values are written.
    */
   public void opened(Namespace namespace, String table, boolean hasHistory) throws SQLException {
     List<String> paths = source.privatePaths(namespace);
@@ -182,7 +184,8 @@ public final class PrivateRows {
     }
     Note note = notes.of(table).orElse(null);
     if (note == null) {
-      // Warn only once: the rows may have no clear values, and only the user can know that.
+      // There is no record of which fields were private when these rows were written. Warn only
+      // once, because the rows may have no clear values, and only the user can know that.
       if (mayHaveRows(table, TableRows.ALL)) {
         warnings.privateRowsUnknown(table, paths, unreached);
       }

@@ -46,7 +46,10 @@ final class SnapshotComparison {
     isActive = null;
   }
 
-  /** Returns the rows that must be written, and notes the others for the sweep. */
+  /**
+   * Returns the rows that must be written, and records the others as unchanged, so that they are
+   * not deleted as outdated at the end of the snapshot.
+   */
   Map<String, Row> withoutUnchanged(Map<String, Row> rows, RowWriter writer) throws SQLException {
     if (Boolean.FALSE.equals(isActive)) {
       return rows;

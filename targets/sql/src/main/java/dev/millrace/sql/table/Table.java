@@ -89,7 +89,10 @@ public final class Table implements AutoCloseable {
     return !related.isEmpty();
   }
 
-  /** Writes only this table's rows, because a dry run allows nothing but queued statements. */
+  /**
+   * Writes the rows without updating child tables or the history. This is for a dry run, which
+   * collects statements for the server to try and undo, and so cannot return query results.
+   */
   public void writeWithoutRelatedRows(Map<String, Row> written) throws SQLException {
     rows.write(written);
   }

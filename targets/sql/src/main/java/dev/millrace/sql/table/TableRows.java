@@ -135,8 +135,9 @@ public final class TableRows {
       each(
           "CAST(document AS TEXT)",
           ALL,
-          // Write them as refreshes, which also replace newer rows, such as those that the rename
-          // has marked as deleted.
+          // Flag all rows as refreshed, so that they replace even stored rows with newer versions,
+          // such as those that the collection's rename has just marked as deleted in the
+          // destination.
           rows ->
               oneByOne.write(
                   new TableStep.Rows(
@@ -236,7 +237,8 @@ public final class TableRows {
 
   /**
    * Runs the statements. Undoes them and returns false after a rejected row or a timeout.
-   * Statements that are held back fail later, and the sink then repeats them without holding them.
+   * Statements that are queued to share a round trip fail only when they are sent, and the sink
+   * then repeats them without queueing.
    */
   private boolean succeeds(StatementQueue.Task statements) throws SQLException {
     if (StatementQueue.of(connection).isHolding()) {

@@ -57,7 +57,10 @@ public final class TypedTables {
   /** The collections that were already checked for post-images. */
   private final Set<Namespace> askedForImages = new HashSet<>();
 
-  /** Collections that are receiving the rows of a renamed one. */
+  /**
+   * The collections whose histories are not updated for now, because their tables are receiving the
+   * rows of a renamed collection.
+   */
   private final Set<Namespace> pausedHistories = new HashSet<>();
 
   public TypedTables(
@@ -183,7 +186,8 @@ public final class TypedTables {
   public void addOwnColumns(String table) throws SQLException {
     if (!dialect.metadata().hasColumn(connection, table, TableShape.CHANGED_AT)) {
       if (columns(table).isEmpty()) {
-        // The recorded columns belong to an earlier table, which a user has replaced.
+        // The table has none of the recorded columns. Delete any such records: they belong to an
+        // earlier table, which a user has replaced.
         catalog.remove(table);
       }
       addOwnColumn(table, changeTimeColumn());

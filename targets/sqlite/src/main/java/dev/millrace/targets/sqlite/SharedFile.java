@@ -53,7 +53,8 @@ final class SharedFile implements Database {
       return work.apply(own());
     }
     if (!shared.reserve(LOCK_TIMEOUT)) {
-      // If the file was deleted, a new connection would create an empty one.
+      // The sink's connection is busy or closed, so use a separate one. But if it is busy and the
+      // file was deleted, wait for it, because a new connection would create an empty file.
       return work.apply(shared.isClosed() || Files.exists(file) ? own() : shared);
     }
     try {
@@ -104,7 +105,8 @@ final class SharedFile implements Database {
     try {
       return on(shared, database -> database.read(doing, work));
     } catch (MillraceException e) {
-      // The sink has closed its connection meanwhile, but a verification may still need the store.
+      // If the sink has closed its connection meanwhile, read again on a separate one, because a
+      // verification may still need the checkpoint store.
       if (shared != null && shared.isClosed()) {
         return own().read(doing, work);
       }

@@ -28,8 +28,8 @@ public final class SqlitePositionFile implements PositionFile {
 
   @Override
   public List<Finding> check(Path file, Trial trial) {
-    // Leave out the checkpoint: it identifies the target's data, so a trial on this file would
-    // reject it.
+    // Leave out the checkpoint. It identifies the data in the pipeline's target, and the check
+    // below treats this file as the target, so it would reject the file for lacking that data.
     Optional<CheckpointStore.Stored> termOnly =
         trial
             .stored()

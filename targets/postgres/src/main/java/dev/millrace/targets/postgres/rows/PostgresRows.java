@@ -156,7 +156,10 @@ public final class PostgresRows implements RowWriter {
         .collect(Collectors.toSet());
   }
 
-  /** Side connections call it too, on their own threads. */
+  /**
+   * Upserts the rows on the given connection. The additional connections that write a snapshot in
+   * parallel call this too, each on its own thread.
+   */
   private void upsert(Connection on, RowColumns rows) throws SQLException {
     Queries.enqueue(on, upsert, parameters(on, rows).all());
   }

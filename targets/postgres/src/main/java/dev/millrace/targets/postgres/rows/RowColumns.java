@@ -86,7 +86,10 @@ final class RowColumns {
     return all;
   }
 
-  /** Returns each version's time. Converts it only once for adjacent rows of the same second. */
+  /**
+   * Returns the time that is encoded in each row's version. Adjacent rows of the same second share
+   * one conversion.
+   */
   List<String> instants() {
     List<String> instants = new ArrayList<>(versions.size());
     String last = "";

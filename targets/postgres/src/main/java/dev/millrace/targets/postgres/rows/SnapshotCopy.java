@@ -101,7 +101,9 @@ final class SnapshotCopy {
         copy(connection, rows.where(copied::get));
       }
     } catch (SQLException e) {
-      // If the connection is lost, this throws: COPY's error must not be taken for a rejected row.
+      // Undo the COPY, so that the caller can upsert all rows instead. If COPY failed because the
+      // connection is lost, this rollback throws, so the failure is not mistaken for a rejected
+      // row.
       Queries.execute(connection, "ROLLBACK TO millrace_copy");
       LOG.debug(
           "table {} gets upserts, because COPY failed with SQLSTATE {}", table, e.getSQLState());

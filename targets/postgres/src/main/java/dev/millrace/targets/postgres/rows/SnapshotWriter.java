@@ -71,7 +71,8 @@ final class SnapshotWriter {
   /**
    * Chooses how to write. Triggers rule out COPY: they would run twice after a failure, and the
    * driver does not read their notices while it sends rows. A custom application name in the URL
-   * rules it out too, because the next leader finds a stalled session by its name.
+   * rules COPY out too: if the session stalled during a COPY, the next leader could not find it,
+   * because it searches for Millrace's own application name.
    *
    * <p>Only one connection is used if a constraint compares rows, because their order then matters.
    * The same holds if the isolation level hides the commits of other connections from the batch.

@@ -112,7 +112,10 @@ public final class DryRun {
     return new BsonDocument("statements", statements).append("writes", all).toJson();
   }
 
-  /** Replaces each JDBC parameter by an element of the step. */
+  /**
+   * Replaces each {@code ?} parameter by an expression that reads its value from {@code $1}, the
+   * JSON array of one step (see {@code job}).
+   */
   private static String readingStep(String sql) {
     AtomicInteger index = new AtomicInteger();
     return QUOTED_OR_PARAMETER

@@ -64,7 +64,8 @@ public final class PipelinedStatements implements StatementQueue {
                 new Class<?>[] {Owner.class},
                 (proxy, method, arguments) -> call(method, arguments));
     this.immediate = StatementQueue.immediate(connection);
-    // The URL can choose modes in which the statements after an error would still run.
+    // Queue statements only if an error makes the server skip the later ones. The JDBC URL can set
+    // preferQueryMode or autosave so that they would still run.
     this.canHold =
         session.getPreferQueryMode().compareTo(PreferQueryMode.EXTENDED) >= 0
             && session.getAutosave() == AutoSave.NEVER;
@@ -150,7 +151,8 @@ public final class PipelinedStatements implements StatementQueue {
   }
 
   /**
-   * A held update divides by zero if it finds no row, so that the server skips later statements.
+   * While statements are queued, the update's result is not known yet, so this returns true. The
+   * queued SQL divides by zero if it finds no row, so that the server skips the later statements.
    */
   @Override
   public boolean addUpdateOfRow(String sql, @Nullable Object... parameters) throws SQLException {
@@ -230,7 +232,8 @@ public final class PipelinedStatements implements StatementQueue {
   public void alone(Task task) throws SQLException {
     send();
     boolean wasHolding = isHolding;
-    // Take no turns with other tasks meanwhile, even if this task holds statements back itself.
+    // Detach the Lockstep, so that no other task runs until this one ends, even if this one queues
+    // statements and waits for their results.
     Lockstep others = tasks;
     tasks = null;
     List<Queued> recording = recorded;
