@@ -115,7 +115,8 @@ public final class ConnectorVariables implements VariablesProfile {
   private static String uri(Variables variables) {
     String uri = variables.secret(URI).orElse("");
     if (uri.isEmpty() && variables.hasSecret(URI) && !variables.faults().isEmpty()) {
-      // The file that should contain the URI was already reported as a problem.
+      // The file that should contain the URI was already reported as a problem. Do not also report
+      // the URI as missing.
       return uri;
     }
     if (uri.isEmpty()) {

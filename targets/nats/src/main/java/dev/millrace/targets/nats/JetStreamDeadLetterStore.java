@@ -39,9 +39,10 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   }
 
   /**
-   * Checking whether a dead letter is resolved takes three requests. So if there are many, this
-   * only counts their subjects, as the pipeline does, and reads one message per collection for its
-   * name.
+   * Counts the unresolved dead letters of each collection. Checking whether a later message has
+   * resolved a dead letter takes three requests. So if there are many, this counts their subjects,
+   * resolved or not, and reads just one unresolved dead letter per collection to learn the
+   * collection's name.
    */
   @Override
   public Map<Namespace, Long> countByCollection() {

@@ -119,7 +119,10 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     session.escalateWith(escalation);
   }
 
-  /** Any received byte counts as progress, because each reply has its own timeout. */
+  /**
+   * Whether any byte has arrived since the last call. That is enough to count as progress, because
+   * a reply that never comes is detected by its own timeout.
+   */
   @Override
   public boolean isMakingProgress() {
     long bytes = session.bytesReceived();
@@ -137,7 +140,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
         && tail.last().orElse(null) instanceof LastMessage.Partial partial) {
       FastIngestPublisher.abort(session, subjects, partial.term());
     }
-    // Deletes resolved dead letters, which only the leader may do.
+    // Loading also deletes resolved dead letters. Only the leader may do that, so it comes after
+    // the check of the term above.
     deadLetters.load();
     Writers ready = writers();
     LOG.info(
@@ -234,14 +238,17 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     if (config.misfits() == MisfitPolicy.STOP) {
-      // A rejected retry would stop the pipeline.
+      // Retry no dead letters: with this policy, a document that is rejected again would stop the
+      // pipeline.
       return Map.of();
     }
     if (retries.isPassComplete()) {
-      // Another retry could succeed only with a higher size limit, which is read only at startup.
+      // Each dead letter has been retried once since the start, so retry no more. Another retry
+      // could succeed only with a higher message size limit, which is read only at startup.
       return Map.of();
     }
-    // A request on the sink's connection would consume the acknowledgements of a batch in flight.
+    // Read over a separate connection. A request on the sink's connection would consume the
+    // acknowledgements of a batch in flight.
     try (JetStreamDeadLetterStore store = new JetStreamDeadLetterStore(config, pipeline)) {
       return retries.next(store::pageToRetry, Set.of());
     } catch (MillraceException e) {

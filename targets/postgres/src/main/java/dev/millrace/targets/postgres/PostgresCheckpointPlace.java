@@ -12,7 +12,7 @@ record PostgresCheckpointPlace(PostgresTarget config, String pipeline)
     implements SqlCheckpointStore.Place {
   @Override
   public Dialect dialect() {
-    // The server's encoding is unknown until there is a connection.
+    // The server's encoding is unknown until there is a connection, so assume only ASCII.
     return new PostgresDialect(config.schema(), ServerEncoding.ASCII);
   }
 

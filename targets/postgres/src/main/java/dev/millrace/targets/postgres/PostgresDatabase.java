@@ -129,7 +129,10 @@ final class PostgresDatabase implements SideDatabase {
     return name;
   }
 
-  /** Creates the schema if it does not exist, and reads the lock budget. */
+  /**
+   * Creates the schema if it does not exist, and reads from the server how many locks a transaction
+   * can afford.
+   */
   @Override
   public void prepare() {
     write(
@@ -256,7 +259,8 @@ final class PostgresDatabase implements SideDatabase {
   }
 
   /**
-   * Sets the session's limits again, because a pooler may run each transaction in another session.
+   * Repeats the session's settings, such as timeouts, for this transaction, because a pooler may
+   * run each transaction in another session.
    */
   private void limit() throws SQLException {
     for (String limit : session.limitsOfTransaction()) {
@@ -272,7 +276,8 @@ final class PostgresDatabase implements SideDatabase {
     try {
       connection.rollback();
     } catch (SQLException e) {
-      // The next transaction must not continue this one. The caller reports the earlier error.
+      // The rollback has failed, so abort the connection, or the next transaction would continue
+      // this one. The caller reports the error that caused the rollback.
       LOG.trace("rolling back", e);
       session.abort();
     }

@@ -19,7 +19,8 @@ final class PostgresPing implements Probe {
   PostgresPing(PostgresTarget config, int timeoutSeconds) {
     this.url = config.driverUrl("health");
     this.timeoutSeconds = timeoutSeconds;
-    // A pooler may send each query to another session, which lacks the prepared statement.
+    // Use no server-side prepared statements. A pooler may send each query to another session,
+    // which lacks the prepared statement.
     url.properties().setProperty("prepareThreshold", "0");
     // These limits are for each host, so that a frozen one leaves time for the next.
     for (String limit : new String[] {"connectTimeout", "socketTimeout"}) {

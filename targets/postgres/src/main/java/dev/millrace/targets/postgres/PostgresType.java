@@ -96,7 +96,8 @@ public final class PostgresType implements TargetType {
   private static Optional<Secret> url(String text) {
     String bare = text.startsWith("jdbc:") ? text.substring("jdbc:".length()) : text;
     try {
-      // With several hosts, URI finds no host, but still parses the authority and the path.
+      // Check the authority instead of the host: if the URL lists several hosts, java.net.URI finds
+      // no host, but still parses the authority and the path.
       URI uri = new URI(bare);
       boolean isValid =
           ("postgresql".equals(uri.getScheme()) || "postgres".equals(uri.getScheme()))

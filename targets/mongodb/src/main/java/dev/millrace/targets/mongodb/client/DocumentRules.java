@@ -17,7 +17,8 @@ import org.bson.BsonValue;
  * Finds the fields that masking or a projection changes or removes. An index, validator or view on
  * such a field can reveal its original values, or reject the altered documents.
  *
- * @param deployment whether the rules name collections with their database
+ * @param deployment whether the pipeline follows several databases, so that the rules name
+ *     collections as {@code database.collection}
  */
 public record DocumentRules(PrivateFields privateFields, Subset subset, boolean deployment) {
 
@@ -78,7 +79,7 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
         : named.noneMatch(it -> (path + ".").startsWith(it + "."));
   }
 
-  /** Whether one path is the other, or lies inside it. Array indexes do not count. */
+  /** Whether one path is the other, or lies inside it. Array indexes in the paths are ignored. */
   private static boolean overlap(String one, String other) {
     List<String> first = names(one);
     List<String> second = names(other);

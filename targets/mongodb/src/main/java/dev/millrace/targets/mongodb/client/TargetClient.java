@@ -397,7 +397,8 @@ public final class TargetClient implements AutoCloseable {
       return Failure.fatal(
           code, "%s failed: %s".formatted(activity, HandshakeFailures.login(e, "the target")), e);
     }
-    // The driver wraps the server's answer to a login.
+    // If a login fails, the driver wraps the server's answer in another exception. Unwrap it to
+    // report the server's code and message.
     MongoException answer = e.getCause() instanceof MongoCommandException wrapped ? wrapped : e;
     return Failure.transientFailure(
         "MR-MONGODB-REFUSED",
@@ -423,7 +424,8 @@ public final class TargetClient implements AutoCloseable {
   @Override
   public void close() {
     closed = true;
-    // The driver ends its sessions first, and would wait for a frozen server to confirm that.
+    // Close on another thread, and wait only for a limited time. The driver first ends its sessions
+    // on the server, and would wait for a frozen server to confirm that.
     Thread closing = Thread.ofPlatform().daemon().name("millrace-closing").start(client::close);
     try {
       closing.join(CLOSE_TIMEOUT.toMillis());

@@ -77,8 +77,9 @@ final class ChangedIds {
   }
 
   /**
-   * Reports each collection's changed ids, from the time of its mark up to the cluster time {@code
-   * until}. Throws the driver's exception if the server does not answer.
+   * Reports each collection's changed ids, from the cluster time in its {@code HistoryMark}, which
+   * the last comparison recorded, up to the cluster time {@code until}. Throws the driver's
+   * exception if the server does not answer.
    */
   void read(List<HistoryMark> marks, long until) {
     marks.forEach(it -> since.put(it.name(), it.time()));
@@ -90,8 +91,8 @@ final class ChangedIds {
         return;
       } catch (MongoServerException e) {
         if (HISTORY_LOST.contains(e.getCode())) {
-          // The oplog does not reach back to the oldest start time. Compare those collections in
-          // full, and try again with the others.
+          // The oplog does not reach back to the oldest start time. Request a comparison of all
+          // documents for the collections with that start time, and try again with the others.
           requireFullComparison(
               name -> Objects.equals(since.get(name), oldest),
               "the oplog of %s no longer reaches back to the last comparison".formatted(side));
@@ -103,8 +104,8 @@ final class ChangedIds {
   }
 
   /**
-   * Explains an error without the server's text, which can quote a value. Throws a transient error
-   * instead, because a retry is much faster than comparing all documents.
+   * Explains an error without the server's text, which can quote a value. If the error is
+   * transient, throws it instead, because a retry is much faster than comparing all documents.
    */
   static String refusal(MongoServerException e, String side, String role) {
     MongoFailures.throwIfWorthRetrying(e);
@@ -177,7 +178,8 @@ final class ChangedIds {
             Aggregates.project(
                 Projections.include(
                     "operationType", "clusterTime", "ns.coll", "to.coll", "documentKey._id")));
-    // The driver's own class for events would alter an _id that is not UTF-8.
+    // Read the events as raw BSON, because the driver's own class for events would alter an _id
+    // that is not UTF-8.
     return (MongoChangeStreamCursor<RawBsonDocument>)
         client
             .getDatabase(database)

@@ -51,8 +51,9 @@ final class HistoryMarker {
   }
 
   /**
-   * Looks up a single collection by name instead of listing its database. The audit marks one
-   * collection at a time, and a database can have thousands.
+   * Returns the definitions of those collections that exist. A single collection is looked up by
+   * name instead of by listing its database: the audit (the background comparison of source and
+   * target) asks for one collection at a time, and a database can have thousands.
    */
   private Stream<Definition> listed(Set<Namespace> names) {
     return names.size() == 1

@@ -150,7 +150,8 @@ public final class MongoTableView implements TableView {
     }
     String listed = CanonicalKey.of(from);
     List<BsonValue> ids = new ArrayList<>();
-    // Set no limit: the bound is inclusive, and each shard can have a document with that id.
+    // Set no limit on the query, because an unknown number of results must be skipped: the lower
+    // bound is inclusive, and each shard can have a document with that id.
     try (MongoCursor<RawBsonDocument> found =
         query
             .hint(TargetClient.BY_ID)
@@ -163,7 +164,8 @@ public final class MongoTableView implements TableView {
         }
       }
     }
-    // With a lower bound, the server stops before MaxKey, unless the collection is clustered.
+    // With a lower bound, the server stops before MaxKey, unless the collection is clustered. So
+    // look up a document whose _id is MaxKey separately.
     if (ids.size() < limit
         && !ids.contains(GREATEST)
         && collection.find(new BsonDocument("_id", GREATEST)).projection(TargetClient.BY_ID).first()
@@ -257,7 +259,8 @@ public final class MongoTableView implements TableView {
 
   /**
    * Whether a drop, rename or snapshot of the collection is unfinished, or it is suspended.
-   * Suspensions are read last, because an unfinished step can become one meanwhile.
+   * Suspensions are read last, because an unfinished operation can fail and suspend the collection
+   * between the two reads.
    */
   @Override
   public boolean isBehind(Namespace namespace) {

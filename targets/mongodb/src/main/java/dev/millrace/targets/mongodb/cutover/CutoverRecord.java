@@ -81,7 +81,8 @@ public final class CutoverRecord {
   }
 
   void end(Checkpoint last) {
-    // The open transaction of a killed process would block the update for a minute.
+    // First abort the open transaction of the pipeline's last writer. If that process was killed,
+    // its transaction would block the update below for a minute.
     WritingSession.end(target.client(), states.find(id).first());
     set(
         new BsonDocument(FIELD + "." + LAST, last.toDocument())

@@ -53,7 +53,7 @@ final class CutoverRehearsal {
   List<String> of(Namespace source, Definition wanted, Optional<Definition> present) {
     Namespace targetName = new Namespace(wanted.name().database(), temporaryName);
     if (cleanedDatabases.add(targetName.database())) {
-      // A killed command may have left the temporary collection.
+      // Drop the temporary collection that an earlier rehearsal may have left if it was killed.
       drop(targetName);
     }
     String mark =

@@ -51,7 +51,8 @@ final class Expiry {
         .isPresent()) {
       return true;
     }
-    // The document is missing in the target if the pipeline has delivered the delete already.
+    // Search the target for a copy that has not expired. A missing copy counts as expired, because
+    // the pipeline may have delivered the delete already.
     return !expired.isEmpty()
         && copy.find(
                     Filters.and(

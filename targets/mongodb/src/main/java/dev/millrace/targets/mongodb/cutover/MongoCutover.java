@@ -314,8 +314,9 @@ public final class MongoCutover implements Cutover {
   }
 
   /**
-   * Whether the target collection is too large for the source's cap. Ignores the temporary excess
-   * of a collection whose deletes have not arrived yet.
+   * Whether the target collection is too large for the source's cap. If documents are replicated
+   * unaltered and the source is within its cap, the result is false: the target is then larger only
+   * until the source's deletes arrive.
    */
   private boolean exceedsCap(Definition original, Definition copy) {
     return original.isCapped()

@@ -35,7 +35,8 @@ final class MovedNames {
 
   /**
    * @param uuid the UUID in the target; empty for a view or a time series
-   * @param marks the original's fingerprints, as {@code OwnDefinitions} stores them
+   * @param marks the fingerprints that identify the original's definitions, such as its indexes and
+   *     validator, as {@code OwnDefinitions} stores them
    * @param expires whether the original has a TTL
    * @param count the number of measurements, for a time series
    */

@@ -63,7 +63,11 @@ public final class WayBack {
     return String.join("\n", lines) + "\n";
   }
 
-  /** Prefers one database, for which the user needs fewer privileges. */
+  /**
+   * Returns the YAML lines that select what the reverse pipeline replicates. They name one database
+   * instead of {@code databases: all} if possible, because the MongoDB user then needs fewer
+   * privileges.
+   */
   private List<String> scope() {
     List<String> lines = new ArrayList<>();
     lines.add(

@@ -31,9 +31,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Prepares the first start of the reverse pipeline ("way back") after a cut-over. Without copying a
- * document, it puts the old MongoDB into the state that a snapshot with {@code definitions: true}
- * would leave. The pipeline then runs like any other. Each step can be repeated until the engine
- * has stored the returned checkpoint.
+ * document, it puts the old MongoDB (the source before the cut-over) into the state that a snapshot
+ * with {@code definitions: true} would leave. The pipeline then runs like any other. Each step can
+ * be repeated until the engine has stored the returned checkpoint.
  */
 public final class WayBackStart {
   public static final String CODE = "MR-MONGODB-WAY-BACK";
@@ -135,7 +135,8 @@ public final class WayBackStart {
     for (DisabledConstraints.Step step : DisabledConstraints.steps(original, moved.marks())) {
       List<String> refused = writer.apply(original, List.of(step.change()));
       if (!refused.isEmpty()) {
-        // Fail if a privilege is missing, before the fallback drops the index.
+        // Fail now if a privilege is missing. Otherwise the server would refuse to turn off an
+        // index's constraint, and the fallback for such a refusal drops the index.
         failOnRefusals(writer.checkReady(original, true));
         refusals.addAll(
             step.otherwise().map(it -> writer.apply(original, List.of(it))).orElse(refused));

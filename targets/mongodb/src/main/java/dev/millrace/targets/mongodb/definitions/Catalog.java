@@ -160,7 +160,8 @@ public final class Catalog {
   /** Whether a collection exceeds the size or count limit of {@code capped}, by its statistics. */
   public boolean exceeds(Namespace name, Definition capped) {
     Size size = size(name);
-    // A capped collection always keeps its newest document.
+    // A single document never exceeds the cap, because a capped collection always keeps its newest
+    // document.
     return size.documents() > 1
         && (BsonValues.number(capped.options(), "size").filter(it -> size.bytes() > it).isPresent()
             || BsonValues.number(capped.options(), "max")
@@ -200,8 +201,8 @@ public final class Catalog {
       }
       return new Definition.ShardKey.Unknown();
     }
-    // MongoDB 8.0 lists an unsharded collection as "unsplittable" if it was moved to another
-    // shard.
+    // MongoDB 8.0 lists an unsharded collection as "unsplittable" if it was moved to another shard.
+    // Such an entry counts as having no shard key.
     if (entry == null || entry.getBoolean("unsplittable", BsonBoolean.FALSE).getValue()) {
       return new Definition.ShardKey.None();
     }

@@ -66,7 +66,10 @@ public final class DefinitionFollower implements AutoCloseable {
   private volatile boolean cutOver;
   private String lastError = "";
 
-  /** A collection's last comparison. It is repeated after a problem, or if either side changes. */
+  /**
+   * A collection's last comparison. The comparison is repeated after a problem, or if the
+   * definition changes in the source or the target.
+   */
   private record Compared(
       Translation.Wanted wanted,
       Optional<Definition> listed,
@@ -250,8 +253,8 @@ public final class DefinitionFollower implements AutoCloseable {
           .orElse(List.of());
     }
     if (!followsAllDefinitions || isCollection) {
-      // The rest handles views and time series, which only `definitions: true` replicates. This
-      // thread never drops a collection.
+      // The code after this block handles views and time series, which only `definitions: true`
+      // replicates. This thread never drops a collection.
       return List.of();
     }
     if (kind.equals(Optional.of(Definition.Kind.VIEW))) {

@@ -107,7 +107,8 @@ public final class DefinitionWriter {
     try {
       run(present, "dropIndexes", new BsonDocument("index", new BsonString(index.name())));
     } catch (MongoCommandException e) {
-      // The writing thread and DefinitionFollower both drop indexes, so it may be dropped already.
+      // Ignore a missing index. The thread that writes batches and DefinitionFollower both drop
+      // indexes, so the other one may have dropped it already.
       if (!e.getErrorCodeName().equals("IndexNotFound")) {
         throw e;
       }
@@ -133,8 +134,12 @@ public final class DefinitionWriter {
   }
 
   /**
-   * Waits until the listed indexes are built, and tests the privilege for {@code collMod}. The
-   * server lists an index from the start of its build, which outlives the process that began it.
+   * Waits until the collection's indexes are completely built. That the server lists an index does
+   * not prove this: it does so from the start of the build, which outlives the process that began
+   * it.
+   *
+   * @param modifies whether to also test the privilege for {@code collMod}
+   * @return a message if the server refuses
    */
   public List<String> checkReady(Definition present, boolean modifies) {
     return refusal(

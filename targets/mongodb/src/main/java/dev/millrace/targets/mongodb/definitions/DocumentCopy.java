@@ -35,7 +35,8 @@ public final class DocumentCopy {
 
   public void add(RawValue document) {
     RawBsonDocument raw = new RawBsonDocument(document.copy());
-    // A time series accepts no upsert.
+    // Use an upsert for a document that a plain insert would not store unchanged. A time series
+    // accepts no upsert, so it always gets an insert.
     if (definition.kind() == Definition.Kind.TIME_SERIES || DocumentEdit.isPlain(document)) {
       waiting.add(new InsertOneModel<>(raw));
     } else {

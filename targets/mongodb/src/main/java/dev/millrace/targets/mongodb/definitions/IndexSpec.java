@@ -77,8 +77,9 @@ public record IndexSpec(BsonDocument document) {
   }
 
   /**
-   * Returns the index without unique constraint and TTL, for use during replication. Documents that
-   * swap a unique value may arrive in either order, and an expiry arrives as a delete.
+   * Returns the index without unique constraint and TTL, for use during replication. A unique
+   * constraint could reject documents that swap a value, because they may arrive in either order. A
+   * TTL is unnecessary, because an expiry in the source arrives as a delete.
    */
   public IndexSpec withoutConstraints() {
     return without(UNIQUE, PREPARE_UNIQUE, TTL);
@@ -140,7 +141,8 @@ public record IndexSpec(BsonDocument document) {
     }
     create.append("key", key());
     if (on.kind() == Definition.Kind.TIME_SERIES && create.containsKey(FILTER)) {
-      // Such an index always inherits its collation, and the server refuses an explicit one.
+      // A partial index of a time series always inherits its collation, and the server refuses an
+      // explicit one.
       create.remove(COLLATION);
       return create;
     }

@@ -64,8 +64,9 @@ public final class OwnDefinitions {
   }
 
   /**
-   * Whether the pipeline may remove the collection's validator. Only a reverse pipeline may, for a
-   * validator that the first cut-over has recorded.
+   * Whether the pipeline may remove the collection's validator. Only a reverse pipeline, which
+   * replicates back to the former source after a cut-over, may do so, and only for a validator
+   * whose fingerprint that cut-over has recorded.
    */
   boolean hasValidatorOf(Definition collection) {
     return collection

@@ -39,9 +39,13 @@ public final class Translation {
   private final List<String> problems = new ArrayList<>();
 
   /**
-   * @param definition empty if the target does not get this name at all
-   * @param omitted what the target lacks because of the configuration or the servers
-   * @param problems why no cut-over is possible
+   * The result of translating one collection, view or time series.
+   *
+   * @param definition the definition that the target needs; empty if it is not created in the
+   *     target at all
+   * @param omitted describes what the target does not get, because of the configuration or the
+   *     servers
+   * @param problems the reasons why no cut-over is possible; empty if there are none
    */
   public record Wanted(
       Optional<Definition> definition, List<String> omitted, List<String> problems) {}

@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The pipeline's state in the target: its term, its checkpoint, the session that may write, and the
- * drops, renames and sweeps to run after the last transaction. With {@code checkpoint: sink}, it is
- * also the document of the {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
+ * drops, renames and sweeps to run after the last transaction. A sweep deletes the documents that a
+ * new snapshot did not write. With {@code checkpoint: sink}, it is also the document of the
+ * {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
  */
 public final class StateDocument {
   public static final String CUT_OVER = "MR-MONGODB-CUT-OVER";
@@ -69,7 +70,7 @@ public final class StateDocument {
     if (before != null) {
       requireKnownFormat(before);
       refuseIfCutOver(before);
-      // Fails before the takeover if a newer Millrace wrote the checkpoint.
+      // Parse the checkpoint only to fail before the takeover if a newer Millrace wrote it.
       checkpointIn(before);
     }
     WritingSession.end(target.client(), before);
@@ -143,7 +144,8 @@ public final class StateDocument {
   /**
    * Saves the checkpoint and the planned steps in the caller's transaction.
    *
-   * @param link empty to keep the stored checkpoint
+   * @param link the checkpoint to store, linked to the previous batch; empty to keep the stored
+   *     checkpoint
    * @throws MillraceException {@code Fenced} or {@code Transient} if another session has taken
    *     over; {@code Transient} if the last batch is missing
    */

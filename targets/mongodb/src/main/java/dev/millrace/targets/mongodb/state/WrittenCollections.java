@@ -80,7 +80,8 @@ public final class WrittenCollections {
   /**
    * Returns the collections whose stored record must change.
    *
-   * @param next each collection's UUID after the transaction and its steps; empty if it is dropped
+   * @param next each collection's UUID after the transaction and the drops and renames that follow
+   *     it; empty if it is dropped
    */
   public Map<Namespace, Optional<BsonBinary>> changedEntries(
       Map<Namespace, Optional<BsonBinary>> next) {

@@ -14,8 +14,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a batch that one transaction writes: the last state of each changed document, and
- * optionally a commit point. It can end with a {@code CollectionStep}, which runs after the
- * transaction.
+ * optionally a commit point (a cluster time at which all target collections are consistent with
+ * each other). The part can end with a {@code CollectionStep}, such as a drop or rename, which runs
+ * after the transaction.
  */
 public final class BatchPart {
   private final Map<Namespace, Map<String, DocumentEdit>> edits = new LinkedHashMap<>();

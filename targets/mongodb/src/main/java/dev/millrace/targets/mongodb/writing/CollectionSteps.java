@@ -93,7 +93,8 @@ public final class CollectionSteps {
   /**
    * Adds a step to the plan.
    *
-   * @param snapshotsOn whether snapshots are on, which restore any collection that a rename drops
+   * @param snapshotsOn whether snapshots are enabled. If so, a rename of a collection that the
+   *     pipeline has not written is planned as a drop of the new name, which a snapshot then fills
    */
   void plan(CollectionStep step, Plan plan, boolean snapshotsOn) {
     switch (step) {
@@ -164,7 +165,8 @@ public final class CollectionSteps {
             .add(step("rename", from.get(), rename.from(), rename.to()).append("to", document(to)));
       }
       plan.uuidsAfter().put(rename.from(), Optional.empty());
-      // A rename to another database copies the collection, which gets a new UUID.
+      // A rename to another database copies the collection, which gets a new UUID. That UUID is not
+      // known yet, so record none in that case.
       plan.uuidsAfter()
           .put(rename.to(), sameDatabase ? from.map(TargetCollection::uuid) : Optional.empty());
     } else if (snapshotsOn) {
@@ -304,7 +306,8 @@ public final class CollectionSteps {
     for (BsonValue each : planned) {
       BsonDocument step = each.asDocument();
       Namespace targetName = namespace(step.getDocument("at"));
-      // Asks the catalog first, because a view or a time series may have taken the name.
+      // Check the UUID in the catalog first. A view or a time series may have the name by now, and
+      // findByTargetName would throw for it.
       if (catalog
               .listed(targetName)
               .flatMap(Definition::uuid)
@@ -334,7 +337,8 @@ public final class CollectionSteps {
             .append("to", new BsonString(to.toString()))
             .append("dropTarget", BsonBoolean.TRUE);
     if (from.name().database().equals(to.database())) {
-      // A rename to another database copies the collection, and does not accept a UUID.
+      // Only a rename within one database accepts the expected UUID. A rename to another database
+      // copies the collection.
       command.append("collectionUUID", from.uuid());
     }
     collections.rename(
@@ -374,7 +378,7 @@ public final class CollectionSteps {
       if (!MongoFailures.isRefusedByAtlas(e)) {
         throw e;
       }
-      // Atlas Free and Flex clusters do not allow such cursors.
+      // Atlas Free and Flex clusters do not allow cursors without a timeout, so use a normal one.
       return all.noCursorTimeout(false).iterator();
     }
   }

@@ -25,9 +25,10 @@ import org.bson.BsonBinary;
 
 /**
  * Writes one part of a batch in a transaction, and plans the drop, rename or sweep that follows it.
- * MongoDB has no savepoints, and aborts a transaction at the first error. So the transaction is
- * repeated without each rejected document, which becomes a dead letter, and without each collection
- * that rejects all writes, which is suspended.
+ * A sweep deletes the documents that a new snapshot did not write. MongoDB has no savepoints, and
+ * aborts a transaction at the first error. So the transaction is repeated without each rejected
+ * document, which becomes a dead letter, and without each collection that rejects all writes, which
+ * is suspended.
  */
 public final class PartTransaction {
   private final Components components;

@@ -203,7 +203,8 @@ public final class TargetCollections {
   }
 
   /**
-   * Drops the helper collections that snapshots have left for collections no longer in use.
+   * Drops the helper collections that belong to collections no longer in use. A helper collection
+   * records the ids that a snapshot writes over existing documents.
    *
    * @param isInUse whether any pipeline writes to the collection with this UUID
    */
@@ -235,7 +236,10 @@ public final class TargetCollections {
     }
   }
 
-  /** Starts to record the written ids for a new snapshot, unless the collection is empty. */
+  /**
+   * Creates an empty helper collection for the ids that a new snapshot writes, so that all other
+   * documents can be deleted at its end. An empty target collection needs none.
+   */
   void startRecordingIds(TargetCollection it) {
     it.writtenIds().ifPresent(this::drop);
     if (!isEmpty(it.name())) {
@@ -288,7 +292,8 @@ public final class TargetCollections {
     Set<Namespace> sources = new HashSet<>();
     for (String database : target.client().listDatabaseNames()) {
       if (!Set.of("admin", "config", "local", ownDatabase).contains(database)) {
-        // With `clusterMonitor`, a user sees the names of all databases.
+        // Skip a database whose collections the user may not list. With `clusterMonitor`, a user
+        // sees the names of all databases, including those.
         listedIfAllowed(database)
             .orElse(Map.of())
             .keySet()

@@ -42,7 +42,10 @@ final class LinkTraffic extends NoOpStatistics {
     replyTimeout = timeLimit.next();
   }
 
-  /** Gives the pipeline's next connection more time, because the server may only be slow. */
+  /**
+   * Records that a reply has timed out. The pipeline's next connection then gets a longer timeout,
+   * because the server may only be slow.
+   */
   void timedOut() {
     timeLimit.exceeded(replyTimeout);
   }

@@ -175,7 +175,8 @@ public final class NatsSession implements AutoCloseable {
   }
 
   /**
-   * Publishes a message of a fast batch. Any number of replies may come, all with this number.
+   * Publishes a message of a batch in JetStream's fast ingest protocol. Any number of replies may
+   * come, all with the request number {@code batch}.
    *
    * @param control the end of the reply subject, from which the server reads what to do
    */

@@ -61,7 +61,10 @@ public record Reply(long number, boolean hasNoResponders, BsonDocument body) {
     return body.getBoolean("duplicate", BsonBoolean.FALSE).getValue();
   }
 
-  /** Whether this reply reports the progress of a fast batch, rather than its end. */
+  /**
+   * Whether this reply reports the progress of a batch in JetStream's fast ingest protocol, rather
+   * than the batch's end.
+   */
   public boolean isFlowControl() {
     return body.containsKey("type");
   }

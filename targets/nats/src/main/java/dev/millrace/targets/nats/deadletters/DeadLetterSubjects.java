@@ -17,7 +17,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the subjects of the stream's dead letters, and deletes resolved ones after their batch is
- * stored. If deleting fails, {@link DeadLetterMessages} still recognizes them as resolved. Any
+ * stored. A later message of the same document, or a drop of its collection, resolves a dead
+ * letter. If deleting fails, {@link DeadLetterMessages} still recognizes them as resolved. Any
  * thread may call {@link #count}; all other methods belong to the delivering thread.
  */
 public final class DeadLetterSubjects {

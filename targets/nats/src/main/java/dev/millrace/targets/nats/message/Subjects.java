@@ -128,7 +128,7 @@ public final class Subjects {
       try {
         return SubjectToken.encode(id);
       } catch (IllegalArgumentException e) {
-        // Half a surrogate pair has no UTF-8.
+        // The id has half a surrogate pair, which UTF-8 cannot encode. Use the hash below.
       }
     }
     return '$' + RowKey.sha256(id);

@@ -83,7 +83,8 @@ public final class AccountStorage {
     try {
       account = admin.account(1);
     } catch (MillraceException e) {
-      // This request needs a cluster leader, but publishing to the stream does not.
+      // Assume that there is room, instead of failing. Reading the limits needs a cluster leader,
+      // but publishing to the stream does not, and so may still work.
       LOG.debug("cannot read the limits of the NATS account", e);
       return UNLIMITED;
     }

@@ -77,9 +77,9 @@ public final class AtomicPublisher implements Publisher {
 
   /**
    * Snapshot rows need no message ids here: they are stored atomically with the snapshot progress,
-   * and {@link PartialBatches} handles the exceptions. Ids would cost a third of the speed, and
-   * about 270 bytes of server memory per row during the duplicate window: over a gigabyte in a
-   * large snapshot (nats-server 2.14.0).
+   * and {@link PartialBatches} repairs a batch that the server stores only in part. Ids would cost
+   * a third of the speed, and about 270 bytes of server memory per row during the duplicate window:
+   * over a gigabyte in a large snapshot (nats-server 2.14.0).
    */
   @Override
   public boolean needsRowIds() {
@@ -227,7 +227,8 @@ public final class AtomicPublisher implements Publisher {
       confirm(batch, reply);
       return true;
     }
-    // The server reports the errors that are named here before it stores anything of the batch.
+    // The server reports the errors that are named here before it stores anything of the batch. So
+    // it is safe to publish the whole batch again.
     switch (reply.errorCode()) {
       case NatsErrors.DUPLICATE_IN_BATCH -> chain.sendOneByOne(batch, 0, 0);
       case NatsErrors.BATCH_TOO_LARGE -> {

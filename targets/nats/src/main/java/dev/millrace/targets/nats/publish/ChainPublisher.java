@@ -85,13 +85,15 @@ public final class ChainPublisher implements Publisher {
           return;
         }
         if (reply.isError()) {
-          // The server has rejected all later messages too.
+          // The server has rejected all later messages too. If its own messages in the stream were
+          // the cause, publish again from the rejected message on. Otherwise this call throws.
           skipServerMessages(reply);
           break;
         }
         if (reply.isDuplicate()) {
           requireKnownDuplicate(reply);
-          // A duplicate gets no sequence, so the server has rejected all later messages.
+          // A duplicate gets no sequence, so all later messages expected a wrong one and were
+          // rejected. Send them again.
           sendOneByOne(batch, stored + 1, 1);
           return;
         }

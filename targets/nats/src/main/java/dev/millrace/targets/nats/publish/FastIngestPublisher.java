@@ -143,7 +143,8 @@ public final class FastIngestPublisher implements Publisher {
     return () -> {
       Reply last = lastReply(requestNumber);
       if (last.isError() && last.errorCode() != NatsErrors.FAST_BATCH_UNKNOWN) {
-        // Such an error does not report how many messages were stored.
+        // Such an error does not report how many messages were stored, so the batch cannot be
+        // continued. Fail, and let the next start read the position from the stream.
         throw NatsErrors.refused(last, writePosition.stream(), session.where());
       }
       // The reply has the sequence of the last message that the batch stored, if any.

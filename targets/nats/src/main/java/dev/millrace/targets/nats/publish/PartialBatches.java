@@ -62,7 +62,8 @@ public final class PartialBatches {
   private record Row(String generation, LeftoverRange range) {}
 
   /**
-   * An event or a commit point that was stored although an earlier message of its batch was not.
+   * A change event or a {@code $commit} message that was stored although an earlier message of its
+   * batch was not.
    */
   private record OutOfOrder(Leftover message, LeftoverRange range) {}
 
@@ -75,7 +76,7 @@ public final class PartialBatches {
   /**
    * Reads the leftovers that the pipeline will deliver again if it resumes from this checkpoint.
    *
-   * @return the checkpoint, with these leftovers in its mark
+   * @return the checkpoint, with these leftovers in its {@code StreamMark}
    */
   public Checkpoint load(StreamTail tail, Checkpoint start) {
     List<LeftoverRange> all = tail.ranges();
@@ -153,8 +154,8 @@ public final class PartialBatches {
       return stored != null && stored.generation().equals(read.generation().id());
     }
     if (change instanceof Change.OnDocument it && !subjects.isDeadLetter(message.subject())) {
-      // The stored snapshot row may be newer than this change, which would overwrite it at
-      // consumers. Forget the row, so that the snapshot publishes it again.
+      // A snapshot row that was stored after a gap may be newer than this change, which would
+      // overwrite it at consumers. Forget such a row, so that the snapshot publishes it again.
       rowsBySubject.computeIfPresent(
           subjects.ofRow(it.namespace(), Subjects.key(it)),
           (subject, row) -> row.range().followsGap() ? null : row);
@@ -166,7 +167,7 @@ public final class PartialBatches {
    * Call after a batch is stored. Deletes the leftovers that were published again.
    *
    * @param skippedSubjects the subjects of the messages that the batch skipped
-   * @return the checkpoint, with the remaining leftovers in its mark
+   * @return the checkpoint, with the remaining leftovers in its {@code StreamMark}
    */
   Checkpoint afterStored(Checkpoint through, List<String> skippedSubjects) {
     if (ranges.isEmpty()) {

@@ -24,8 +24,9 @@ public final class WritePosition {
   private long sequenceAfterLastSent;
 
   /**
-   * The last complete checkpoint that this sink wrote; null if it is too small for deltas to save
-   * space.
+   * The last complete checkpoint that this sink wrote. Later checkpoints can be written as deltas,
+   * which contain only the differences from it. Null if there is none, or it is too small for
+   * deltas to save space.
    */
   private @Nullable DeltaBase base;
 
@@ -111,8 +112,8 @@ public final class WritePosition {
   }
 
   /**
-   * Returns the checkpoint that a delta after these messages may refer to; empty if the stream
-   * could remove it soon.
+   * Returns the complete checkpoint that a delta, written with the messages {@code next}, may refer
+   * to. Empty if there is none, or the stream's retention limits could delete its message soon.
    */
   Optional<DeltaBase> base(DeltaLimits limits, List<OutgoingMessage> next) {
     return Optional.ofNullable(base)

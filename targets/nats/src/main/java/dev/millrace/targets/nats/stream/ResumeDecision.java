@@ -69,9 +69,10 @@ public final class ResumeDecision {
   }
 
   /**
-   * Resumes after a partial batch, which has no checkpoint. The snapshot progress comes from the
-   * newest checkpoint in the stream or the store, so later snapshot rows are read again, which is
-   * harmless. The events that the batch stored are skipped.
+   * Resumes after a partial batch: one that the server stored only in part, and that so has no
+   * usable checkpoint. The snapshot progress comes from the newest checkpoint in the stream or the
+   * store, so later snapshot rows are read again, which is harmless. The events that the batch
+   * stored are skipped.
    */
   private Optional<Checkpoint> fromPartialBatch(LastMessage.Partial partial) {
     if (partial.base().isPresent()) {
@@ -136,8 +137,9 @@ public final class ResumeDecision {
       return Optional.of(afterLoss(sequence, fromStream));
     }
     if (storedMark.isPresent() && sequence > storedMark.get().sequence()) {
-      // An older leader wrote this after the stored checkpoint, before it was fenced. Resuming from
-      // the stored position would publish its changes twice.
+      // An older leader wrote this message after the stored checkpoint, before it was fenced.
+      // Resume from the message, because resuming from the stored position would publish its
+      // changes twice.
       return Optional.of(fromStream);
     }
     warnOfDuplicates(sequence);

@@ -277,9 +277,10 @@ public final class StreamAdmin {
 
   /**
    * Whether all messages after the sequence {@code ours} come from the NATS server, rather than
-   * from another publisher. Some may have been removed already. If message {@code ours} still
-   * exists, retention did not remove them, because it removes the oldest first. They then count as
-   * short-lived markers of the server.
+   * from another publisher. Messages that no longer exist cannot be checked. They are assumed to be
+   * the server's short-lived markers if message {@code ours} still exists: the stream's retention
+   * deletes the oldest message first, so it cannot have deleted them. If {@code ours} is missing
+   * too, the result is false.
    */
   public boolean isWrittenByServer(StreamView view, long ours) {
     long last = view.mark().sequence();
@@ -388,7 +389,8 @@ public final class StreamAdmin {
     BsonDocument request =
         new BsonDocument("seq", new BsonInt64(sequence)).append("no_erase", BsonBoolean.TRUE);
     Reply reply = session.change("STREAM.MSG.DELETE." + stream, request.toJson());
-    // The error is the same for a message that has expired and a stream that denies deletes.
+    // The error is the same for a message that has expired and a stream that denies deletes. So
+    // fail only if the message still exists.
     if (reply.errorCode() != 0 && message(sequence) != null) {
       throw refused(reply);
     }

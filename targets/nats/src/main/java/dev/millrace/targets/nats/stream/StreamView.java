@@ -103,9 +103,11 @@ public record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   /**
-   * Allows deltas a tenth of each retention limit, which leaves room for a later batch that is
-   * stored only in part. With a limit per subject it allows none: the next message could already
-   * remove the base.
+   * Returns how far back a checkpoint delta (only the differences from an earlier, complete
+   * checkpoint) may refer, so that the stream still has that earlier message. This is a tenth of
+   * each retention limit, which leaves room for a later batch that is stored only in part. No
+   * deltas are allowed with a limit per subject, or a retention other than {@code limits}, because
+   * the earlier message could then be deleted at any time.
    */
   public DeltaLimits deltaLimits() {
     return limit("max_msgs_per_subject") == Long.MAX_VALUE && retention().equals("limits")

@@ -82,7 +82,9 @@ public final class ConnectionFailures {
       return Optional.of(
           "the URL requires TLS, but the server does not offer it. Set ssl=on on the server, or sslmode=disable in the URL");
     }
-    // A pooler reports its own errors with the same SQLSTATE, but those include a server message.
+    // A protocol violation without a server message means that the peer does not speak PostgreSQL's
+    // protocol. A pooler reports its own errors with the same SQLSTATE, but those include a server
+    // message.
     boolean isUnreadable =
         PostgresFailures.state(e).equals(PROTOCOL_VIOLATION)
             && PostgresFailures.serverMessage(e) == null;

@@ -29,7 +29,8 @@ public final class IgnoredUrlParts {
             .flatMap(it -> SEARCH_PATH.matcher(it).results().findFirst())
             .map(it -> it.group(1)),
         schema);
-    // The driver prefers the options of its URL to the properties that it is given.
+    // A user or password among the URL's options overrules the setting of that name, because the
+    // driver prefers the options of its URL to the properties that it is given.
     for (String key : List.of("user", "password")) {
       if (address.options().contains(key)) {
         settings.ignored(

@@ -54,7 +54,7 @@ public final class PostgresFailures {
 
   public static String state(SQLException e) {
     String state = e.getSQLState();
-    // The driver's own errors can lack a state. Treat them as connection errors.
+    // The driver's own errors can lack a SQLSTATE. Treat them as connection errors.
     return state == null || state.length() != 5 ? "08000" : state;
   }
 

@@ -64,7 +64,8 @@ public final class PostgresSession {
     this.driver = driver;
     this.socket = socket;
     this.processId = Integer.parseInt(Queries.texts(driver, "SELECT pg_backend_pid()").getFirst());
-    // A pooler answers the start of a connection itself, with an invented process id.
+    // Detect a pooler: it answers the start of a connection itself, with an invented process id
+    // that differs from the one that the server reports.
     this.pooled = processId != driver.unwrap(PgConnection.class).getBackendPID();
   }
 
@@ -174,7 +175,8 @@ public final class PostgresSession {
       return probe.get(WHOLE_PROBE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {
       LOG.debug("asking {} about session {}", url.shown(), processId, e);
-      // A server at its connection limit is alive, and would refuse a reconnection too.
+      // If the check was refused for too many connections, count the server as working. It is
+      // alive, and would refuse a reconnection too.
       return e.getCause() instanceof SQLException refusal
           && PostgresFailures.state(refusal).equals(PostgresFailures.TOO_MANY_CONNECTIONS);
     } catch (InterruptedException e) {
@@ -229,7 +231,8 @@ WHERE usename = session_user AND datname = current_database()
 
   /** Cuts the connection at once. The server undoes what was not committed. */
   public void abort() {
-    // The driver closes TLS first, which would wait for a write that is blocked.
+    // Close the socket directly. The driver would close TLS first, and so wait for a write that is
+    // blocked.
     if (socket != null) {
       try {
         socket.close();

@@ -10,7 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Ends a transaction on which the server neither answers nor works. It serves the connections that
- * the engine may not watch, such as those of commands and of the audit. Thread-safe.
+ * the engine may not watch, such as those of commands and of the audit (the background comparison
+ * of source and target). Thread-safe.
  */
 public final class SilenceGuard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilenceGuard.class);

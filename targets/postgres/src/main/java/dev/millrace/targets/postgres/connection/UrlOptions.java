@@ -93,7 +93,8 @@ public final class UrlOptions {
           || PGProperty.forName(option) != null) {
         read(parts[0], parts.length == 1 ? "" : parts[1]);
       } else if (!option.isEmpty()) {
-        // Do not show it: it may be the rest of a password that contains an ampersand.
+        // Do not quote the option in the warning: it may be the rest of a password that contains an
+        // ampersand.
         withoutEffect.add(
             new IgnoredSetting(
                 "an option without a value", UNKNOWN, "Remove it; in a password, write & as %26"));

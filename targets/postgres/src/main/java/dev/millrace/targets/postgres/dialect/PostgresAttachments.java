@@ -89,7 +89,8 @@ public final class PostgresAttachments {
   /**
    * Describes each attachment for messages; empty if the table has none, or does not exist.
    *
-   * @param own the columns that Millrace added to the standard ones
+   * @param own the columns that Millrace itself added besides the standard ones, such as {@code id}
+   *     and {@code document}. They are not reported
    */
   public static List<String> of(
       Connection connection, String schema, String table, Collection<String> own)

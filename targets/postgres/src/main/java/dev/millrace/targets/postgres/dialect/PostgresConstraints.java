@@ -102,9 +102,10 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
     String state = PostgresFailures.state(e);
     ServerErrorMessage serverMessage = PostgresFailures.serverMessage(e);
     return switch (state) {
-      // A violation of NOT NULL.
+      // A violation of NOT NULL depends only on the row itself.
       case "23502" -> false;
-      // A CHECK constraint has a name. Without one, a trigger may have raised the error.
+      // A violated CHECK constraint depends only on the row itself, and the error names it. Without
+      // a name, the error may come from a trigger, which can read other rows.
       case "23514" ->
           serverMessage == null
               || Objects.requireNonNullElse(serverMessage.getConstraint(), "").isEmpty();
@@ -112,7 +113,11 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
     };
   }
 
-  /** The triggers of foreign keys fire at the end of a statement, after all of its WITH queries. */
+  /**
+   * Combines the writes as WITH queries of one statement, so that foreign keys are checked only
+   * after the last write. The triggers of foreign keys fire at the end of a statement, after all of
+   * its WITH queries.
+   */
   @Override
   public void asOneStatement(Connection connection, List<Task> writes) throws SQLException {
     if (writes.size() == 1) {
@@ -127,7 +132,8 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
           queries.add("write%d AS (%s)".formatted(queries.size(), each.sql()));
           parameters.addAll(Arrays.asList(each.parameters()));
         } else {
-          // A WITH that writes, as for a partitioned table, cannot be nested.
+          // Send any other statement separately. One that has its own writing WITH query, as for a
+          // partitioned table, cannot be nested in another WITH.
           Queries.enqueue(connection, each.sql(), each.parameters());
         }
       }
@@ -155,7 +161,8 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
       throws SQLException {
     String name = dialect.quoted(table.name());
     Map<String, String> unique = Queries.pairs(connection, UNIQUE_COLUMNS, name);
-    // Change only Millrace's columns, because the next write would not restore a user's.
+    // Overwrite unique values only in Millrace's columns. The caller writes these rows again before
+    // it commits, but that would not restore a column that a user has added.
     String sets =
         Stream.concat(
                 Stream.of("document"),

@@ -70,8 +70,9 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
   }
 
   /**
-   * Returns the {@code USING} expression. It keeps the values that the new type accepts, for
-   * readers and NOT NULL constraints until the snapshot is complete.
+   * Returns the {@code USING} expression for changing a column's type. It converts the existing
+   * values if the new type accepts them, and is NULL otherwise. The converted values serve readers
+   * and NOT NULL constraints until a snapshot has written the rows again.
    */
   private String converted(FieldColumn column, ColumnType type) {
     if (column.type().isBytes() || !type.accepts(column.type())) {
@@ -106,7 +107,8 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
   }
 
   /**
-   * Revokes default privileges on the copy, because other roles may not have them on the original.
+   * Copies the matching rows to a new table that only its owner can read. Revokes what default
+   * privileges grant on the copy, because those roles may have no access to the original.
    */
   @Override
   public void createPrivateCopy(Connection connection, String table, String name, String condition)
@@ -130,8 +132,10 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
   }
 
   /**
-   * Sets {@code REPLICA IDENTITY FULL} on a published table, unless an administrator has chosen an
-   * identity. The change waits for all readers, so only a new table gets it before it is published.
+   * Sets {@code REPLICA IDENTITY FULL} on a table without a primary key, so that it accepts updates
+   * while it is in a publication for logical replication. Keeps an identity that an administrator
+   * has chosen. The change waits for all readers, so an existing table gets it only once it is in a
+   * publication. A new table gets it if the database has any publication.
    */
   @Override
   public void ensureReplicaIdentity(Connection connection, String table, boolean isNew)

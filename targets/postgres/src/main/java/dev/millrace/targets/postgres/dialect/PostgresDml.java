@@ -26,7 +26,10 @@ record PostgresDml(PostgresDialect dialect) implements SqlDml {
     return new PostgresElements(connection, dialect, table, columns);
   }
 
-  /** Compares texts, because 1.0 equals 1.00 as a number, and a user can change a column's type. */
+  /**
+   * Returns the condition that two lists of values are equal as text. Comparing by type would not
+   * do, because 1.0 equals 1.00 as a number, and a user can change a column's type.
+   */
   @Override
   public String areSame(List<String> some, List<String> others) {
     return IntStream.range(0, some.size())
@@ -50,7 +53,10 @@ record PostgresDml(PostgresDialect dialect) implements SqlDml {
     return "greatest(%s, %s)".formatted(one, other);
   }
 
-  /** An escape string does not depend on {@code standard_conforming_strings}. */
+  /**
+   * Quotes the text as an escape string ({@code E'...'}), whose meaning does not depend on
+   * {@code standard_conforming_strings}.
+   */
   @Override
   public String literal(String text) {
     return "E'" + text.replace("\\", "\\\\").replace("'", "\\047") + "'";

@@ -19,8 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Reads PostgreSQL's catalog. */
 record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
   /**
-   * The id of the schema. With a join instead, the server plans longer and goes through the tables
-   * of that name in all schemas.
+   * The SQL expression for the OID of a schema, whose name is a parameter. With a join on
+   * {@code pg_namespace} instead, the server plans longer, and looks at the tables with the wanted
+   * name in all schemas.
    */
   private static final String SCHEMA = "to_regnamespace(quote_ident(?))";
 
@@ -38,9 +39,10 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
   }
 
   /**
-   * Also true for a type, because each table creates a type of its name. Array types do not count,
-   * because the server renames them. Also true for a table in {@code pg_catalog}, which queries
-   * without a schema would find first.
+   * Whether another kind of object, such as an index, keeps a table from having this name. A type
+   * does, because each table creates a type of its name. An array type does not, because the server
+   * renames it to free the name. Also true for a table in {@code pg_catalog}, which queries without
+   * a schema would find first.
    */
   @Override
   public boolean isNameBlocked(Connection connection, String name) throws SQLException {
@@ -90,7 +92,11 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
             column));
   }
 
-  /** Requires a unique index on {@code id} alone, or a partitioned table with versions. */
+  /**
+   * Returns which of Millrace's optional columns the table has. Empty if it is missing or unusable.
+   * It needs the columns {@code id} and {@code document}, and must either have a unique index on
+   * {@code id} alone, or be partitioned and have the column {@code version}.
+   */
   @Override
   public Optional<OptionalColumns> optionalColumns(Connection connection, String table)
       throws SQLException {

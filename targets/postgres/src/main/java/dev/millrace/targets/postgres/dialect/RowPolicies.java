@@ -19,7 +19,11 @@ final class RowPolicies {
 
   private RowPolicies() {}
 
-  /** Adds the commands on related tables. A history, whose path is empty, gets no deletes. */
+  /**
+   * Returns SQL that expands each {@code RELATED} entry to the commands that Millrace runs on the
+   * table's related tables: UPDATE and DELETE on its child tables, and only UPDATE on its history
+   * table, which has an empty {@code field_path}.
+   */
   private static String relatedSql(PostgresDialect dialect) {
     return """
      UNION ALL SELECT related_name, used FROM given JOIN %s ON table_name = name,
@@ -53,7 +57,8 @@ final class RowPolicies {
   static List<SQLException> errors(
       Connection connection, PostgresDialect dialect, Collection<Access> accesses)
       throws SQLException {
-    // Pipelines without columns have no list of related tables.
+    // Query millrace_related_tables only if necessary. A pipeline that does not store fields in
+    // columns has no such table.
     String needed =
         accesses.stream().anyMatch(it -> it.command() == Command.RELATED)
             ? GIVEN + relatedSql(dialect)
@@ -82,7 +87,10 @@ final class RowPolicies {
     return errors;
   }
 
-  /** Whether a policy has rejected a row. The state is that of a missing privilege. */
+  /**
+   * Whether a policy has rejected a row. The SQLSTATE is the same as for a missing privilege, so
+   * this also checks which server function raised the error.
+   */
   static boolean isViolated(SQLException e) {
     ServerErrorMessage serverMessage = PostgresFailures.serverMessage(e);
     return serverMessage != null

@@ -52,7 +52,10 @@ final class BinaryValues {
     };
   }
 
-  /** The number of digits, their weight, the sign and the scale have 16 bits each. */
+  /**
+   * Returns a {@code numeric} that has only its header: the number of digits, their weight, the
+   * sign and the scale, with 16 bits each. All but the sign are zero.
+   */
   private static byte[] withoutDigits(int sign) {
     return ByteBuffer.allocate(4 * Short.BYTES).putShort(2 * Short.BYTES, (short) sign).array();
   }

@@ -20,8 +20,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Divides the snapshot rows of one table among the batch's transaction and side transactions, which
- * commit before it continues. targets/postgres/DESIGN.md explains why this is safe.
+ * Divides the snapshot rows of one table into shares, and writes them in parallel: in the batch's
+ * own ("main") transaction, and in "side" transactions on additional connections. These commit
+ * before the main one continues. targets/postgres/DESIGN.md explains why this is safe.
  *
  * <p>A side transaction takes a share only when it has its locks, and the batch writes the shares
  * that are left. So the batch never waits for a login, or for a pooler's free session.
@@ -78,7 +79,11 @@ final class ParallelWrite {
     this.writer = writer;
   }
 
-  /** The main transaction must have written the state, and must hold no statements back. */
+  /**
+   * Writes the rows, and waits for the side transactions that took a share. The main transaction
+   * must already have updated the pipeline's row in {@code millrace_state}, which checks the term
+   * for the side transactions too. It must also have sent all its queued statements.
+   */
   void write(RowColumns rows) throws SQLException {
     int wanted = (int) Math.min(rows.ids.size(), rows.bytes() / MIN_BYTES) - 1;
     if (wanted < 1) {
@@ -109,7 +114,10 @@ final class ParallelWrite {
     }
   }
 
-  /** Each side connection has a {@code SilenceGuard}, so this wait ends. */
+  /**
+   * Waits for the outcomes of this many side transactions. It needs no timeout, because a
+   * {@code SilenceGuard} aborts each side connection whose server stops answering.
+   */
   private void await(int transactions) throws SQLException {
     boolean isMainOpen = true;
     try {
@@ -134,15 +142,16 @@ final class ParallelWrite {
     try {
       return Queries.any(main, "SELECT 1");
     } catch (SQLException e) {
-      // This state only repeats an earlier error of the transaction, which the caller already
-      // reports.
+      // The SQLSTATE "in failed transaction" only repeats an earlier error of the transaction,
+      // which the caller already reports.
       return PostgresFailures.state(e).equals(IN_FAILED_TRANSACTION);
     }
   }
 
   /**
-   * Aborts the main connection, so that the sink restarts. A side transaction may still commit, and
-   * only the fence of a new start waits for it.
+   * Aborts the main connection, so that the sink restarts. A retry on the same connection would be
+   * unsafe, because a side transaction may still commit. A new start waits for that transaction
+   * when it locks the pipeline's row in {@code millrace_state} to fence older writers.
    */
   private SQLException disconnect() throws SQLException {
     main.abort(Runnable::run);
@@ -199,11 +208,14 @@ final class ParallelWrite {
       StatementQueue queue = StatementQueue.of(connection);
       queue.hold(() -> {
         queue.add("SET LOCAL lock_timeout = '1s'");
-        // The batch's commit follows in the write-ahead log, and makes this one durable.
+        // Do not wait for the disk. The main transaction's commit follows in the write-ahead log,
+        // and makes this one durable.
         queue.add("SET LOCAL synchronous_commit = off");
         queue.add(
             "LOCK TABLE %s IN ROW EXCLUSIVE MODE NOWAIT".formatted(dialect.quoted(table.name())));
-        // This lock conflicts with a fence's FOR UPDATE, but not with the batch's UPDATE.
+        // Make a new start of the pipeline wait for this transaction. This lock conflicts with the
+        // FOR UPDATE by which a start fences older writers, but not with the main transaction's
+        // UPDATE of the same row.
         queue.addQuery(
             "SELECT 1 FROM %s WHERE pipeline = ? FOR KEY SHARE SKIP LOCKED"
                 .formatted(dialect.quoted("millrace_state")),

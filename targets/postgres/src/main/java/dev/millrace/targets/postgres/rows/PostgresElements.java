@@ -13,7 +13,10 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
 
-/** The rows of a child table. Each statement takes many of them, as arrays. */
+/**
+ * Reads and writes a child table, which has a row for each element of an array in the documents.
+ * Each statement handles many rows, which it receives as one SQL array per column.
+ */
 public final class PostgresElements implements ElementWriter {
   private final Connection connection;
   private final SqlDml dml;
