@@ -97,8 +97,8 @@ final class ClusterRoutes implements AutoCloseable {
   }
 
   /**
-   * Returns the request's address at the leader. Without a leader it uses this instance, whose page
-   * shows what it is waiting for.
+   * Returns the request's address at the leader. If no leader is known, returns the address at this
+   * instance, whose web page shows what the instance is waiting for.
    */
   private URI atLeader(Context context) {
     String leader =
@@ -115,8 +115,10 @@ final class ClusterRoutes implements AutoCloseable {
   }
 
   /**
-   * Whether the request may be forwarded. That must not expose a loopback port to another machine,
-   * or to a web site that resolves its name to 127.0.0.1 (DNS rebinding).
+   * Whether the request may be forwarded. If this server or the destination is on a loopback
+   * address, the request must come from this machine and name it in the Host header. Otherwise the
+   * private port would be exposed to another machine, or to a web site that resolves its own name
+   * to 127.0.0.1 (DNS rebinding).
    */
   private boolean mayRelay(Context context, URI address) {
     boolean isPrivate = isOnLoopback || isThisMachine(address.getAuthority());

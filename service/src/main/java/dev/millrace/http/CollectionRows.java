@@ -42,8 +42,8 @@ final class CollectionRows {
   }
 
   /**
-   * @param snapshot null if the pipeline takes none of this collection
-   * @param activity null before its first change
+   * @param snapshot null if the pipeline takes no snapshot of this collection
+   * @param activity null until the collection has had its first change
    */
   private record Row(
       Namespace namespace,

@@ -24,7 +24,10 @@ final class DeadLetterCounts {
   /** The pause between two counts while the pipeline's total changes. */
   static final Duration PAUSE = Duration.ofSeconds(3);
 
-  /** Counts expire even if the total is unchanged, because its distribution may have changed. */
+  /**
+   * Counts expire even if the pipeline's total is unchanged, because one collection may have gained
+   * as many dead letters as another has lost.
+   */
   static final Duration VALID_FOR = Duration.ofMinutes(1);
 
   /** The minimum pause after a count, as a multiple of the time that the count took. */

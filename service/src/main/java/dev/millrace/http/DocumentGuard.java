@@ -22,8 +22,8 @@ record DocumentGuard(Supplier<Optional<Secret>> currentToken, boolean onLoopback
     if (token.isPresent()) {
       return WriteGuard.withoutToken(context, token.get());
     }
-    // A web site can point its own name to 127.0.0.1, and so read the port through the user's
-    // browser.
+    // Check the Host header: a web site can point its own name to 127.0.0.1, and so read the port
+    // through the user's browser.
     if (onLoopback && !THIS_MACHINE.matcher(String.valueOf(context.header("Host"))).matches()) {
       return Optional.of(
           new ApiResponse(

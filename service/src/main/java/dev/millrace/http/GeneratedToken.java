@@ -33,8 +33,10 @@ public final class GeneratedToken implements AutoCloseable {
   private boolean closed;
 
   /**
-   * @param folders the file goes into the first one that can keep it private
-   * @param address the instance's address. It names the file, so the next start replaces a leftover
+   * @param folders the candidates for the token file's folder; the first one that can keep the file
+   *     private is used
+   * @param address the instance's address. The file is named after it, so the next start replaces a
+   *     file that a killed process has left
    */
   GeneratedToken(List<Path> folders, String address) {
     byte[] random = new byte[TokenProof.TOKEN_BYTES];
@@ -61,8 +63,8 @@ public final class GeneratedToken implements AutoCloseable {
   }
 
   /**
-   * Returns the file, or empty if no folder can keep it. Writes it whenever it lacks the token,
-   * because systems delete old temporary files.
+   * Returns the token file, or empty if no folder can store it. Writes the file again if it is
+   * missing or lacks the token, because operating systems delete old temporary files.
    */
   public synchronized Optional<Path> file() {
     written = written.filter(this::hasToken);

@@ -32,7 +32,8 @@ final class Https {
   Https(HttpsConfig files) {
     Identity identity = new Identity(files.certificate(), files.key(), files.keyPassword());
     try {
-      // Only commands use the CA file. Load it anyway, so that run and check report a wrong one.
+      // The server does not need the CA file; only the commands that call the server do. Load it
+      // anyway, so that `millrace run` and `millrace check` report an unusable file.
       TlsContexts.client(Trust.of(files.ca()), Optional.empty());
       context = TlsContexts.server(identity);
     } catch (TlsFileException e) {

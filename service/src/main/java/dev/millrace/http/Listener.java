@@ -15,8 +15,8 @@ import java.util.Optional;
 
 /**
  * The bound HTTP port. It is bound before anything else starts, so a port conflict shows at once,
- * and the port number is known when a pipeline takes its term. Early connections wait in the
- * backlog until the HTTP server runs.
+ * and the port number is known when a starting pipeline records this instance as its owner. Early
+ * connections wait in the backlog until the HTTP server runs.
  */
 public final class Listener implements AutoCloseable {
   private static final int BACKLOG = 64;

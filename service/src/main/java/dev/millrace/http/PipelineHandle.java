@@ -29,7 +29,10 @@ public interface PipelineHandle {
 
   PipelineState state();
 
-  /** Returns a description if the target has not answered for too long. */
+  /**
+   * Returns a failure that describes the wait if the target has not answered for too long;
+   * otherwise empty.
+   */
   default Optional<Failure> silence() {
     return Optional.empty();
   }
@@ -51,7 +54,7 @@ public interface PipelineHandle {
   /** The number of documents that the target has rejected. */
   long deadLetters();
 
-  /** Values that did not fit the columns for their fields. */
+  /** The number of values that did not fit their field's column. */
   default long mismatches() {
     return 0;
   }
@@ -61,7 +64,10 @@ public interface PipelineHandle {
     return Map.of();
   }
 
-  /** The changes of tables that the target has yet to complete. */
+  /**
+   * The schema changes, such as new columns, that the target completes after their batch and has
+   * not finished yet.
+   */
   default List<Finding> postponedChanges() {
     return List.of();
   }
@@ -80,7 +86,10 @@ public interface PipelineHandle {
         && !copy().active();
   }
 
-  /** Empty if the pipeline has no audit. */
+  /**
+   * The state of the audit, which compares the target with the source in the background; empty if
+   * the pipeline has none.
+   */
   default Optional<AuditView> audit() {
     return Optional.empty();
   }

@@ -46,7 +46,10 @@ final class ProcessMetrics {
     return registry;
   }
 
-  /** Generic alerts and dashboards expect the names that Prometheus's own clients use. */
+  /**
+   * Registers memory, CPU and file metrics under the names that Prometheus's own clients use,
+   * because generic alerts and dashboards expect these names.
+   */
   private static void addStandardNames(MeterRegistry registry) {
     Gauge.builder(
             "process.resident.memory.bytes",

@@ -159,7 +159,8 @@ final class RequestBody {
         return id;
       }
     } catch (RuntimeException | StackOverflowError e) {
-      // Reported below. The driver throws many kinds of exceptions, and does not limit nesting.
+      // The invalid id is reported below. The catch is broad because the driver's parser throws
+      // many kinds of exceptions, and does not limit nesting.
     }
     throw badRequest(
         "%s: found %s; expected a string in Extended JSON, such as {\"_id\": 7}"

@@ -47,8 +47,9 @@ final class WriteGuard {
   }
 
   /**
-   * Returns the generated token if it is valid for this request. It must not reach another
-   * instance, so it is never valid for requests that are forwarded to the leader.
+   * Returns the token that this instance generated for itself, if it may authorize this request.
+   * That token must not reach another instance, so it applies only to direct requests to {@code
+   * /api/}, never to those that are forwarded to the leader.
    */
   static Optional<GeneratedToken> generatedFor(Context context, ControlOptions control) {
     return control

@@ -16,7 +16,10 @@ public final class RefusedLogins {
     return Stream.of("-LOGIN", "-CREDENTIALS", "-ACCESS").anyMatch(code::endsWith);
   }
 
-  /** Whether a server has refused a login from a file, as it can during a password rotation. */
+  /**
+   * Whether the code means a refused login at a server whose credentials the pipeline reads from a
+   * file. That can happen temporarily during a password rotation.
+   */
   public static boolean isOfFile(String code, PipelineConfig pipeline) {
     return isRefusal(code) && suspects(code).stream().anyMatch(pipeline.logins()::has);
   }

@@ -16,8 +16,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A roster store that follows password rotations. It reconnects when the pipelines change their
- * login, or when MongoDB refuses the login and the secret file has a new one.
+ * Wraps the store in which a cluster's instances register, so that it survives password rotations.
+ * It reconnects when the pipelines change their login, or when MongoDB refuses the login and the
+ * secret file has a new one.
  */
 final class RotatingRosterStore implements RosterStore {
   private final Registry registry;

@@ -65,7 +65,10 @@ public final class CrateCheck {
     }
   }
 
-  /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
+  /**
+   * Finds the tables of these collections that already contain rows which do not belong to this
+   * pipeline. See {@link dev.millrace.targets.TargetDefaults#foreignRows}.
+   */
   static Map<Namespace, String> foreignRows(
       CrateTarget config, Set<Namespace> collections, Set<Namespace> recorded) {
     try (CrateClient client = new CrateClient(config.settings())) {

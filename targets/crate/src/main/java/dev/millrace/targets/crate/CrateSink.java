@@ -192,9 +192,9 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     if (onMisfit == OnMisfit.STOP) {
-      // Retry no dead letters, because another rejection would stop the pipeline. With `on_misfit:
-      // text`, invalid BSON would stop it too, so only documents that failed with an unknown error
-      // are retried.
+      // With `on_misfit: stop`, retry no dead letters, because another rejection would stop the
+      // pipeline. With `on_misfit: text` (below), retrying invalid BSON would stop it too, so only
+      // documents that failed with an unknown error are retried.
       return Map.of();
     }
     RetriedDocuments.Pages pages =
@@ -253,7 +253,9 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   private Checkpoint write(List<TableStep> steps, Checkpoint through) {
-    // The statement that writes a commit point checks the term itself.
+    // Check that no newer leader has taken over. A batch that only records a commit point (a time
+    // at which the target is consistent) needs no separate check, because the statement that writes
+    // the point includes one.
     boolean isOnlyCommit =
         steps.stream().allMatch(TableStep.Commit.class::isInstance) && suspended().isEmpty();
     if (!steps.isEmpty() && !isOnlyCommit) {

@@ -40,7 +40,8 @@ import tools.jackson.databind.JsonNode;
 
 /**
  * Reads the tables of {@link CrateSink} for {@code millrace verify}. A lookup by id sees a new row
- * at once. A listing of keys sees only refreshed rows, so it begins by refreshing the table.
+ * at once. A query for all keys sees a new row only after {@code REFRESH TABLE}, so that statement
+ * runs first.
  */
 final class CrateTableView implements TableView {
   /** The number of ids in one query, as in {@link CrateTable}. */
@@ -57,8 +58,8 @@ final class CrateTableView implements TableView {
   private final SuspendedTables suspended;
 
   /**
-   * Caches each collection's table until the next listing of its keys begins. A missing table is
-   * not cached, because the pipeline may create it at any time.
+   * Caches each collection's table until a caller next asks for the first page of its keys. A
+   * missing table is not cached, because the pipeline may create it at any time.
    */
   private final Map<Namespace, Found> known = new HashMap<>();
 
@@ -243,7 +244,8 @@ final class CrateTableView implements TableView {
       lacking.put(oid, List.copyOf(LackingFields.of(row, table.data(), json())));
       return ColumnForms.comparable(whole, table.data(), json()).json();
     } catch (JacksonException e) {
-      // Another program has damaged data_misfit, which the comparison reports.
+      // The text is not valid JSON, so another program has damaged data_misfit. Return it
+      // unchanged, so that the comparison reports the row as different.
       return whole;
     }
   }
@@ -253,8 +255,9 @@ final class CrateTableView implements TableView {
   }
 
   /**
-   * Returns the keys that have a dead letter. Ignores one whose row was written afterwards, which a
-   * crash can leave.
+   * Returns those of the keys that have a dead letter. Ignores a dead letter if the document's row
+   * has the same or a newer version: a crash can occur between writing a row and deleting its dead
+   * letter.
    */
   @Override
   public Set<String> deadLetters(Namespace namespace, Collection<String> keys) {

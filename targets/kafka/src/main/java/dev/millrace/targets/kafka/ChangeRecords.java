@@ -92,7 +92,8 @@ public final class ChangeRecords {
             records.add(new One(topic, it.key(), it.value(), it.headers()));
           }
         }
-        // Deleting a whole collection would need its keys, but this class reads no topic.
+        // Create no tombstones for a whole collection: finding its keys requires reading the topic,
+        // which this class never does.
         case Outgoing.Tombstones it -> {}
         case Outgoing.Unwritten it -> {}
         case Outgoing.Rejected it -> {}

@@ -219,7 +219,8 @@ final class KafkaCheck {
       if (e.getCause() instanceof TransactionalIdAuthorizationException) {
         throw e;
       }
-      // A broker older than 3.0 cannot describe transactions, so the id counts as used.
+      // Only "not found" proves that the id is unused. After any other error, assume that it is in
+      // use: for example, a broker older than 3.0 cannot describe transactions.
       return e.getCause() instanceof TransactionalIdNotFoundException;
     }
   }

@@ -89,7 +89,8 @@ final class KafkaCheckpointStore implements CheckpointStore {
         "taking over the pipeline in",
         () -> {
           topics.ensure(config.stateTopic());
-          // Check this first: taking the transactional id erases the state of its last transaction.
+          // Check for a recreated state topic before taking the transactional id. The check needs
+          // the broker's record of the id's last transaction, which taking the id erases.
           boolean isReplaced = isReplaced();
           StateTopic.State begun =
               replaceState(found -> {
@@ -232,9 +233,10 @@ final class KafkaCheckpointStore implements CheckpointStore {
 
   /**
    * Whether a transaction of the sink has already stored this checkpoint. This runs several times a
-   * second, so it infers the answer without asking Kafka. A new {@link DataMark} shows that the
-   * sink has committed since the last save. A position at an event shows that the source has not
-   * advanced since that commit.
+   * second, so it infers the answer without asking Kafka. Two conditions must hold. The
+   * checkpoint's {@link DataMark}, which counts the sink's transactions, has changed since the last
+   * save, so the sink has committed. And the resume position names a change event, not a later time
+   * that an idle stream has reached, so the position has not advanced since that commit.
    */
   private boolean isWrittenBySink(Checkpoint checkpoint) {
     return !closed

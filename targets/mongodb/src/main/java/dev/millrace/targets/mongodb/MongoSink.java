@@ -54,12 +54,14 @@ import org.bson.BsonValue;
 /**
  * Writes documents unchanged to collections of another MongoDB, or to collections with other names.
  *
- * <p>A batch is one transaction, which first checks the leader and writes the checkpoint. So
- * documents and resume position always agree, and an old leader writes nothing. MongoDB allows no
- * drop, rename or sweep in a transaction, so a batch is divided at these ({@link CollectionSteps}).
+ * <p>A batch is one transaction, which first checks that this instance is still the leader, and
+ * writes the checkpoint. So documents and resume position always agree, and a former leader writes
+ * nothing. Drops, renames and the deletion of stale documents after a snapshot run outside
+ * transactions, so a batch is divided into parts at these steps ({@link CollectionSteps}).
  *
- * <p>Documents get no version field: each change arrives once and in order. A repeated snapshot
- * records the ids that are written while it runs, and then deletes all other documents.
+ * <p>Documents get no version field: each change arrives once and in order. To find the stale
+ * documents, a repeated snapshot records the ids that are written while it runs, and then deletes
+ * all other documents.
  */
 public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink {
 
@@ -79,7 +81,10 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   private final CollectionSteps steps;
   private final SinkCalls calls;
 
-  /** The checkpoint for a first start; empty unless this pipeline reverses a cut-over. */
+  /**
+   * The checkpoint for a first start. Empty unless this pipeline replicates back to the former
+   * source after a cut-over, the switch of the applications to another pipeline's target.
+   */
   private final Supplier<Optional<Checkpoint>> afterCutover;
 
   /** The target's deployment id, if the user may read it. */
@@ -179,7 +184,8 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     StateDocument.Stored taken = state.takeOver(term);
     Optional<Checkpoint> own = taken.checkpoint();
     if (own.isEmpty()) {
-      // On a sharded cluster, a transaction cannot create these collections.
+      // Create Millrace's own collections in advance, because on a sharded cluster a batch's
+      // transaction cannot create them.
       collections.create(commits.namespace());
       collections.create(written.namespace());
     }
@@ -318,7 +324,10 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
         });
   }
 
-  /** Stops the pipeline if changes are missing and no snapshot can replace them. */
+  /**
+   * Stops the pipeline if changes were skipped for a collection that rejected writes, and snapshots
+   * are off, so that its documents cannot be read again.
+   */
   private void refuseIncomplete(Checkpoint through) {
     if (suspended.cannotBeRepaired(through)) {
       throw Failure.fatal(

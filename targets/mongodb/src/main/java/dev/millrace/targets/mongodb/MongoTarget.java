@@ -35,9 +35,11 @@ import java.util.stream.Collectors;
  * @param database the database for Millrace's own collections
  * @param indexes whether collections that Millrace creates get the source's indexes and options
  * @param misfits what happens to a document that its collection rejects
- * @param definitions whether the target follows all definitions of the source
+ * @param definitions whether the target also keeps the source's definitions, such as indexes,
+ *     collection options and views, up to date
  * @param altered how the documents that arrive differ from those in the source
- * @param wayBackOf the pipeline whose cut-over this pipeline reverses
+ * @param wayBackOf the pipeline whose direction this one reverses after a cut-over, the switch of
+ *     the applications to that pipeline's target
  */
 public record MongoTarget(
     Secret uri,
@@ -76,7 +78,7 @@ public record MongoTarget(
         Optional.empty());
   }
 
-  /** Creates a target that gets the documents unchanged, and follows no definitions. */
+  /** Creates a target that gets the documents unchanged, with {@code definitions} off. */
   public MongoTarget(
       Secret uri,
       Secret source,

@@ -136,7 +136,7 @@ public final class MongoTargetCheck {
     try {
       return Deployments.isSame(target.client(), facts.deployment(), source, "");
     } catch (MongoException e) {
-      // The check of the source reports its errors.
+      // Assume different deployments. If the source is unreachable, its own check reports that.
       return false;
     }
   }

@@ -89,7 +89,8 @@ public final class MongoType implements TargetType {
     }
     TargetAddress server = TargetAddress.of(URI.key(), address);
     if (MongoUri.fault(address).isPresent()) {
-      // In an invalid URI, what looks like the database may be a part of the password.
+      // Do not take a database name from an invalid URI: what looks like one may be a part of the
+      // password.
       return Optional.of(server);
     }
     return MongoUri.database(address)

@@ -94,8 +94,8 @@ public final class CrateClient implements RecoveringSink, AutoCloseable {
   }
 
   /**
-   * Records a table that is known to exist. If a later listing lacks it, the node is still
-   * starting.
+   * Remembers a table that is known to exist. If {@code information_schema} later omits this table,
+   * the node is still starting, and its list of tables cannot be trusted.
    */
   public void knowsTable(String name) {
     session.knownTable = Optional.of(name);

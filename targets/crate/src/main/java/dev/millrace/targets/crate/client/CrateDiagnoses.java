@@ -95,7 +95,8 @@ public final class CrateDiagnoses {
   }
 
   /**
-   * Only 408, 429 and 503 allow a repeat. After others, such as 504, the statement may still run.
+   * Diagnoses an HTTP status. Only 408, 429 and 503 allow sending the request again. Others, such
+   * as 504, count as a lost connection, because the statement may still be running.
    */
   static Diagnosis ofStatus(int status) {
     return status == 408 || status == 429 || status == 503
@@ -103,7 +104,10 @@ public final class CrateDiagnoses {
         : Diagnosis.DISCONNECTED;
   }
 
-  /** Only a failure to connect allows a repeat, because then nothing was sent. */
+  /**
+   * Diagnoses a network error. The request may be sent again only after a failure to connect,
+   * because then it cannot have reached the server.
+   */
   static Diagnosis ofConnection(Throwable error) {
     return error instanceof ConnectException ? Diagnosis.PASSING : Diagnosis.DISCONNECTED;
   }

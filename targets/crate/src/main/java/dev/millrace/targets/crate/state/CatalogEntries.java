@@ -22,7 +22,10 @@ import tools.jackson.databind.JsonNode;
 public final class CatalogEntries {
   public static final String NAME = "millrace_collections";
 
-  /** A LIMIT above any real number of collections. Without one, CrateDB returns 10,000 rows. */
+  /**
+   * A LIMIT above any real number of collections. Without a LIMIT, CrateDB returns at most 10,000
+   * rows.
+   */
   public static final long MAX_COLLECTIONS = 1_000_000;
 
   /** The value of {@code pending} in a row that only reserves a name. */

@@ -13,7 +13,10 @@ import dev.millrace.targets.crate.client.Request;
 import dev.millrace.targets.crate.tables.CrateTable;
 import java.util.Optional;
 
-/** Writes a pipeline's newest commit point to {@code millrace_commits}. */
+/**
+ * Writes a pipeline's newest commit point to {@code millrace_commits}. A commit point tells readers
+ * up to which cluster time the target has every change, or why the target is not consistent.
+ */
 public final class CommitTable {
   private static final String NAME = "millrace_commits";
 
@@ -72,7 +75,8 @@ public final class CommitTable {
             term.number());
     if (reply.rowCount() != 1) {
       state.check(term);
-      // CrateDB's INSERT ... SELECT skips a failed row without an error.
+      // No row was written, although this instance is still the leader. CrateDB's INSERT ... SELECT
+      // skips a failed row without an error, so report the failure here.
       throw Failure.transientFailure(
           CrateFailures.UNKNOWN, "CrateDB did not store a row in " + table, null);
     }
@@ -83,8 +87,9 @@ public final class CommitTable {
   }
 
   /**
-   * Whether the earlier commit point is still true, so that the later one needs no immediate {@code
-   * REFRESH TABLE}.
+   * Whether queries may keep seeing the earlier commit point for a while, so that the later one
+   * needs no immediate {@code REFRESH TABLE}. That is harmless if both report a consistent target
+   * and exclude the same collections: a reader then merely sees an older time.
    */
   private static boolean staysTrue(CommitPoint earlier, CommitPoint later) {
     return earlier.consistent()

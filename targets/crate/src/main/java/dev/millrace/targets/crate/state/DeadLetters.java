@@ -27,9 +27,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores a pipeline's dead letters in {@code millrace_dead_letters}.
  *
- * <p>CrateDB has no transactions. If a crash separates a row from its dead letter, the repeated
- * change corrects that. Only statements with a whole primary key see rows that are not refreshed
- * yet, so this class keeps the ids and versions in memory.
+ * <p>CrateDB has no transactions, so a crash can occur between the write of a document's row and
+ * that of its dead letter. The change is then delivered again, which completes both. Until CrateDB
+ * refreshes a table, only statements with a whole primary key see its new rows, so this class keeps
+ * the ids and versions of the dead letters in memory.
  */
 public final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeException> {
   public static final String NAME = DeadLetterTable.NAME;

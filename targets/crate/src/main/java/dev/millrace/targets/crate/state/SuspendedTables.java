@@ -17,11 +17,12 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Stores a pipeline's suspensions in {@code millrace_suspended}.
+ * Stores a pipeline's suspensions in {@code millrace_suspended}. A collection is suspended if its
+ * table rejects writes: its changes are skipped, and it may need a new snapshot to catch up.
  *
- * <p>The checkpoint is saved later and elsewhere, so a crash can forget that a snapshot has begun.
- * Therefore a suspension stays stored until its snapshot is complete, and a restart begins that
- * snapshot again.
+ * <p>The checkpoint is saved later and outside CrateDB, so after a crash it may not show that such
+ * a snapshot had begun. Therefore a suspension stays stored until its snapshot is complete, and a
+ * restart begins that snapshot again.
  */
 public final class SuspendedTables extends Suspensions {
   private static final String NAME = "millrace_suspended";
@@ -139,7 +140,7 @@ public final class SuspendedTables extends Suspensions {
             suspension.reason(),
             ClusterTime.iso(suspension.time()),
             suspension.place());
-    // CrateDB can drop a row without an error.
+    // Check the row count, because CrateDB can fail to store a row without returning an error.
     if (reply.rowCount() != 1) {
       throw Failure.transientFailure("MR-CRATE", "CrateDB did not store a row in " + table, null);
     }

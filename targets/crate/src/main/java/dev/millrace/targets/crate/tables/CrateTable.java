@@ -233,8 +233,9 @@ public final class CrateTable {
   }
 
   /**
-   * Refreshes a partitioned table. Only a lookup by the whole primary key sees unrefreshed rows,
-   * and there the id is just a part of the key.
+   * Refreshes the table if it is partitioned, so that a lookup by id finds new rows. Without a
+   * refresh, only a lookup by the whole primary key finds them, and in a partitioned table the id
+   * is just a part of that key.
    */
   private void refreshForLookup() {
     if (isPartitioned()) {

@@ -52,7 +52,8 @@ public final class LackingFields {
       return;
     }
     if (whole instanceof Value.Fields(var fields) && stored instanceof Value.Fields(var present)) {
-      // The original is no object if a plain number was stored as {"$numberDecimal": ...}.
+      // If a plain number was stored as {"$numberDecimal": ...}, the original is not an object and
+      // has no field names. Use those of the converted value then.
       Map<String, Value> originals = original instanceof Value.Fields(var named) ? named : fields;
       Map<String, String> names = ColumnForms.fieldsByColumn(originals.keySet());
       fields.forEach((column, value) -> {

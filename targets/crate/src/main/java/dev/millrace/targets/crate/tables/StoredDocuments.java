@@ -75,7 +75,7 @@ public final class StoredDocuments {
   }
 
   private List<Document> read(List<String> keys) {
-    // As text, the numbers keep all their digits.
+    // Read the column `data` as text, so that its numbers keep all their digits.
     String select =
         "SELECT oid, version, CAST(data AS TEXT), data_misfit, %s FROM %s WHERE oid = ANY(?) AND %s"
             .formatted(deletedAt, table.quoted(), condition);

@@ -32,7 +32,10 @@ public record TableColumns(
     return of(client, schema, table, () -> usableKey(client, schema, table));
   }
 
-  /** Reads the columns again. A primary key does not change while the table has rows. */
+  /**
+   * Reads the columns again, but reuses the known primary key, which does not change while the
+   * table has rows.
+   */
   Optional<TableColumns> readAgain(CrateClient client, String schema, String table) {
     return of(client, schema, table, this::key);
   }

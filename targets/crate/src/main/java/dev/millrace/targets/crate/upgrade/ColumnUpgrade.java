@@ -82,7 +82,8 @@ final class ColumnUpgrade {
       return !cleanup.isEmpty();
     }
     if (table.isPartitioned()) {
-      // Rewriting a row of a partitioned table deletes it first, so a crash would lose it.
+      // Keep the column types of a partitioned table: rewriting a row there deletes it first, so a
+      // crash would lose the row.
       LOG.warn(
           "MR-CRATE-MISMATCH: table {} keeps its types, because it is partitioned. If it lacks values, change its columns and run `millrace snapshot`",
           table.name());

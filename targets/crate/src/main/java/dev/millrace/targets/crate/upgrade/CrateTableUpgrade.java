@@ -181,7 +181,8 @@ public final class CrateTableUpgrade implements TableUpgrade {
         if (entries.isTaken(move.table(), part.namespace())) {
           throw nameInUse(move.movingFrom(), move.table());
         }
-        // Recorded first, so that the next upgrade or start completes it.
+        // Record the rename before running it, so that after a crash the next upgrade or start
+        // completes it.
         entries.put(part.namespace(), move);
         client.run("renaming", move.movingFrom(), renaming(move));
         entries.put(part.namespace(), move.moved());

@@ -22,7 +22,10 @@ final class Dates {
         : Optional.empty();
   }
 
-  /** Reads ISO 8601, or milliseconds. */
+  /**
+   * Reads a date without a {@code $date} wrapper: ISO 8601 text, or a number of milliseconds.
+   * Returns empty for any other value.
+   */
   static Optional<Long> bare(Value value) {
     try {
       return value instanceof Value.Text(String text)

@@ -31,7 +31,8 @@ public final class FieldSurvey {
   private boolean hasDecimal;
 
   public FieldSurvey(JsonMode mode, String name) {
-    // Numbers inside a wrapper, such as $timestamp, are integers by definition.
+    // Numbers inside an Extended JSON wrapper, such as $timestamp, are integers by definition.
+    // Survey them in canonical mode, so that they get an integer column.
     this.mode = Names.isWrapper(name) ? JsonMode.CANONICAL : mode;
     this.isId = name.equals("_id") || name.equals("$id");
   }
@@ -117,7 +118,10 @@ public final class FieldSurvey {
     };
   }
 
-  /** CrateDB cannot widen a column, so whole numbers get one that takes fractions too. */
+  /**
+   * Chooses the column for a numeric field. CrateDB cannot widen a column later, so even a field
+   * with only whole numbers so far usually gets a type that accepts fractions.
+   */
   private Column numberColumn(int dimensions) {
     if (hasDecimal || (mode == JsonMode.RELAXED && !allLongs && !allDoubles)) {
       return wrapper(Numerals.DECIMAL, dimensions);

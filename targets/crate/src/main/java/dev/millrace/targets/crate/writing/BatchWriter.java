@@ -22,11 +22,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Applies the steps of a batch in order, and suspends a collection whose table rejects writes. The
- * tables of one step are written at the same time.
+ * Applies the steps of a batch in order. If a table rejects writes, its collection is suspended:
+ * its changes are skipped while the other collections continue. The tables of one step are written
+ * at the same time.
  *
- * <p>A failed drop or rename suspends nothing. The catalog has recorded it and completes it at the
- * next start, so no row may be written to that table before.
+ * <p>A failed drop or rename fails the batch instead of suspending the collection. The catalog has
+ * recorded the operation and completes it at the next start, and no row may be written to that
+ * table until then.
  */
 public final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
@@ -124,8 +126,9 @@ public final class BatchWriter {
     }
     List<Namespace> names =
         step.byNamespace().keySet().stream().filter(name -> !suspended.isLeftOut(name)).toList();
-    // After an error of one table, the others must still be written. If that table is suspended,
-    // the batch succeeds, so skipped rows would be lost.
+    // If an error concerns only one table, still write the other tables. The failing table may be
+    // suspended, and the batch then counts as delivered, so unwritten rows of the other tables
+    // would be lost.
     client
         .turns()
         .run(names, name -> writeRows(name, step), e -> !Blame.isAssigned(e))
@@ -142,7 +145,8 @@ public final class BatchWriter {
     Set<String> refreshed = step.renewed().getOrDefault(name, Set.of());
     RowWriter writer = tables.toWrite(name);
     if (!refreshed.isEmpty()) {
-      // The user may have changed the column that rejected these documents.
+      // These documents were re-read from the source. Reload the columns first, because the user
+      // may have changed a column that rejected them earlier.
       writer.table().reloadColumns();
       Map<String, Row> replacing = new HashMap<>(rows);
       replacing.keySet().retainAll(refreshed);

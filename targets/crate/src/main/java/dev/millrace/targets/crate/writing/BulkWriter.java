@@ -103,7 +103,8 @@ public final class BulkWriter {
       try {
         finish(inFlight.removeFirst(), rejected);
       } catch (MillraceException e) {
-        // Wait for the other requests: a late one could restore a row that is deleted later.
+        // Wait for the requests in flight before throwing. One that the server ran late could
+        // restore a row that has been deleted in the meantime.
         inFlight.forEach(sent -> client.await(sent.pending()));
         throw e;
       }
@@ -196,7 +197,8 @@ public final class BulkWriter {
       } else if (documents.size() > CrateError.MAX_ROW_REASONS) {
         withoutReason.add(document);
       } else {
-        // CrateDB 5.7 gives a reason only for a single statement.
+        // Send the document again on its own to learn why it was rejected: CrateDB 5.7 gives a
+        // reason only for a single statement, not for a bulk request.
         new SingleRowWriter(client, table)
             .upsert(document)
             .ifPresent(reason -> rejected.add(new Rejection(document, reason)));

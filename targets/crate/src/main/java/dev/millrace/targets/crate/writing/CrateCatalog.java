@@ -156,7 +156,9 @@ public final class CrateCatalog {
   }
 
   /**
-   * Returns the name of the collection's table. A configured fixed name replaces the recorded one.
+   * Returns the name of the collection's table: the one in the catalog, or else a newly reserved
+   * one. If the configuration names another, unused table without {@code {collection}}, returns
+   * that name instead, or throws if the table in the catalog still exists.
    */
   private String nameOf(Namespace namespace) {
     Optional<String> recorded = entries.of(namespace).map(CatalogEntry::table);
@@ -296,8 +298,9 @@ public final class CrateCatalog {
   }
 
   /**
-   * Drops the table, empties a user's table, or marks the rows as deleted. Does nothing with {@code
-   * on_drop: keep}.
+   * Applies the drop of a collection. With soft deletes, marks its rows as deleted. Otherwise drops
+   * its table, or only empties the table if a user has created or customized it. Does nothing with
+   * {@code on_drop: keep}.
    */
   void drop(Namespace namespace, String version) {
     if (config.tables().keepOnDrop()
@@ -382,8 +385,8 @@ public final class CrateCatalog {
     }
     CatalogEntry moving = CatalogEntry.moving(next, version, renamed.get().table());
     if (existing.contains(next) && !existing.contains(moving.movingFrom())) {
-      // Another program has dropped the table to rename. The replaced collection's rows must not
-      // appear as those of the renamed one.
+      // Another program has dropped the table that should be renamed. Still move the table that has
+      // the new name out of the way, or its rows would appear to belong to the renamed collection.
       setAside(to, moving);
     }
     entries.put(to, moving);

@@ -18,7 +18,10 @@ import java.util.stream.Stream;
  * bisects the batch; writing a row twice is harmless, because rows have versions.
  */
 final class CulpritSearch {
-  /** If more documents of one batch fail, the cause is probably the table or one of its shards. */
+  /**
+   * If more documents than this fail in one batch, the search gives up: the cause is then probably
+   * the table or one of its shards.
+   */
   private static final int MAX_CULPRITS = 10;
 
   private final Map<String, Row> rows;
@@ -27,8 +30,8 @@ final class CulpritSearch {
   private final Map<String, Row.Misfit> culprits = new LinkedHashMap<>();
 
   /**
-   * @param known the ids that already have a dead letter; their failures do not count against the
-   *     table
+   * @param known the ids that already have a dead letter. Their failures are not evidence that the
+   *     whole table is the cause, so {@code MAX_CULPRITS} does not include them
    */
   CulpritSearch(Map<String, Row> rows, Set<String> known, Consumer<Map<String, Row>> write) {
     this.rows = rows;
@@ -70,7 +73,8 @@ final class CulpritSearch {
   }
 
   private void addCulprit(String id, MillraceException error) {
-    // A failed delete has no values that could be the cause.
+    // If the failing row is a delete, it has no values that could be the cause. Throw the error
+    // then, as one of the whole table.
     byte[] json = json(id).orElseThrow(() -> error);
     culprits.put(
         id,

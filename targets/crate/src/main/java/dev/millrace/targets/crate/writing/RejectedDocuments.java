@@ -42,7 +42,10 @@ public final class RejectedDocuments {
     return deadLetters.ids(namespace);
   }
 
-  /** Returns the version of the document's dead letter, if its retry was rejected again. */
+  /**
+   * If the document is an automatic retry of a dead letter and was rejected again, returns the
+   * version that the dead letter already had; otherwise empty.
+   */
   Optional<String> originalVersion(Namespace namespace, String id) {
     return deadLetters.originalVersion(namespace, id);
   }

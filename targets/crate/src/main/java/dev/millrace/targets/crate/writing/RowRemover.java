@@ -53,22 +53,24 @@ final class RowRemover {
   }
 
   /**
-   * Removes or marks the rows that are older than a snapshot.
+   * After a snapshot, deletes or soft-deletes the rows whose version is older than the snapshot,
+   * because their documents no longer exist in the source.
    *
-   * @param spared the ids of documents that exist, but could not be written
+   * @param spared the ids whose rows stay, because their documents exist but could not be written
    */
   void sweep(String version, Set<String> spared) {
     removeWhere("version < ?", version, spared);
   }
 
-  /** Removes or marks all rows, except those with a newer version. */
+  /** Deletes or soft-deletes all rows, except those with a newer version than this one. */
   void removeAll(String version) {
     removeWhere("version <= ?", version, Set.of());
   }
 
   /**
-   * Works in pages. A single {@code DELETE} would not report rows that it fails to delete, and
-   * would continue after its connection has ended, when newer rows are being written.
+   * Removes the rows that meet the condition, one page at a time. A single {@code DELETE} would not
+   * report rows that it fails to delete, and would continue after its connection has ended, when
+   * newer rows are being written.
    */
   private void removeWhere(String condition, String version, Set<String> spared) {
     table.refresh();

@@ -88,7 +88,7 @@ public final class RowWriter {
 
     private final List<Document> needingColumns = new ArrayList<>();
 
-    /** The rows that lack values, by id. */
+    /** The documents of which some values are left out of the column {@code data}, by id. */
     private final Map<String, Document> lacking = new HashMap<>();
 
     /** The version of each delete, by id. */
@@ -128,7 +128,7 @@ public final class RowWriter {
         }
       }
     });
-    // No bulk request may run while columns are created.
+    // Wait for the bulk requests first, because none may run while columns are created.
     handleRejected(work.plain.await(), work);
     work.needingColumns.forEach(document -> writeWithNewColumns(document, work));
     handleRejected(bulk.write(work.later), work);
@@ -253,7 +253,8 @@ public final class RowWriter {
     List<Document> empty = new ArrayList<>();
     for (Rejection each : bulk.write(parts)) {
       if (table.isPartitioned()) {
-        // A row without data would have no partition.
+        // Store a dead letter instead of a row whose `data` is null: the partition is computed from
+        // `data`, so such a row would have none.
         Document document = each.document();
         rejections.reject(namespace, document, reasons.getOrDefault(document.oid(), each.reason()));
         work.deletes.put(document.oid(), document.version());

@@ -75,8 +75,9 @@ final class UserTables {
   }
 
   /**
-   * Copies all documents to another table, fitted to its columns. They get the version of the
-   * rename, so they replace rows with the same id, and a sweep can remove the remaining old rows.
+   * Copies all documents to another table, fitted to its columns, to apply a collection's rename.
+   * Documents that are not soft-deleted get the version of the rename. So they replace rows with
+   * the same id, and the caller can find and remove the table's other rows by their older versions.
    */
   void copy(CrateTable from, RowWriter to, String version) {
     StoredDocuments documents =

@@ -61,7 +61,10 @@ public final class Clients {
   /** How long a closing producer may take to end its transaction. An open one blocks consumers. */
   private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(1);
 
-  /** Short, because each start waits this long while the producer connects to its coordinator. */
+  /**
+   * The pause before a client retries. It is short, because each start waits this long while the
+   * producer connects to its transaction coordinator.
+   */
   private static final long BACKOFF_MILLIS = 20;
 
   private final KafkaSettings config;
@@ -97,7 +100,8 @@ public final class Clients {
       return newAdmin();
     }
     if (problem.get() == ConnectionProblem.REFUSED) {
-      // Create a client only to validate the properties: that error is more useful to the user.
+      // Create a client only to validate the user's properties. If one is invalid, that error is
+      // more useful than the refused connection, which is reported below.
       newAdmin().close(Duration.ZERO);
     }
     throw KafkaErrors.unreachable(config, problem.get());

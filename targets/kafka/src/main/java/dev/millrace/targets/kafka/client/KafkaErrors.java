@@ -83,7 +83,8 @@ public final class KafkaErrors {
             case PolicyViolationException it -> Diagnosis.REJECTED;
             case InvalidTopicException it -> Diagnosis.REJECTED;
             case RetriableException it -> Diagnosis.PASSING;
-            // Includes an invalid replication factor, which is reported while brokers are down.
+            // Other errors may be temporary or permanent. For example, Kafka also reports an
+            // invalid replication factor while brokers are down.
             default -> new Diagnosis.Unexplained(collection);
           };
       default -> Diagnosis.DISCONNECTED;

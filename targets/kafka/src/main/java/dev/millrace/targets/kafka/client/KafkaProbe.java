@@ -19,8 +19,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Checks whether any broker answers {@code ApiVersions}, which needs no login. Connecting is not
- * enough, because the operating system still accepts connections for a frozen broker.
+ * Checks whether any broker is reachable. Without TLS, the broker must answer {@code ApiVersions},
+ * which needs no login; the operating system accepts connections even for a frozen broker. With
+ * TLS, the probe only opens a TCP connection, so it does not detect a frozen broker.
  */
 public final class KafkaProbe implements Probe {
   private static final short API_VERSIONS = 18;

@@ -33,7 +33,8 @@ public final class TopicReader implements AutoCloseable {
   private static final Duration IDLE_TIMEOUT = Duration.ofSeconds(70);
 
   /**
-   * How many of the last offsets to read first. Some are transaction markers or aborted records.
+   * How many offsets at the end of a partition {@code last} reads in its first attempt. Not each
+   * offset yields a record: some are transaction markers or aborted records.
    */
   private static final int INITIAL_TAIL_OFFSETS = 16;
 
@@ -145,8 +146,9 @@ public final class TopicReader implements AutoCloseable {
   }
 
   /**
-   * Returns the last record of each key near the end of a partition. Reads further back until it
-   * has enough keys, or has read the whole partition.
+   * Returns the last record of each key near the end of a partition. Skips tombstones and records
+   * without a key, so a deleted key can still appear with its earlier value. Reads further back
+   * until it has enough keys, or has read the whole partition.
    *
    * @param enough whether the keys found so far are sufficient
    */

@@ -48,7 +48,7 @@ final class DocumentRecords extends RecordMaker {
       }
       case Change.Dropped it -> tombstones(new CollectionChange.Dropped(it.namespace()));
       case Change.Renamed it -> tombstones(new CollectionChange.Renamed(it.namespace(), it.to()));
-      // Each collection of the database has already had its own drop event.
+      // No record is needed: each collection of the database has already had its own drop event.
       case Change.DatabaseDropped it -> List.of();
       case Change.Reset it ->
           List.of(

@@ -152,8 +152,9 @@ public final class StateTopic {
             .flatMap(key -> Stream.ofNullable(last.get(key)))
             .max(Comparator.comparingLong(ConsumerRecord::offset));
     if (newest.isEmpty()) {
-      // Other records without a state record prove that the state was lost: Millrace always writes
-      // the state first.
+      // There is neither a `state` nor a `position` record. Millrace always writes the state first,
+      // so any of its other records proves that the state was lost, as does a topic whose first
+      // offsets were deleted. Otherwise the pipeline has no state yet.
       return Stream.of(SAVED, IDLE, RELEASED)
           .flatMap(key -> Stream.ofNullable(last.get(key)))
           .map(record -> term(parse(record)))

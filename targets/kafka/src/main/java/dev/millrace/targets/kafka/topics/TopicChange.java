@@ -10,8 +10,8 @@ public enum TopicChange {
   DELETED("was deleted"),
   REPLACED("was deleted and created again"),
   /**
-   * Records were deleted. Ignored if the topic has a retention limit, because Kafka would delete
-   * the records of a new snapshot too.
+   * Records were deleted from the start of the topic. This is not treated as a change if the topic
+   * has a retention limit, because Kafka would delete the records of a new snapshot too.
    */
   TRUNCATED("has lost records"),
   /**

@@ -29,7 +29,7 @@ public record TopicFacts(
 
   static TopicFacts of(TopicDescription topic) {
     Uuid id = topic.topicId();
-    // Null without an authorizer on older brokers.
+    // Older brokers without an authorizer return null, which is treated as "all is allowed".
     Set<AclOperation> allowed = topic.authorizedOperations();
     return new TopicFacts(
         topic.name(),

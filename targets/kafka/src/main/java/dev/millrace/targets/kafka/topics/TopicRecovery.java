@@ -15,8 +15,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Compares the topics with the catalog at a start, and decides which collections need a new
- * snapshot. The new catalog must be stored in one transaction with that decision.
+ * At a start, compares the topics in Kafka with the {@code TopicCatalog}, the stored list of the
+ * topics that the pipeline has written to. Decides which collections need a new snapshot because
+ * their topic was changed or deleted. The updated catalog no longer shows these differences, so it
+ * must be stored in one transaction with that decision.
  */
 public final class TopicRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(TopicRecovery.class);
@@ -26,7 +28,9 @@ public final class TopicRecovery {
   private final TopicCatalog before;
   private final boolean takesSnapshots;
 
-  /** The existing, followed collections, by the configured name of their topic. */
+  /**
+   * The existing collections that the pipeline replicates, by the configured name of their topic.
+   */
   private final Map<String, Set<Namespace>> collections = new HashMap<>();
 
   private final Map<String, TopicCatalog.Topic> topics;
@@ -69,7 +73,7 @@ public final class TopicRecovery {
       compare(each.getKey(), each.getValue(), survey, warnings);
     }
     if (before.equals(TopicCatalog.EMPTY)) {
-      // Earlier versions of Millrace stored no catalog.
+      // Earlier versions of Millrace stored no catalog, so build it from the topics that exist.
       admin
           .existing(collections.keySet())
           .forEach(it -> topics.put(it.name(), TopicCatalog.Topic.of(it)));
@@ -99,8 +103,9 @@ public final class TopicRecovery {
       topics.put(configuredName, TopicCatalog.Topic.of(now));
     } else {
       warnings.log(configuredName, recorded, now);
-      // A higher count of deleted records triggers a snapshot, but only if retention is off. Until
-      // then, keep the old count, so that the loss is still noticed later.
+      // If Kafka has deleted more records than the catalog shows, a snapshot follows, but only if
+      // the topic is known to have no retention limit. Otherwise keep the catalog's count, so that
+      // the loss is still noticed when the user turns retention off.
       long removed =
           now.has(it -> !it.expires())
               ? Math.max(recorded.removed(), now.removed())

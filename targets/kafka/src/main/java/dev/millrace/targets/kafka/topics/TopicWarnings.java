@@ -65,7 +65,8 @@ public final class TopicWarnings {
 
   private List<Finding> ignoredSettings(TopicCatalog.Topic before, TopicFacts topic) {
     List<Finding> ignored = new ArrayList<>();
-    // Added partitions have a warning of their own.
+    // Do not report `sink.partitions` as ignored if it matches the recorded number of partitions:
+    // partitions that were added later have a warning of their own.
     if (config.partitions() > 0
         && config.partitions() != before.partitions()
         && config.partitions() != topic.partitions()) {

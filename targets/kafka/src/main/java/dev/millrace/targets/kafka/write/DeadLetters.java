@@ -90,7 +90,10 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
     letters.forEach(letter -> changes.changed.put(letter.address(), Optional.of(letter)));
   }
 
-  /** Writes nothing, because consumers would mistake another record for a new rejection. */
+  /**
+   * Leaves the stored reasons of existing dead letters unchanged. An update would need another
+   * record, which consumers would mistake for a new rejection.
+   */
   @Override
   protected void updateReasons(Changes changes, List<DeadLetter> letters) {}
 

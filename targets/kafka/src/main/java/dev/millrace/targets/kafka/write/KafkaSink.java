@@ -311,7 +311,8 @@ public final class KafkaSink implements DeadLetterSink, SuspendingSink, Recoveri
     if (topics.exists(config.deadLetterTopic())) {
       deadLetters.load(readers);
     }
-    // Retry only if a size limit has changed. Nothing else can help an unchanged document.
+    // Begin another round of dead letter retries only if a topic's size limit has changed. Nothing
+    // else can make Kafka accept an unchanged document.
     Map<String, Long> limits = knownLimits(deadLetters.collections());
     if (!retriedLimits.entrySet().containsAll(limits.entrySet())) {
       retries.beginPass();

@@ -128,7 +128,8 @@ final class StaleKeys {
   }
 
   /**
-   * Finds the keys that were not written since the snapshot began. Many keys need several passes.
+   * Finds the keys that were not written since the snapshot began. To limit memory, a large topic
+   * is read several times, each time for another subset of its keys.
    */
   private Collection<PartitionKey> notWrittenSince(CollectionChange.Swept sweep, int index) {
     String since = RowVersion.afterAll(sweep.since());
@@ -161,8 +162,9 @@ final class StaleKeys {
               if (!fresh.has(hash)) {
                 stale.add(new PartitionKey(partition, ByteBuffer.wrap(key)));
               } else if (partition != topic.partition(key)) {
-                // The document exists in another partition. A tombstone here could arrive after it,
-                // and make consumers delete it.
+                // This is an outdated record of a document whose current record is in another
+                // partition. Only warn: consumers could read a tombstone here after the current
+                // record, and delete a document that exists.
                 withOldVersions.add(partition);
               }
             }

@@ -70,7 +70,7 @@ public final class TopicWatch implements AutoCloseable {
         try {
           step();
         } catch (ExecutionException | RuntimeException e) {
-          // The next write reports what is wrong with the brokers.
+          // Log only at debug level: if the brokers have a problem, the next write reports it.
           LOG.debug("cannot look at the topics in {}", config.where(), e);
         }
       }
@@ -82,7 +82,8 @@ public final class TopicWatch implements AutoCloseable {
   /** Checks the state topic, and as many other topics as fit in one request. */
   public synchronized void step() throws ExecutionException, InterruptedException {
     Optional<MillraceException> changed = nextChange();
-    // A restart needs the state, so wait until a lost state has been written again.
+    // A restart reads the resume position from the state topic. If that topic has lost it, postpone
+    // the restart until the writer has stored it again.
     if (isStateStored()) {
       changed.ifPresent(restart);
     }

@@ -237,7 +237,8 @@ final class TransactionWriter {
       if (tooLarge.get() == null && !KafkaErrors.isTooLarge(e)) {
         throw e;
       }
-      // After the abort, the callbacks of all records have run.
+      // Abort before reading tooLarge: the records' callbacks set it, and only after the abort have
+      // they all run.
       producer.abortTransaction();
       TooLarge first = tooLarge.get();
       if (first == null) {

@@ -127,8 +127,8 @@ final class WritableRecords {
   }
 
   /**
-   * Whether a drop or rename can be written for this name. It ends an earlier suspension, because
-   * the missed changes no longer matter.
+   * Whether a drop or rename can be written for this collection name. Also ends the collection's
+   * earlier suspension, because its skipped changes no longer matter after a drop or rename.
    */
   private boolean acceptsDrop(Namespace name) throws ExecutionException, InterruptedException {
     suspended.end(name);

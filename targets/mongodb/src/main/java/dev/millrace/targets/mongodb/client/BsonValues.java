@@ -11,8 +11,8 @@ import org.bson.BsonDocument;
 import org.bson.json.JsonWriterSettings;
 
 /**
- * Helpers for comparing definitions. MongoDB versions list the same option with different BSON
- * types.
+ * Helpers for comparing the definitions of indexes and collections. MongoDB versions list the same
+ * option with different BSON types.
  */
 public final class BsonValues {
   private static final int HASH_BYTES = 16;
