@@ -45,8 +45,9 @@ public interface Leadership extends AutoCloseable {
     void confirm();
 
     /**
-     * Asks the cluster whether this instance is still the leader, and so may take back a term from
-     * another process. Always false for a single instance.
+     * Asks the cluster whether this instance is still the leader, after another process has fenced
+     * a pipeline with a higher term. If true, this instance may take the pipeline back; otherwise
+     * it stops the pipeline. Always false for a single instance.
      */
     boolean prevails();
 

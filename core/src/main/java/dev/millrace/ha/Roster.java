@@ -33,7 +33,8 @@ public record Roster(Optional<Group> group, Map<String, Instance> instances, Ins
    * @param raft its address for elections, {@code host:port}
    * @param http its HTTP server, {@code host:port}
    * @param since when its process registered
-   * @param seen its last report; instances report while any of them waits
+   * @param seen when it last reported that it is alive; instances do so while any of them waits to
+   *     join the voting group
    */
   public record Instance(String id, String raft, String http, Instant since, Instant seen) {}
 

@@ -12,14 +12,17 @@ import dev.millrace.model.RawValue;
  *
  * <ul>
  *   <li>A snapshot document: {@code operationType} is {@code read}, and {@code _id._copy} names the
- *       generation. It was read at or after {@code clusterTime}. {@code ns}, {@code documentKey}
- *       and {@code fullDocument} are as in an insert.
- *   <li>A refreshed document looks the same, with {@code renewed} as its generation. If it no
- *       longer exists, the operation is {@code delete}.
- *   <li>{@code reset} and {@code swept} have {@code ns} and {@code generation}; {@code reset} also
- *       has {@code since}.
- *   <li>{@code commit} has the commit point's {@code clusterTime}, {@code consistent}, {@code
- *       reason} and {@code excluded}.
+ *       generation, which identifies one snapshot of the collection. The document was read at or
+ *       after {@code clusterTime}. {@code ns}, {@code documentKey} and {@code fullDocument} are as
+ *       in an insert.
+ *   <li>A refreshed document, which was read again to repair the target, looks the same, with
+ *       {@code renewed} as its generation. If it no longer exists, the operation is {@code delete}.
+ *   <li>{@code reset} and {@code swept} mark the start and the end of a snapshot. They have {@code
+ *       ns} and {@code generation}; {@code reset} also has {@code since}, the earliest cluster time
+ *       at which the snapshot reads.
+ *   <li>{@code commit} announces a commit point, a time at which the target is consistent with the
+ *       source. It has {@code clusterTime}, {@code consistent}, {@code reason} and {@code
+ *       excluded}.
  * </ul>
  */
 public final class CopyJson {

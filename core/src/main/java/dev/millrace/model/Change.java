@@ -13,6 +13,10 @@ import org.jspecify.annotations.Nullable;
  * <p>If the pipeline takes snapshots, a batch ends after each announcement and each event about a
  * whole collection, so the checkpoint directly follows it. A sink must still accept any number of
  * them, in any order.
+ *
+ * <p>A row is the target's copy of a document. Its version shows which event or snapshot read last
+ * wrote it, and sorts like the stream. A generation identifies one snapshot of a collection; its
+ * {@code since} is the earliest cluster time at which that snapshot reads.
  */
 public sealed interface Change {
   /** The affected collection. Its name is empty for a change of a whole database or pipeline. */
@@ -72,8 +76,8 @@ public sealed interface Change {
     }
 
     /**
-     * Creates a {@code create} that replaces an event, which may have another operation or
-     * collection.
+     * Rewrites an event as a {@code create} event of this namespace. The original may have another
+     * operation or collection, for example a rename from an excluded collection.
      */
     public static Created of(Event event, Namespace namespace, Contents contents) {
       BsonDocument raw = event.raw().toDocument();
@@ -154,8 +158,8 @@ public sealed interface Change {
    * existing row, its document no longer exists in the source. Such rows stay until {@link Swept},
    * so that readers never see an empty table. Only a table without row versions is emptied here.
    *
-   * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
-   *     rows without documents
+   * @param keepsRows whether all rows and dead letters must stay, because a setting such as {@code
+   *     on_drop: keep} preserves rows whose documents no longer exist
    */
   record Reset(Namespace namespace, Generation generation, boolean keepsRows) implements Change {
     public Reset(Namespace namespace, Generation generation) {
@@ -173,8 +177,8 @@ public sealed interface Change {
    *
    * <p>If a snapshot was restarted, this may arrive without a {@link Reset} of the same generation.
    *
-   * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
-   *     rows without documents
+   * @param keepsRows whether all rows and dead letters must stay, because a setting such as {@code
+   *     on_drop: keep} preserves rows whose documents no longer exist
    */
   record Swept(Namespace namespace, Generation generation, boolean keepsRows) implements Change {
     public Swept(Namespace namespace, Generation generation) {
@@ -183,7 +187,8 @@ public sealed interface Change {
   }
 
   /**
-   * Publishes a commit point, or withdraws the last one. If there are several, the last one counts.
+   * Publishes a commit point, a cluster time at which the target is consistent with the source, or
+   * announces that the target is no longer consistent. Each announcement replaces the previous one.
    */
   record Committed(CommitPoint point) implements Change {
     @Override

@@ -6,8 +6,8 @@ import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 
 /**
- * Converts a checkpoint to and from JSON. Its collections are converted separately, and only when
- * they change.
+ * Converts a checkpoint to and from JSON. The snapshot progress of its collections is converted
+ * separately and cached until it changes.
  */
 final class CheckpointJson {
   static final JsonWriterSettings LOSSLESS =

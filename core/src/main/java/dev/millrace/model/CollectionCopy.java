@@ -10,12 +10,13 @@ import org.jspecify.annotations.Nullable;
  *
  * @param uuid the UUID of the collection with this name; null if it does not exist or is not known
  *     yet
- * @param replaces whether the target may have rows of an earlier generation, which are removed when
- *     the snapshot completes
+ * @param generation identifies this snapshot of the collection
+ * @param replaces whether the target may have rows from before this snapshot, which are removed
+ *     when the snapshot completes
  * @param reason why the snapshot cannot continue, for display; empty if it can
  * @param ranges the ranges of {@code _id}s with their progress; adjacent complete ones are merged
- * @param copied the rows delivered so far, without those that events superseded; it grows after
- *     each whole chunk
+ * @param copied the rows delivered so far, without those that were skipped because a change event
+ *     was newer; it grows when all rows of one read are delivered
  * @param estimated the number of documents when the snapshot began; -1 if unknown
  * @param recovery the state that a repair of the collection needs
  */
@@ -51,7 +52,10 @@ public record CollectionCopy(
 
   /** The state of a collection's snapshot. */
   public enum Status {
-    /** The snapshot is waiting or running. There is no commit point until it is complete. */
+    /**
+     * The snapshot is waiting or running. Until it is complete, Millrace does not report the target
+     * as consistent with the source.
+     */
     PENDING,
     /** As {@link #PENDING}, but MongoDB currently denies reading the collection. */
     UNREADABLE,
@@ -88,8 +92,9 @@ public record CollectionCopy(
   }
 
   /**
-   * An unknown collection of which the target has rows, possibly from another writer. They stay
-   * until the pipeline follows the collection.
+   * Returns the state of a collection that the pipeline has no record of, but of which the target
+   * has rows, possibly from another writer. The rows stay unchanged until the pipeline follows the
+   * collection.
    */
   public static CollectionCopy found() {
     return left(Generation.NONE);
@@ -139,7 +144,7 @@ public record CollectionCopy(
 
   /**
    * Returns the state in which the collection must catch up on missed changes. Older versions of
-   * Millrace read it as {@link #again}.
+   * Millrace read this state as that of {@link #again}, and so take a new snapshot instead.
    */
   public CollectionCopy behind(Recovery.Gap gap) {
     return new CollectionCopy(

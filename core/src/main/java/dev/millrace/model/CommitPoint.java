@@ -5,8 +5,8 @@ import java.util.List;
 /**
  * A cluster time at which the whole target is consistent with the source.
  *
- * @param time the target has every change up to this 64-bit cluster time. If it is not consistent,
- *     this is the last such time, or 0.
+ * @param time the target has every change up to this 64-bit cluster time. If the target is not
+ *     consistent, this is the last such time, or 0.
  * @param consistent whether the point is valid; false from when a snapshot is needed until the next
  *     point
  * @param reason why the target is not consistent, for display; empty if it is

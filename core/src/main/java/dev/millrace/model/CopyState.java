@@ -17,17 +17,22 @@ import org.bson.BsonTimestamp;
  * The snapshot progress in a {@link Checkpoint}. It is written together with the position, so a
  * stored position always shows which snapshots were still pending.
  *
+ * <p>A commit point is a cluster time at which the whole target is consistent with the source. A
+ * listing is a request to MongoDB for the existing collections.
+ *
  * @param active whether the pipeline takes snapshots; if not, all other fields are empty
  * @param revision increases with every change; at the same position, the higher one is newer
  * @param listed whether the collections that existed at the start were listed
  * @param collections the progress of each known collection
- * @param barrier the earliest cluster time that a commit point may have: that of the latest chunk,
- *     listing, or event that began or ended a snapshot. 0 if there never was a snapshot
+ * @param barrier the earliest cluster time that a commit point may have: that of the latest
+ *     snapshot read, listing, or event that began or ended a snapshot. 0 if there never was a
+ *     snapshot
  * @param committed the last commit point; 0 before the first
  * @param consistent whether the last commit point is still valid
  * @param edits an operator's changes to the running pipeline
- * @param keptBy the settings with which the last start kept rows without documents, so that a
- *     command without the pipeline's file can respect them
+ * @param keptBy the settings of the last start that keep rows whose documents no longer exist, such
+ *     as {@code on_drop: keep}. They are stored so that a command that lacks the configuration file
+ *     can respect them
  */
 public record CopyState(
     boolean active,
@@ -59,7 +64,9 @@ public record CopyState(
     keptBy = Set.copyOf(keptBy);
   }
 
-  /** Creates the state of a pipeline that keeps no rows without documents. */
+  /**
+   * Creates a state with an empty {@code keptBy}: no setting keeps the rows of deleted documents.
+   */
   public CopyState(
       boolean active,
       long revision,
@@ -108,7 +115,10 @@ public record CopyState(
     return new CopyState(true, 0, false, left, EARLIEST, 0, false, Edits.NONE);
   }
 
-  /** The cluster time at which the collection's current generation began; 0 if it has none. */
+  /**
+   * The earliest cluster time at which the collection's latest snapshot reads, that is, the {@code
+   * since} of its {@code Generation}; 0 if it has none.
+   */
   public long since(Namespace name) {
     CollectionCopy copy = collections.get(name);
     return copy == null ? ClusterTime.NONE : copy.generation().since();

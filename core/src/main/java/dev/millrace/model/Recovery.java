@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param origin all rows in the target are from the collection with this UUID; null if unknown
  * @param removalRequested whether an operator has asked the pending snapshot to remove kept rows
- * @param gap null unless missed changes can replace the pending snapshot
+ * @param gap the changes that the target has missed, if replaying them makes the pending snapshot
+ *     unnecessary; otherwise null
  */
 public record Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
   public static final Recovery NONE = new Recovery(null, false, null);

@@ -9,8 +9,8 @@ import java.time.Duration;
  * #commit} returns, the engine saves no position, counts the changes as lag, and shows no snapshot
  * as done. Closing the sink discards the uncommitted batches.
  *
- * <p>The engine also commits when the commit point becomes valid or invalid, when an operator waits
- * for a request, and before it stops.
+ * <p>The engine also commits when the target becomes consistent with the source or ceases to be,
+ * when an operator waits for a request, and before it stops.
  */
 public interface BufferingSink extends Sink {
   /** The longest time that a written batch waits for its commit to begin. */
@@ -26,7 +26,8 @@ public interface BufferingSink extends Sink {
    * Makes all written batches durable, atomically with the checkpoint of the last one, and then
    * visible. At least one batch is written, and none is in flight.
    *
-   * @return that checkpoint, with the target's mark
+   * @return that checkpoint, in which the sink may set {@code Checkpoint.mark}: a text of its own
+   *     that it gets back at the next start
    * @throws dev.millrace.model.MillraceException as {@link Delivery#await}
    */
   Checkpoint commit();

@@ -21,14 +21,17 @@ import java.util.Optional;
 public interface Sink extends SinkDefaults, AutoCloseable {
   /**
    * Makes the target reject writes of older terms, if it can, and returns the checkpoint to resume
-   * from. Both must happen atomically. After {@code Fenced}, the engine may call it again with a
-   * higher term, and after {@code PositionLost} without a checkpoint.
+   * from. Both must happen atomically. The term is a counter that each start and each new leader
+   * increments, so this locks out an earlier writer that is still running.
+   *
+   * <p>If this method throws {@code Fenced}, the engine may call it again with a higher term. If it
+   * throws {@code PositionLost}, the engine may call it again with an empty {@code stored}.
    *
    * @param stored the checkpoint from the checkpoint store
-   * @return the target's own checkpoint if it supersedes {@code stored}, otherwise {@code stored};
-   *     empty at the first start
+   * @return the target's own checkpoint if it is newer than {@code stored}, otherwise {@code
+   *     stored}; empty at the first start
    * @throws MillraceException {@code Fenced} with the target's term if that is higher; {@code
-   *     PositionLost} if the target has lost data that {@code stored} covers
+   *     PositionLost} if the target has lost data from before the position of {@code stored}
    */
   Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored);
 
@@ -57,8 +60,9 @@ public interface Sink extends SinkDefaults, AutoCloseable {
   }
 
   /**
-   * Runs the code of a start without writing or fencing, to warm up a follower's JVM. Called
-   * instead of {@link #fence}; the sink is closed afterwards.
+   * Runs the sink's start-up code without writing or fencing. A follower (a standby instance) calls
+   * it to warm up its JVM, so that a failover is faster. Called instead of {@link #fence}; the sink
+   * is closed afterwards.
    *
    * @param term the term of the current leader
    */

@@ -14,9 +14,10 @@ import org.bson.BsonValue;
 public interface SinkDefaults {
   /**
    * Whether the target can receive the snapshot of a collection together with its changes. Return
-   * false only for an existing table without row versions. The stream then waits for the snapshot,
-   * and {@link Change.Reset} must empty the table. Called once for each collection, after {@link
-   * Sink#fence}, possibly while a batch is in flight.
+   * false only for an existing table without row versions, that is, one that does not record which
+   * event or snapshot last wrote each row. The stream then waits for the snapshot, and {@link
+   * Change.Reset} must empty the table. Called once for each collection, after {@link Sink#fence},
+   * possibly while a batch is in flight.
    */
   default boolean copiesBeside(Namespace namespace) {
     return true;
@@ -32,8 +33,9 @@ public interface SinkDefaults {
 
   /**
    * Returns the collections that each of these refers to, if the target enforces foreign keys. The
-   * result must have no cycles. Snapshots then read parents first, and sweep them last. Called when
-   * snapshots begin, possibly while a batch is in flight.
+   * result must have no cycles. Snapshots then read these parent collections before their children,
+   * and remove the parents' obsolete rows after those of the children. Called when snapshots begin,
+   * possibly while a batch is in flight.
    */
   default Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
     return Map.of();
@@ -42,7 +44,7 @@ public interface SinkDefaults {
   /**
    * Whether consumers depend on the order of different documents, as those of an outbox do. The
    * stream then waits for snapshots, which read each collection in the order of {@code _id}. A
-   * change can follow a row that already contains it.
+   * snapshot document may already reflect a change whose event is delivered after it.
    */
   default boolean needsOrderedSnapshots() {
     return false;
@@ -70,9 +72,10 @@ public interface SinkDefaults {
   }
 
   /**
-   * Whether the sink obeys {@link Change.Reset#keepsRows} and {@link Change.Swept#keepsRows}. If
-   * not, a snapshot that must keep rows has neither marker, except the reset that ends a
-   * suspension.
+   * Whether the sink obeys {@link Change.Reset#keepsRows} and {@link Change.Swept#keepsRows}. These
+   * flags forbid removing rows whose documents no longer exist. If the sink does not obey them, the
+   * engine sends neither {@code Reset} nor {@code Swept} for a snapshot that must keep such rows.
+   * The exception is the {@code Reset} that ends a suspension (see {@code SuspendingSink}).
    */
   default boolean handlesKeptRows() {
     return false;
@@ -89,8 +92,9 @@ public interface SinkDefaults {
   }
 
   /**
-   * The values that columns lack, by collection and field path. A target that cannot count its rows
-   * cheaply reports those that it has written since it was opened. Thread-safe; must not block.
+   * The number of values that documents have but the target's columns lack, by collection and field
+   * path. A target that cannot count its rows cheaply reports those that it has written since it
+   * was opened. Thread-safe; must not block.
    *
    * @see dev.millrace.table.MissingValues
    */
@@ -131,7 +135,8 @@ public interface SinkDefaults {
   }
 
   /**
-   * Called before each batch is sent, while none is in flight.
+   * Gives the sink what it needs to create and use its {@code bookmarks}. Called before each batch
+   * is sent, while none is in flight.
    *
    * @param stored the target has stored everything up to here; new bookmarks refer to it
    * @param resumed the batch ends the suspensions of these collections, if they have a bookmark

@@ -6,16 +6,17 @@ import java.util.Map;
 
 /**
  * A sink that skips a collection whose table rejects all writes, so that the others continue. The
- * engine starts new snapshots of that collection, with growing pauses, unless it has one of the
- * {@link #bookmarks}. The sink must follow these rules:
+ * engine starts new snapshots of that collection, with growing pauses, unless {@link #bookmarks}
+ * has a position from which the skipped changes can be replayed. The sink must follow these rules:
  *
  * <ul>
  *   <li>Suspend only if the checkpoint shows that the pipeline takes snapshots.
  *   <li>Store the suspension, with the position of the batch, no later than the checkpoint that
  *       covers the first skipped change. Read it again in {@link #fence}.
- *   <li>Skip everything of the collection until a {@link Change.Reset} arrives whose generation's
- *       {@code since} is not before that position. Only such a snapshot covers all skipped changes.
- *       End the suspension together with that reset.
+ *   <li>Skip everything of the collection until a {@link Change.Reset} arrives whose {@code
+ *       generation().since()}, the earliest time at which the snapshot reads, is not before that
+ *       position. Only such a snapshot covers all skipped changes. End the suspension together with
+ *       that reset.
  *   <li>End the suspension if a drop removes the rows. Move it with a successful rename.
  *   <li>Store a {@link Change.Committed} as not consistent while {@link
  *       dev.millrace.model.CopyState#isMissingAny} is true: the engine may not know of the

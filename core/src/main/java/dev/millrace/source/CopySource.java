@@ -21,8 +21,9 @@ import org.jspecify.annotations.Nullable;
  */
 public interface CopySource extends AutoCloseable {
   /**
-   * Returns a time at or after every acknowledged write, and makes even an idle stream pass that
-   * time soon. Takes about as long as a majority write.
+   * Returns a time at or after every acknowledged write, and makes the position of the change
+   * stream advance beyond that time soon, even if no changes occur. Takes about as long as a
+   * majority write.
    */
   long now();
 
@@ -42,7 +43,7 @@ public interface CopySource extends AutoCloseable {
   Listing list(long after);
 
   /**
-   * As {@link #list(long)}, with less work.
+   * As {@link #list(long)}, but may skip measuring the collections in {@code copied}.
    *
    * @param copied collections whose sizes are not needed
    */
@@ -100,6 +101,8 @@ public interface CopySource extends AutoCloseable {
   void close();
 
   /**
+   * The followed collections, as MongoDB has listed them.
+   *
    * @param time the listing is of this time or later; the stream reports all later changes
    */
   record Listing(Map<Namespace, Entry> collections, long time) {}
@@ -142,7 +145,7 @@ public interface CopySource extends AutoCloseable {
    *
    * @param uuid the UUID that the collection must still have
    * @param at the time to read at, or the earliest time if not {@code exact}. A sharded cluster is
-   *     not read before the listing that showed the collection.
+   *     never read at a time before that of the listing that showed the collection.
    * @param rows the maximum number of rows
    * @param replaces whether the target may have rows from before this snapshot
    */
@@ -172,6 +175,8 @@ public interface CopySource extends AutoCloseable {
 
   sealed interface Outcome {
     /**
+     * The documents that a successful read has returned.
+     *
      * @param last the last row's {@code _id}; null without rows, and for {@link #find}
      * @param complete whether nothing remains to be read; if false, the next chunk may still be
      *     empty

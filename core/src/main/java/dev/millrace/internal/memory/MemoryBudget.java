@@ -28,8 +28,8 @@ public final class MemoryBudget {
   private static final long PIPELINE_BYTES = 2L << 20;
 
   /**
-   * The fraction of the heap for buffers. The rest of the heap is for {@link Turns}, copies in
-   * drivers, and the garbage collector.
+   * The fraction of the heap for buffers. The rest of the heap is for oversized batches (see {@link
+   * Turns}), the drivers' copies of data, and the garbage collector.
    */
   private static final double BUFFERS_OF_HEAP = 2.0 / 3;
 

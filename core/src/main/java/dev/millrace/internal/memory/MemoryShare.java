@@ -15,7 +15,7 @@ public final class MemoryShare implements AutoCloseable {
   private final Overdrafts overdrafts;
   final MemoryDemand demand;
 
-  // The budget writes these three under its lock.
+  // MemoryBudget writes the next three fields while it holds its own lock.
   volatile double fraction = 1;
   volatile double occupied;
   boolean isBusy;
@@ -58,8 +58,9 @@ public final class MemoryShare implements AutoCloseable {
   }
 
   /**
-   * Reports what the pipeline holds, so that it borrows memory or returns it. Events and rows may
-   * take half of the share.
+   * Reports what the pipeline holds, so that it borrows memory or returns it. Queued events and
+   * snapshot rows may occupy half of the share. If memory is short, any excess is reported to
+   * {@code Overdrafts}, which may pause other pipelines.
    */
   public void holds(long eventBytes, long rowBytes) {
     budget.adapt(

@@ -5,9 +5,10 @@ import java.util.Map;
 import java.util.function.LongSupplier;
 
 /**
- * Tracks what pipelines hold beyond their shares, because documents were larger than expected. If
- * that endangers the heap, the other pipelines read nothing more until it is delivered: they may
- * follow the same documents. Thread-safe.
+ * Tracks overdrafts: the bytes that pipelines hold beyond their shares of the heap, because
+ * documents were larger than expected. If that endangers the heap, the other pipelines read nothing
+ * more until the excess is delivered, because they may be about to read the same large documents.
+ * Thread-safe.
  *
  * <p>One pipeline alone never pauses the others, and the pause has a time limit.
  */
@@ -24,7 +25,9 @@ final class Overdrafts {
   }
 
   /**
-   * @param bytes 0 or less ends the overdraft
+   * Records how much a pipeline holds beyond its share.
+   *
+   * @param bytes the excess; 0 or less ends the overdraft
    */
   synchronized void set(MemoryShare share, long bytes) {
     if (bytes <= 0) {

@@ -87,6 +87,9 @@ public final class SiblingTrust extends X509ExtendedTrustManager {
   }
 
   /**
+   * Whether the server presents the configuration's own certificate, or a trusted one with the same
+   * host names.
+   *
    * @throws CertificateException if the names are the same, but the authority is not trusted
    */
   private boolean isSibling(X509Certificate[] chain, String type) throws CertificateException {

@@ -89,7 +89,7 @@ record TlsFiles(
                 .map(certificate -> new TrustAnchor(certificate, null))
                 .collect(Collectors.toSet()),
             null);
-    // Java's own trust manager obeys this property too.
+    // Obey the system property checkRevocation, as Java's default trust manager does.
     rules.setRevocationEnabled(
         revocations != null || Boolean.getBoolean("com.sun.net.ssl.checkRevocation"));
     if (revocations != null) {

@@ -133,8 +133,9 @@ public final class Escalation {
     // to fail.
     suspicions.values().removeIf(it -> requestBeganNanos - it.expiresNanos() > 0);
     Suspicion first = suspicions.getOrDefault(collection, new Suspicion(connection, now, now));
-    // All collections share one waiting period, or each of a hundred broken tables would delay the
-    // others.
+    // The error persists if it has outlasted a reconnect, and any collection has failed for
+    // PATIENCE. If each collection had its own waiting period, a hundred broken tables would stall
+    // the pipeline a hundred times.
     boolean persists =
         first.firstConnection() != connection
             && suspicions.values().stream()

@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * then {@link #committed} or {@link #rolledBack}. Any thread may call {@link #reasons}, {@link
  * #bookmarks} and {@link #continuesFrom}. All other methods belong to the writing thread, and see
  * the open transaction.
+ *
+ * <p>A suspension ends with a new snapshot, or when the collection catches up: the engine replays
+ * the skipped changes from a stored position, called a bookmark.
  */
 public class Suspensions {
   /** The prefix of the reason if a table accepts writes, but lacks values. */
@@ -69,7 +72,8 @@ public class Suspensions {
 
   /** Writes the suspensions that have changed since the last call. */
   public final <E extends Exception> void save(Storage<E> storage) throws E {
-    // New records first: without a transaction, a crash must not lose that of a renamed collection.
+    // Write before deleting. A rename moves a suspension to the new name, and in a target without
+    // transactions, a crash between a delete and the write would lose that suspension.
     for (Map.Entry<Namespace, Suspension> entry : current.entrySet()) {
       if (!entry.getValue().equals(saved.get(entry.getKey()))) {
         storage.write(entry.getKey(), entry.getValue());
@@ -125,7 +129,10 @@ public class Suspensions {
     resumed = collections;
   }
 
-  /** Call it at the start of each batch's transaction. Returns whether a suspension has ended. */
+  /**
+   * Ends the suspensions that {@code continuesFrom} has named, if they have a bookmark. Call it at
+   * the start of each batch's transaction. Returns whether a suspension has ended.
+   */
   public final boolean resume() {
     return current
         .entrySet()
@@ -159,8 +166,9 @@ public class Suspensions {
   }
 
   /**
-   * Whether to write changed rows. A table that only awaits a snapshot gets them, because the
-   * snapshot cannot find a document that is deleted meanwhile.
+   * Whether the target should write this collection's changes. That is also true if it is suspended
+   * only by {@code requestSnapshot}: its table works, and the snapshot could not deliver a document
+   * that is deleted before the snapshot reads it.
    */
   public final boolean acceptsRows(Namespace collection) {
     Suspension suspension = current.get(collection);

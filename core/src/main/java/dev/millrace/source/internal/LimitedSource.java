@@ -26,7 +26,10 @@ final class LimitedSource implements CopySource {
   /** The size of a document until one was read. It is high, so that the first read is small. */
   private static final long ASSUMED_BYTES = 16 << 10;
 
-  /** A lookup in several parts returns no more than one reply of the server could hold. */
+  /**
+   * {@code find} sends no further request once its results have this size, which is that of
+   * MongoDB's largest reply.
+   */
   private static final long MAX_FOUND_BYTES = 16 << 20;
 
   private final CopySource source;
@@ -88,7 +91,10 @@ final class LimitedSource implements CopySource {
     return budget.limit().isNone() ? source.readAll(chunks) : CopySource.super.readAll(chunks);
   }
 
-  /** Reads in parts, each at the wanted time or later. Every id counts as a document. */
+  /**
+   * Splits the ids into requests that are small enough for the limit. Each request reads at the
+   * wanted time or later. Every id is charged as one document, whether it exists or not.
+   */
   @Override
   public Outcome find(Wanted wanted) {
     if (!limitsLookups || wanted.ids().isEmpty() || budget.limit().isNone()) {

@@ -6,9 +6,10 @@ import dev.millrace.source.ScanLimit;
  * Decides when the next read may start, and how large it may be, so that all reads together stay
  * within a {@link ScanLimit}. Thread-safe, and never blocks. Times are as {@link System#nanoTime}.
  *
- * <p>A read may start while nothing is owed. It is charged in advance by an estimate, and {@link
- * #settle}d when its size is known. So even a document that is larger than the budget of a second
- * is read, and the following reads wait for it.
+ * <p>Reads are charged to a balance that refills at the rate of the limit. A read may start while
+ * the balance is not negative. It is charged in advance by an estimate, and {@link #settle}d when
+ * its size is known. So even a document that is larger than the budget of a second is read, and the
+ * following reads wait for it.
  */
 public final class ScanBudget {
   /**
@@ -40,7 +41,7 @@ public final class ScanBudget {
     return limit;
   }
 
-  /** Applies another limit from now on. What is owed is paid at the new rate. */
+  /** Applies another limit from now on. A negative balance refills at the new rate. */
   public synchronized void change(ScanLimit next, long nowNanos) {
     credit(nowNanos);
     creditedAt = nowNanos;

@@ -58,7 +58,8 @@ public final class ScanLimiter {
 
   /**
    * Limits only {@link CopySource#read}. Lookups of single documents are not delayed: an operator
-   * waits for them, and their thread also advances commit points.
+   * waits for them, and their thread is also needed to advance the time up to which the target is
+   * reported as consistent.
    */
   public SourceOpener ofSnapshots(SourceOpener opener) {
     return new Opener(opener, it -> new LimitedSource(it, budget, nanoClock, pause, false));

@@ -76,13 +76,15 @@ public final class MongoUri {
   }
 
   private static Optional<String> syntaxFault(String uri) {
-    // For the driver, # is a character like any other.
+    // Replace # before the check: the driver does not treat it as a delimiter, so a password may
+    // contain it unencoded.
     if ((uri.startsWith(SRV) || uri.startsWith(PLAIN))
         && Addresses.hasUnencodedPasswordBeforeDatabase(uri.replace('#', '_'))) {
       return Optional.of(INVALID);
     }
     if (uri.startsWith(SRV)) {
-      // The driver's parser would query DNS, which may fail temporarily.
+      // Check only that something follows the scheme. For an SRV URI, the driver's parser would
+      // query DNS, and a temporary DNS error would make a valid URI look invalid.
       return uri.length() > SRV.length()
           ? Optional.empty()
           : Optional.of("a connection string without a host");
@@ -116,7 +118,8 @@ public final class MongoUri {
     String afterScheme = uri.substring(uri.indexOf("://") + "://".length());
     int login = afterScheme.indexOf('@') + 1;
     Matcher hosts = HOSTS.matcher(afterScheme).region(login, afterScheme.length());
-    // A second @, or one among the options, may be part of a password.
+    // A second @, or one among the options, may be part of a password. The text that looks like the
+    // hosts could then be secret, so hide it.
     boolean isClear =
         afterScheme.indexOf('@', login) < 0 && !afterScheme.substring(0, login).contains("?");
     return hosts.lookingAt() && isClear ? hosts.group() : "a hidden address";

@@ -44,8 +44,9 @@ public final class Preflight {
   private static final int MAX_NAMES = 10;
 
   /**
-   * The limits are from https://www.mongodb.com/docs/atlas/reference/free-shared-limitations/,
-   * flex-limitations/
+   * The warning for Atlas Free and Flex clusters. Its figures are from the pages {@code
+   * free-shared-limitations} and {@code flex-limitations} under
+   * https://www.mongodb.com/docs/atlas/reference/.
    */
   private static final String ATLAS_LIMITS =
       "this is an Atlas Free or Flex cluster: Atlas allows only 100 (Free) or 500 (Flex) operations per second, so snapshots are slow and changes can arrive late. For production, use a dedicated cluster (M10 or larger)";
@@ -68,9 +69,11 @@ public final class Preflight {
   }
 
   /**
-   * As {@link #run()}.
+   * As {@link #run()}, and also reports collection names in the target's settings that match
+   * nothing in MongoDB.
    *
-   * @param namedByTarget names and patterns of collections, by the target's setting that has them
+   * @param namedByTarget maps the key of each target setting that names collections to the names
+   *     and patterns in its value
    */
   public List<Finding> run(Map<String, Set<String>> namedByTarget) {
     try (MongoClient client = MongoClients.connect(options.uri())) {
@@ -156,9 +159,9 @@ public final class Preflight {
   }
 
   /**
-   * Detects a misspelt database, for which a pipeline would wait for ever. It may also be created
-   * later. So it is an error only if a similar name exists, or if other databases exist and the
-   * configuration names no collection.
+   * Detects a misspelt database, for which a pipeline would wait for ever. A missing database may
+   * also be one that the application creates later. So its absence is an error only if a similar
+   * name exists, or if other databases exist and the configuration names no collection.
    */
   private void database(MongoClient client) {
     String wanted = options.scope().database();
@@ -238,8 +241,8 @@ public final class Preflight {
   }
 
   /**
-   * Warns of views and time series that a pattern includes. One that the configuration names
-   * explicitly causes a separate error.
+   * Warns that views and time series in the followed scope are not replicated. It skips those that
+   * the configuration names explicitly, because another check reports them as errors.
    */
   private void notReplicated(MongoClient client) {
     Scope scope = options.scope();
@@ -258,7 +261,7 @@ public final class Preflight {
             .forEach(name -> names.add(name.toString()));
       }
     } catch (MongoCommandException notAllowed) {
-      // Missing privileges have findings of their own.
+      // Ignore a refusal to list the collections: another check reports missing privileges.
       MongoFailures.throwIfWorthRetrying(notAllowed);
     }
     if (!names.isEmpty()) {
@@ -380,7 +383,8 @@ public final class Preflight {
   /**
    * Checks whether the stream can resume from a stored position.
    *
-   * @param snapshotAgain whether the pipeline takes a new snapshot after lost history
+   * @param snapshotAgain whether the pipeline takes a new snapshot if the oplog no longer has the
+   *     position
    */
   public Finding position(Checkpoint stored, boolean snapshotAgain) {
     try (Source source =

@@ -49,7 +49,8 @@ final class Privileges {
               .getDocument("authInfo");
     } catch (MongoCommandException e) {
       if (MongoFailures.isRefusedByAtlas(e)) {
-        // The later check of the change stream reveals missing privileges.
+        // Atlas refuses to list the privileges, so skip this check. A later check opens a change
+        // stream, which fails if privileges are missing.
         return;
       }
       throw e;

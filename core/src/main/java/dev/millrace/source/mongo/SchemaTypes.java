@@ -40,8 +40,8 @@ public final class SchemaTypes implements DeclaredTypes {
   private static final Logger LOG = LoggerFactory.getLogger(SchemaTypes.class);
 
   /**
-   * After this many requests in one period, the whole database is listed at once: the target is
-   * probably creating thousands of tables.
+   * After this many requests for single collections within {@code PERIOD_NANOS}, one request reads
+   * the validators of the whole database: the target is probably creating thousands of tables.
    */
   private static final int SINGLE_REQUESTS = 20;
 
@@ -67,12 +67,15 @@ public final class SchemaTypes implements DeclaredTypes {
    */
   private final Lock lock = new ReentrantLock();
 
-  /** The number of listings in this period, by database. */
+  /** The number of requests for validators in the current cache period, by database. */
   private final Map<String, Integer> requests = new HashMap<>();
 
   private final Set<String> listedWhole = new HashSet<>();
 
-  /** The field types that were listed in this period, and not requested yet. */
+  /**
+   * The field types that were read in the current cache period, and that the target has not asked
+   * for yet.
+   */
   private final Map<Namespace, Map<String, ColumnType>> listed = new HashMap<>();
 
   private long periodStart;
@@ -84,7 +87,8 @@ public final class SchemaTypes implements DeclaredTypes {
   }
 
   /**
-   * @param delivered the operations that reach the target; snapshots need the source to read more
+   * @param delivered the operations that reach the target. They can be fewer than those of {@code
+   *     source}, which also has the operations that the engine needs for snapshots.
    */
   public SchemaTypes(MongoSourceOptions source, Set<Operation> delivered) {
     this(source, delivered, System::nanoTime);

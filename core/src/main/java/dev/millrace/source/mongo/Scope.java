@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  * @param own Millrace's own collections, which are never followed
  * @param removed names and patterns that an operator has removed, or that another reader follows
  * @param excluded names and patterns that must not appear in the target, not even by a rename
- * @param excludesTemporary whether that holds for the temporary collections of {@code $out} too.
+ * @param excludesTemporary whether the temporary collections of {@code $out} are excluded too.
  *     Their names do not show which collection they will become, and so which rules apply.
  */
 public record Scope(
@@ -221,7 +221,7 @@ public record Scope(
         + (leftOut().isEmpty() ? "" : "/-" + String.join(",-", leftOut()));
   }
 
-  /** A predicate on events for each of Millrace's own collections. */
+  /** Returns, for each of Millrace's own collections, a query that matches its change events. */
   @Internal
   public BsonArray ownCollectionFilters() {
     BsonArray ones = new BsonArray();

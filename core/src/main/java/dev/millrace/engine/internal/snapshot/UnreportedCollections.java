@@ -8,11 +8,13 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * Finds collections that appear without an event, as those of a replica set that becomes a shard.
+ * Finds collections that appear without a change event, as those of a replica set that becomes a
+ * shard.
  *
- * <p>A listing alone proves nothing, because it is ahead of the stream. So a collection counts as
- * unreported only if the stream passes that listing without an event about it, and a second listing
- * still shows it.
+ * <p>A listing is the list of collections that MongoDB returns at one cluster time. An unknown
+ * collection in one listing proves nothing: the change stream lags, so its {@code create} event may
+ * still arrive. It counts as unreported only if the stream has advanced beyond the time of that
+ * listing without an event about it, and a second listing still shows it.
  */
 final class UnreportedCollections {
   private record Sighting(UUID uuid, long time) {}
@@ -41,12 +43,18 @@ final class UnreportedCollections {
     sightings.keySet().retainAll(listed);
   }
 
-  /** Records an event about a whole collection. A listing under way may be older than it. */
+  /**
+   * Records that the stream has reported an event about a whole collection, such as its creation,
+   * and forgets that a listing showed it. A listing that is still running may predate the event.
+   */
   void reported(Namespace name) {
     sightings.remove(name);
   }
 
-  /** Whether a second listing could decide about a collection. */
+  /**
+   * Whether to list the collections again, because the stream has advanced beyond the time at which
+   * a listing showed a collection that is still unknown.
+   */
   boolean needsListing() {
     if (sightings.isEmpty()) {
       return false;

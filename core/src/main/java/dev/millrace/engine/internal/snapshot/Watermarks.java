@@ -18,9 +18,9 @@ final class Watermarks {
   private long frontier;
 
   /**
-   * Z: at or after everything that an earlier start can have delivered. The target may have events
-   * after the saved position, and an older row must not replace them. Each start reads Z after
-   * fencing.
+   * Z: a time at or after everything that an earlier start of the pipeline can have delivered. The
+   * target may have events after the saved position, and a snapshot row that was read at an earlier
+   * time must not overwrite them. Each start reads Z after fencing the target.
    */
   private long anchor = ClusterTime.NONE;
 

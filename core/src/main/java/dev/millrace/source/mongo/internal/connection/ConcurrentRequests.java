@@ -131,7 +131,8 @@ public final class ConcurrentRequests {
   private static long roundTripNanos(MongoClient client) {
     ClusterDescription cluster = client.getClusterDescription();
     if (cluster.getType() == ClusterType.LOAD_BALANCED) {
-      // The driver does not measure the distance of a load balancer.
+      // The driver measures no round-trip time through a load balancer, so assume one that is long
+      // enough for the highest concurrency.
       return MAX_CONCURRENCY * REQUEST_NANOS;
     }
     return cluster.getServerDescriptions().stream()

@@ -214,8 +214,8 @@ public final class MongoFailures {
 
   /** As {@link #of}, for an error of a change stream. */
   public static MillraceException ofStream(MongoException e, String doing) {
-    // An oplog that is too short causes the same code. The server's text selects only the message,
-    // not the reaction.
+    // A removed shard and an oplog that is too short cause the same error code, so only the
+    // server's text distinguishes them. It selects only Millrace's message, not the reaction.
     return e.getCode() == HISTORY_LOST && firstLine(e).contains("removed shard")
         ? RemovedShards.historyLost(e)
         : of(e, doing);

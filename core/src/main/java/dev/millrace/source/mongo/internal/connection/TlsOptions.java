@@ -126,7 +126,8 @@ final class TlsOptions {
 
   private SSLContext context() {
     try {
-      // Java's default has the stores of the properties javax.net.ssl.*.
+      // Without custom trust or a client certificate, use Java's default context, so that the key
+      // store and trust store in the system properties javax.net.ssl.* apply.
       return trust instanceof Trust.OfJava && identity.isEmpty()
           ? SSLContext.getDefault()
           : TlsContexts.client(trust, identity);
@@ -200,7 +201,7 @@ final class TlsOptions {
         return value.map(Path::of);
       }
     } catch (InvalidPathException e) {
-      // Reported below, as an empty value is.
+      // The code below reports an invalid path in the same way as an empty value.
     }
     problem("`%s` without the name of a file".formatted(name), "the path of a PEM file");
     return Optional.empty();

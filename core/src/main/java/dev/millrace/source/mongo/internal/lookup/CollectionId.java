@@ -27,7 +27,8 @@ public record CollectionId(Namespace namespace, @Nullable UUID uuid) {
   boolean isChangedBy(CollectionEvent event) {
     return Objects.equals(uuid, event.uuid())
         ? !event.type().equals(CollectionEvent.CREATE)
-        // From 8.3 on, movePrimary changes the UUID without an event.
+        // The UUIDs differ, so compare the names: from MongoDB 8.3 on, movePrimary changes a
+        // collection's UUID without an event.
         : event.gives(namespace)
             || (event.renamedTo() != null && event.namespace().equals(namespace));
   }

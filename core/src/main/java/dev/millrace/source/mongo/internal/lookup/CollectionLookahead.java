@@ -124,7 +124,8 @@ public final class CollectionLookahead implements AutoCloseable {
           }
           cursor = reply.cursorId;
           long reached = reply.position().clusterTime();
-          // The drop of the database closes the cursor; the next one begins after it.
+          // The server closes the cursor when the database is dropped. Add 1 to the time in that
+          // case, so that the next cursor begins after the drop.
           known.until = ClusterTime.later(known.until, cursor == 0 ? reached + 1 : reached);
           watch.accept(reply.position());
         }

@@ -13,8 +13,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queries of one {@link LookupWindow} for one collection, and their results. One thread at a
- * time uses it, except for {@link #readAsOf}.
+ * Looks up the documents of one collection for a series of consecutive change events (a {@link
+ * LookupWindow}), and holds the results. One thread at a time uses it, except for {@link
+ * #readAsOf}.
  */
 final class CollectionLookup {
   final CollectionId collection;
@@ -25,7 +26,10 @@ final class CollectionLookup {
   /** The cluster time of the first event, at which the collection had this name and UUID. */
   private final long namedAt;
 
-  /** The documents as they were at the time of a delete; empty if there was none. */
+  /**
+   * The documents as they were at the time of a delete event. A value is empty if no document had
+   * the {@code _id} at that time.
+   */
   private final Map<AsOf, Optional<RawValue>> earlier = new ConcurrentHashMap<>();
 
   private @Nullable MongoCommandException refusal;
@@ -46,7 +50,8 @@ final class CollectionLookup {
    * Reads documents as of a time or later. An error of the server is kept for {@link
    * #throwRefusal}, so that the events before this collection's are delivered.
    *
-   * @param maxBytes of a larger document only the size is read; or {@link IdQuery#ANY_SIZE}
+   * @param maxBytes the size limit of a document: for a larger one, the server returns only its
+   *     size. {@link IdQuery#ANY_SIZE} means no limit.
    */
   void read(List<String> ids, long time, int maxBytes) {
     if (ids.isEmpty() || refusal != null) {
@@ -60,8 +65,8 @@ final class CollectionLookup {
       return;
     }
     List<String> doubtful = documents.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
-    // Ask again in two halves. That soon separates the deleted ids from the few that a collation
-    // has matched in another spelling.
+    // A collation can return "a" for the id "A", so ids without an exact match may still exist. Ask
+    // for them again in two halves, until it is clear which of them were deleted.
     int half = doubtful.size() / 2;
     read(doubtful.subList(0, half), time, maxBytes);
     read(doubtful.subList(half, doubtful.size()), time, maxBytes);
@@ -82,7 +87,10 @@ final class CollectionLookup {
     }
   }
 
-  /** As {@link CollectionReader#hasUniqueIds}, which it asks once. */
+  /**
+   * Whether it is certain that no two shards have the same {@code _id}. Caches the result of {@link
+   * CollectionReader#hasUniqueIds}.
+   */
   boolean hasUniqueIds() {
     if (uniqueIds == null) {
       uniqueIds = reader.hasUniqueIds(collection);
@@ -91,7 +99,8 @@ final class CollectionLookup {
   }
 
   /**
-   * Reads ahead for {@link #asOf}, unless the document was larger than the limit. Thread-safe.
+   * Reads the document as it was at the time of the delete, and caches it for {@link #asOf}. A
+   * document larger than {@code maxBytes} is not cached. Thread-safe.
    *
    * @return the bytes that the result holds
    */
@@ -114,7 +123,11 @@ final class CollectionLookup {
     return reply.bytes.length;
   }
 
-  /** The document at the time of the delete; {@code current} if the server no longer has that. */
+  /**
+   * Returns the document that still had this {@code _id} at the time of the delete, as on another
+   * shard; null if there was none. Returns {@code current} if the server can no longer read at that
+   * time.
+   */
   @Nullable RawValue asOf(EventFields delete, String id, RawValue current) {
     AsOf key = new AsOf(id, delete.clusterTime());
     if (!earlier.containsKey(key)) {

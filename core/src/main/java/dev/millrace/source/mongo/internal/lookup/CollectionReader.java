@@ -31,8 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>It finds the collection by UUID, because after a rename the old name would make the documents
  * look deleted. On a sharded cluster the UUID can change too, which later events show. After a drop
- * it reads by name. That may read a newer collection too early, but the drop and the inserts follow
- * in the stream. Thread-safe.
+ * it reads by name. That may return documents of a newer collection with the same name. The target
+ * still ends up correct, because the drop and the new collection's inserts follow in the stream.
+ * Thread-safe.
  */
 public final class CollectionReader {
   private static final int COLLECTION_UUID_MISMATCH = 361;
@@ -82,7 +83,8 @@ public final class CollectionReader {
       if (privateFields != null
           && !privateFields.hidesAllOf(collection.namespace(), current.namespace())) {
         // The collection was renamed to a name with more private fields, which this read would
-        // reveal. A snapshot delivers its documents instead.
+        // reveal. So read by the previous name, as after a drop. A snapshot delivers the documents
+        // under the new name.
         current = new CollectionId(collection.namespace(), null);
       }
       try {
@@ -183,7 +185,9 @@ public final class CollectionReader {
       reads.close(namespace, null, reply.cursorId);
     }
     if (oneByOne) {
-      // $lookup reads by name. This read fails if the collection was renamed meanwhile.
+      // The query above used $lookup, which finds the collection by name and would miss a rename.
+      // So read one id again with a check of the UUID, which fails if the collection was renamed
+      // meanwhile.
       read(collection, subset, ids.subList(0, 1), concern, 1);
     }
     return reply;

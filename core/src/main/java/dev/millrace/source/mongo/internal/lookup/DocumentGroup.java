@@ -69,7 +69,8 @@ final class DocumentGroup {
     boolean hasUnasked = false;
     for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
       Row row = ReplyRows.row(reply.bytes, at.next());
-      // With a collation, "a" is found by "A", too.
+      // With a collation, a query for "A" also finds "a". If only one id was requested, the row
+      // therefore answers that id, whatever its spelling.
       String id = asked.size() == 1 ? asked.getFirst() : CanonicalKey.of(row.id());
       if (open.contains(id)) {
         answered.add(id);
@@ -78,8 +79,8 @@ final class DocumentGroup {
         hasUnasked = true;
       }
     }
-    // If shards share an _id and one of its documents was too large, the result for it is
-    // incomplete.
+    // Several shards can have the same _id. If one of those documents was too large to be read,
+    // discard the others too, so that the incomplete result is not used.
     found.keySet().removeAll(sizes.keySet());
     others.keySet().removeAll(sizes.keySet());
     open.removeAll(answered);

@@ -58,7 +58,8 @@ public final class DocumentLookup implements AutoCloseable {
             options.rules().keepsUpdates(),
             reader.isSharded() && !options.rules().keepsDeletes());
     this.windows = new LookupQueue(new WindowReader(reader, requests, positions, rules, options));
-    // The server's inclusion projection drops a null document too.
+    // Imitate the server's own lookup: with a projection that lists the fields to include, it omits
+    // a fullDocument that is null.
     this.omitsNull = options.subset().isProjecting() && !options.subset().isExcluding();
   }
 
@@ -119,10 +120,11 @@ public final class DocumentLookup implements AutoCloseable {
   }
 
   /**
-   * Whether the event's collection stores positions. It asks for the collections of the following
-   * events too.
+   * Whether the event's collection stores resume positions, and so must not be replicated. The
+   * answer comes from the queries that run ahead, which also check the collections of later events.
    *
-   * @return null if {@link PositionCollections} has the answer, or must be asked
+   * @return null if those queries have not checked it; the caller then asks {@link
+   *     PositionCollections}
    */
   public @Nullable Boolean storesPositions(EventFields event, Namespace namespace) {
     CollectionLookup lookup = ahead(event, new CollectionId(namespace, event.collection()));
@@ -159,7 +161,9 @@ public final class DocumentLookup implements AutoCloseable {
     if (ahead != null && ahead.answers(id)) {
       return ahead;
     }
-    // For example, the event was joined from fragments.
+    // The document was not looked up ahead, for example because the event was joined from the
+    // fragments of a split event. Query it now. First discard the results for later events, which
+    // could otherwise deliver an older state after this newer one.
     windows.discard();
     CollectionLookup alone = new CollectionLookup(reader, collection, event.clusterTime());
     alone.documents.add(id, event.id());

@@ -10,10 +10,11 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads {@link LookupWindow}s on a thread of its own, ahead of the delivery and up to a limit in
- * bytes. It reads one window after the other, so that no event gets an older document than an
- * earlier event. It starts when the delivery first asks, and rests while no events need it.
- * Thread-safe.
+ * Looks up the documents of change events on a thread of its own, ahead of the delivery and up to a
+ * limit in bytes. A window ({@link LookupWindow}) holds the documents for a series of consecutive
+ * events. Windows are read one after the other, so that no event gets an older document than an
+ * earlier event. The thread starts when the delivery first asks for a window, and is idle while no
+ * events need a lookup. Thread-safe.
  */
 final class LookupQueue implements AutoCloseable {
   private static final long MAX_BYTES = 16 << 20;

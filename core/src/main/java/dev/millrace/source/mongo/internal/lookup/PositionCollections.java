@@ -58,7 +58,7 @@ public final class PositionCollections {
   private static final BsonDocument MAY_BE_POSITION =
       BsonDocument.parse("{$or: [{format: {$type: 'number'}}, {value: {$type: 'string'}}]}");
 
-  /** The same test, as a projection. */
+  /** The test of {@code MAY_BE_POSITION}, as a projection. */
   private static final BsonDocument MAY_BE_POSITION_PROJECTION =
       BsonDocument.parse(
           "{mayBe: {$or: [{$isNumber: '$format'}, {$eq: [{$type: '$value'}, 'string']}]}}");
@@ -120,7 +120,8 @@ public final class PositionCollections {
                   .into(new HashSet<Namespace>()));
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
       MongoFailures.throwIfWorthRetrying(e);
-      // For example, the user may not read one of them.
+      // The combined query failed, for example because the user may not read one collection. Return
+      // all as candidates, so that each is checked separately.
       LOG.debug("looking for collections with positions one by one", e);
       return Set.copyOf(open);
     }
@@ -256,7 +257,8 @@ public final class PositionCollections {
           });
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
       MongoFailures.throwIfWorthRetrying(e);
-      // The snapshot or the stream reports this error.
+      // Leave the collection undecided. The snapshot or the change stream reports this error when
+      // it reads the collection.
       return Optional.empty();
     }
   }

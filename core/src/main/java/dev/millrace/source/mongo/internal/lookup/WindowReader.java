@@ -21,7 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the events of a {@link LookupWindow}, and queries all their collections at once. Not
+ * Looks up the documents for a window ({@link LookupWindow}), which is a series of consecutive
+ * change events. It chooses where the window ends, and queries all its collections at once. Not
  * thread-safe.
  *
  * <p>No event shows how large its document is, and each reply could have 16 MB. So each query gets
@@ -121,8 +122,9 @@ final class WindowReader {
         plan.wanted.stream().takeWhile(it -> it.lookup().answers(it.id())).toList();
     long until =
         answered.size() < plan.wanted.size()
-            // Always advance past the first event. If necessary, its delivery looks the document
-            // up.
+            // End the window before the first event without a result, but include at least one
+            // event, so that the queue advances. If that event has no result, the delivering thread
+            // looks its document up.
             ? Math.max(plan.wanted.get(answered.size()).place(), from + 1)
             : events.place();
     long bytes = plan.bytes();
@@ -203,8 +205,8 @@ final class WindowReader {
   }
 
   /**
-   * Checks whether the collection stores resume positions. A document that was looked up usually
-   * shows that its collection stores no positions.
+   * Checks whether the collection stores resume positions. Such collections are not replicated. The
+   * form of a document that was already looked up usually rules that out without another query.
    */
   private void inspect(CollectionLookup lookup) {
     Namespace namespace = lookup.collection.namespace();
@@ -230,7 +232,8 @@ final class WindowReader {
           || chosen.getOrDefault(lookup, Map.of()).containsKey(each.id())) {
         continue;
       }
-      // An unknown size means that the reply was full before it reached this document.
+      // An unknown size means that the reply was full before it reached this document. Assume that
+      // it is too large for the remaining memory.
       long size = lookup.documents.sizeOf(each.id()).orElse(Integer.MAX_VALUE);
       left -= size;
       if (left < 0 && each.place() != plan.wanted.getFirst().place()) {

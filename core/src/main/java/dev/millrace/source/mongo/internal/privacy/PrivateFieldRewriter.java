@@ -257,7 +257,11 @@ public final class PrivateFieldRewriter {
   }
 
   /**
-   * @param array whether the path names a truncated array, which a mask has replaced by a string
+   * Whether to omit this path from an update's description: it is in a removed private field, or
+   * below a masked one.
+   *
+   * @param array whether the path names a truncated array. It is then omitted even if it names the
+   *     masked field itself, because the target has a string there.
    */
   private boolean isHidden(Node root, String path, boolean array) {
     byte[] name = path.getBytes(StandardCharsets.UTF_8);

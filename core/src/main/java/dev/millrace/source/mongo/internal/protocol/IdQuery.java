@@ -61,8 +61,9 @@ public record IdQuery(
   }
 
   /**
-   * Whether to read a collection id by id, which a clustered one needs. False if the user may not
-   * ask, or if the server cannot do that safely.
+   * Whether to run one query for each id. A clustered collection needs that, because {@code $in}
+   * would scan all documents between the ids. False if the user may not list the collection's
+   * options, or if such queries could crash this version of mongos.
    */
   public static boolean shouldReadOneByOne(MongoClient client, Namespace namespace) {
     try {

@@ -9,7 +9,10 @@ import java.util.function.BiFunction;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
-/** Reads documents from the primary, which needs no precautions. */
+/**
+ * Reads documents from the primary. Unlike a secondary it cannot lag, so no read has to wait for it
+ * to catch up.
+ */
 record PrimaryReads(MongoClient client) implements DocumentReads {
   @Override
   public MongoDatabase database(String name) {

@@ -105,7 +105,10 @@ public final class RawReply {
     return batchEnd - batchStart > 5;
   }
 
-  /** Leaves out the events after this one, because another cursor has them. */
+  /**
+   * Truncates this reply after the event at this offset. The stream continues with {@code
+   * nextCursor}, which delivers the later events.
+   */
   public void endWith(int event, long nextCursor) {
     batchEnd = event + BsonBytes.readInt32(bytes, event) + 1;
     bytes[batchEnd - 1] = 0;

@@ -59,7 +59,8 @@ public final class ReadCommands {
   }
 
   /**
-   * Reads a chunk.
+   * Builds the command that reads a chunk: the next documents of a snapshot in a range of {@code
+   * _id}s.
    *
    * <ul>
    *   <li>Bounds on the {@code _id} index work across BSON types. A plain filter does not, and
