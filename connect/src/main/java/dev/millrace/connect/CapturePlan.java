@@ -25,7 +25,8 @@ import java.util.function.UnaryOperator;
  * @param heartbeat how often, and through which topic, an idle connector stores its position
  * @param divideFrom the minimum size in bytes of a collection that several tasks may share
  * @param predecessor reads the offset of the replaced connector
- * @param storedScope converts a scope from the stored offsets to the collections that it represents
+ * @param storedScope converts a scope (a selection of collections) from the stored offsets to the
+ *     collections that count as already followed, and so not as new
  * @param scanLimit the rate limit for the snapshots of one task
  */
 public record CapturePlan(

@@ -18,9 +18,9 @@ import java.util.Set;
  * Assigns collections to tasks by size. Any change of the assignment restarts all tasks, so the
  * previous assignment stays while it is nearly as balanced.
  *
- * <p>The ranges of divided collections are assigned round-robin, starting with the first task.
- * Undivided collections go to the last tasks: those without a range, and further ones if that
- * improves the balance.
+ * <p>A large collection may be divided into ranges of {@code _id}s. These ranges are assigned
+ * round-robin, starting with the first task. Undivided collections go to the last tasks: those
+ * without a range, and further ones if that improves the balance.
  */
 final class CollectionSpread {
   /** Bytes added to each collection's size, because small collections cause work too. */

@@ -253,7 +253,8 @@ final class MillraceConfig {
             isJson ? json : new StructFormat(json, value),
             new CapturePlan.Heartbeat(
                 config.getString(HEARTBEAT_TOPIC), config.getLong(HEARTBEAT_INTERVAL), values),
-            // Structs rule out dividing a collection: only one task may extend its schema.
+            // Divide collections among tasks only for JSON output. Struct output has one growing
+            // schema per collection, which only one task may extend.
             isJson ? config.getLong(DIVIDE_FROM) : Long.MAX_VALUE,
             Optional.empty(),
             UnaryOperator.identity())

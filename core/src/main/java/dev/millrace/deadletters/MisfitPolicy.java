@@ -6,7 +6,10 @@ import dev.millrace.settings.Setting;
 public enum MisfitPolicy {
   /** Millrace stores the document as a dead letter, and continues with the others. */
   DEAD_LETTER,
-  /** The pipeline stops until an operator acts. */
+  /**
+   * The pipeline stops until an operator acts. This applies to errors that are known to reject a
+   * document. With this policy, an SQL target does not attribute an unknown error to a document.
+   */
   STOP;
 
   public static final Setting<MisfitPolicy> SETTING =

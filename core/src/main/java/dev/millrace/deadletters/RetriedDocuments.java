@@ -64,8 +64,8 @@ public final class RetriedDocuments {
   }
 
   /**
-   * Ends the wait for this document. Call it for every change of a document, because the engine
-   * leaves out a retry that a change event has overtaken.
+   * Stops expecting a retry of this document. Call it for every change of a document: if a change
+   * event arrives first, the engine never delivers the retry.
    *
    * @return whether the change is the expected retry
    */

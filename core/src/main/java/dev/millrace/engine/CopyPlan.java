@@ -5,6 +5,9 @@ import java.time.Duration;
 /**
  * Whether and how a pipeline takes snapshots of existing documents.
  *
+ * <p>A <em>commit point</em> is a cluster time at which the target equals the source. A
+ * <em>chunk</em> is the result of one read of a snapshot.
+ *
  * @param parallelism the number of parallel reads, over all collections
  * @param prefetchBytes the limit for rows that are read ahead; one chunk is always allowed
  * @param commitPoints whether the target receives commit points; the status always shows them

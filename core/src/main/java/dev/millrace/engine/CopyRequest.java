@@ -36,7 +36,8 @@ public sealed interface CopyRequest {
   record Resume(List<String> names) implements CopyRequest {}
 
   /**
-   * Reads documents again and delivers their current state. Commit points do not wait for it.
+   * Reads documents again and delivers their current state. Unlike a snapshot, this does not delay
+   * commit points, which report that the target equals the source.
    *
    * @param ids at most 1,000 {@code _id}s
    */

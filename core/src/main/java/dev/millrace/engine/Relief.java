@@ -57,8 +57,10 @@ public final class Relief implements AutoCloseable {
   }
 
   /**
-   * Whether to give up leadership now. Only retrying pipelines count: a stopped one needs an
-   * operator on any instance, and a start may be slow because it finishes a sweep.
+   * Whether to give up leadership now: no pipeline has run for the whole wait, none is starting,
+   * and at least one waits for a retry. A stopped pipeline is no reason, because it needs an
+   * operator on any instance. Nor is a slow start, which may be removing the stale rows after a
+   * snapshot.
    *
    * @param now as {@link System#nanoTime}
    */

@@ -27,8 +27,9 @@ import java.util.zip.CRC32;
  * Compares a pipeline's settings with those in its checkpoint. A setting that the checkpoint lacks
  * counts as unchanged.
  *
- * <p>Each batch stores them, so their form is short: {@code key=value}, with spaces between. While
- * a change waits for snapshots, {@code @time.revision} follows the value.
+ * <p>Each batch stores the settings, so their form is short: {@code key=value}, with spaces
+ * between. After a setting has changed, {@code @time.revision} follows its value until new
+ * snapshots have rewritten the affected documents. This suffix records when the change happened.
  */
 @Internal
 public final class SettingChanges {

@@ -183,8 +183,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * Asks a running pipeline that takes snapshots to reach the time of its start, and to commit at
-   * once. Snapshots may still be pending then.
+   * Asks a running pipeline that takes snapshots to deliver all changes that happened before it
+   * started, and to commit them at once. Snapshots may still be pending then.
    *
    * @return completes when the target has stored all changes up to that time, and {@link #copy} is
    *     not older than this call; fails with a {@link MillraceException} if this run ends first
@@ -303,8 +303,8 @@ public final class Supervisor implements AutoCloseable {
         }
         awaitLoss(lead);
         if (stopping) {
-          // The pipeline stays on this instance, so the next supervisor continues to measure its
-          // lag.
+          // Return without entering Waiting, which would reset the lag. The pipeline stays on this
+          // instance, and the next supervisor continues to measure it.
           return new PipelineState.Ended();
         }
         last = new PipelineState.Waiting("");
@@ -428,7 +428,8 @@ public final class Supervisor implements AutoCloseable {
         if (lead.held()) {
           pipeline.stop(orderly);
         } else {
-          // The new leader delivers the queued changes.
+          // Leadership is lost, so discard the queued changes. The new leader reads and delivers
+          // them.
           pipeline.close();
         }
       } finally {
@@ -503,7 +504,8 @@ public final class Supervisor implements AutoCloseable {
       monitor.notifyAll();
     }
     if (first) {
-      // A second interrupt would abort the last delivery and save.
+      // Interrupt only at the first call. A second interrupt would abort the last delivery and
+      // save.
       thread.interrupt();
     }
     try {

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operations the allowed operations
  * @param collections the allowed collection names; empty for all
- * @param events the remaining conditions, as a query on change events
+ * @param events the conditions other than those on operation and collection name, as a query on
+ *     change events
  */
 public record EventMatch(Set<Operation> operations, List<String> collections, BsonDocument events) {
   private static final String MATCH = "$match";

@@ -58,7 +58,8 @@ final class FieldCondition {
 
   private static boolean isEqual(BsonValue operand, @Nullable BsonValue value) {
     if (operand instanceof BsonDocument one && value instanceof BsonDocument other) {
-      // MongoDB compares the order of fields too.
+      // Compare the JSON texts, because the order of fields matters to MongoDB, and
+      // BsonDocument.equals ignores it.
       return one.toJson().equals(other.toJson());
     }
     return value == null ? operand.isNull() : operand.equals(value);

@@ -90,7 +90,9 @@ public final class DebeziumConfig {
     EventMatch match = values.parsed(PIPELINE, EventMatch::of);
     Scope listed = scope(values);
     Optional<Scope> matched = matched(listed, match);
-    // cursor.pipeline filters only changes. The first snapshot covers all listed collections.
+    // Narrow the scope to the collections that cursor.pipeline names only if no snapshot is taken.
+    // That setting filters only changes: the first snapshot must cover all collections that the
+    // include and exclude lists select.
     Optional<Scope> narrowed = snapshot ? Optional.empty() : matched;
     BsonDocument events = narrowed.isPresent() ? match.events() : match.eventsOfCollections();
     List<String> filtered = list(values, SnapshotFilters.KEY);
@@ -127,9 +129,9 @@ public final class DebeziumConfig {
   }
 
   /**
-   * Widens a stored scope to all listed collections. Earlier versions of Millrace stored only those
-   * that {@code cursor.pipeline} names. If the others counted as new, an upgrade would publish
-   * their documents.
+   * Widens a stored scope to all collections that the include and exclude lists select. Earlier
+   * versions of Millrace stored only those that {@code cursor.pipeline} names. If the others
+   * counted as new, an upgrade would publish their documents.
    */
   private static Scope widened(Scope stored, Optional<Scope> matched, Scope listed) {
     return stored.database() == null
@@ -206,8 +208,9 @@ public final class DebeziumConfig {
   }
 
   /**
-   * Returns the listed collections that {@code cursor.pipeline} names; empty if it names none, or
-   * patterns cannot express the result.
+   * Narrows the selection of the include and exclude lists to the collections that
+   * {@code cursor.pipeline} names. Returns empty if it names none, or if name patterns cannot
+   * express the result.
    */
   private static Optional<Scope> matched(Scope listed, EventMatch match) {
     List<String> names = match.collections().stream().map(name -> "*." + name).toList();

@@ -12,9 +12,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A heartbeat that can pass through transforms unchanged. A transform creates its result with
- * {@link #newRecord}, which this class overrides to return a prepared record. So each transform
- * receives a {@link Shape} that it accepts, and the last one returns the real heartbeat.
+ * A heartbeat (a record that only makes the worker store an offset) that can pass through the
+ * user's transforms unchanged. A transform creates its result with {@link #newRecord}, which this
+ * class overrides to return a prepared record. So each transform receives a {@link Shape} that it
+ * accepts, and the last one returns the real heartbeat.
  */
 final class HeartbeatRecord extends SourceRecord {
   /** All heartbeats use one partition, so that the broker acknowledges them in order. */

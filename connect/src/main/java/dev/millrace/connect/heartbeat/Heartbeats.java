@@ -20,9 +20,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates heartbeats that survive the user's transforms. The worker applies these to every record,
- * and does not store the offset of a record that they drop or fail on. So this class first tests
- * them on a sample heartbeat.
+ * Creates heartbeats, the records that only carry an offset, so that they survive the user's
+ * transforms. The worker applies the transforms to every record, and does not store the offset of a
+ * record that they drop or fail on. So this class first tests them on a sample heartbeat.
  */
 public final class Heartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
@@ -81,8 +81,9 @@ public final class Heartbeats {
   }
 
   /**
-   * Returns the topic to which the transforms route heartbeats, unless they damage them or mix them
-   * with changes. The broker's ACLs may allow only that topic.
+   * Returns the topic to which the transforms route heartbeats; empty if the transforms damage
+   * heartbeats or route them to a topic of changes. The routed topic is preferred, because the
+   * broker's ACLs may allow no other.
    */
   private Optional<String> harmlessRoute(List<Step> steps, List<String> dataTopics) {
     SourceRecord record = sample(List.of());

@@ -199,8 +199,9 @@ public final class MongoKafkaConfig {
 
     String key = values.text(COPY_PIPELINE).isEmpty() ? OLD_COPY_PIPELINE : COPY_PIPELINE;
     BsonDocument copied = values.parsed(key, EventMatch::documents);
-    // A record's key includes the shard key. So if a document moves to another shard, its delete
-    // event affects only the old key.
+    // Set keepsDeletes: deliver the delete event of a document that has only moved to another
+    // shard. That is safe, because a record's key includes the shard key, so the delete affects
+    // only the document's previous key.
     return snapshot && !values.text(PIPELINE).isEmpty()
         ? new EventRules(
             match.events(), copied, true, true, values.parsed(PIPELINE, text -> match.inserts()))

@@ -29,7 +29,8 @@ final class TopicNames {
   private final Map<Namespace, String> known = new HashMap<>();
 
   /**
-   * @param map topics by name, by regular expression (with a leading slash), or by {@code *}
+   * @param map the value of {@code topic.namespace.map}. Each key is a namespace, a regular
+   *     expression (with a leading slash), or {@code *}
    * @throws IllegalArgumentException with the reason, if the map is invalid
    */
   TopicNames(String prefix, String separator, String suffix, BsonDocument map) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * collections from several tasks starts at their oldest position, and skips the changes that were
  * already delivered.
  *
- * @param start the start position, if another run stored it; this task's change stream may not
- *     contain its event
+ * @param start the start position if it was inherited from a task with other collections, so that
+ *     this task's change stream may not contain its event; otherwise null
  * @param each the position of each collection that had a task, even if it equals the start position
  * @param others the position of all collections not in {@code each}; null if they had no task
  */

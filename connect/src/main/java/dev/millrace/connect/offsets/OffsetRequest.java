@@ -32,7 +32,8 @@ public final class OffsetRequest {
    * @throws ConnectException that says what to send instead
    */
   public static void check(Map<Map<String, ?>, Map<String, ?>> offsets) {
-    // The request that deletes all offsets lists them with null.
+    // Kafka Connect passes a request to delete all offsets as a map of every source partition to
+    // null. That is the only kind of deletion that is allowed.
     boolean deletesAll = offsets.values().stream().allMatch(Objects::isNull);
     boolean hasAll = offsets.containsKey(Pointer.partition(Pointer.CATCH_ALL));
     offsets.forEach((partition, offset) -> {

@@ -66,9 +66,10 @@ public final class ResumedOpener implements SourceOpener {
   }
 
   /**
-   * Restores the unhashed scope of a checkpoint. If the scope has changed or another task stored
-   * the token, this stream may not contain the token's event. The scope then stays empty, so that
-   * the source can resume by cluster time.
+   * Replaces the hashed scope of a stored checkpoint (the text that identifies what the pipeline
+   * follows) with the full text. If the scope has changed or another task stored the resume token,
+   * this stream may not contain the token's event. The result then has an empty scope, so that the
+   * source can resume by cluster time.
    */
   private static Checkpoint withFullScope(
       Checkpoint stored, String fullScope, boolean isFromOtherRun) {

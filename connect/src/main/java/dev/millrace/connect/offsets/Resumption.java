@@ -19,6 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a task resumes, derived from the offsets of earlier tasks.
  *
+ * <p>A <em>run</em> is the work of one task on one set of collections, across restarts. A
+ * <em>pointer</em> is an offset that names the run which holds a collection's resume position.
+ *
  * @param run the id of the run to continue; empty to begin a new run
  * @param checkpoint empty for a first start
  * @param snapshotRequests the collections for which the user has requested a new snapshot
@@ -162,7 +165,9 @@ public record Resumption(
       if (copy != null) {
         copies.put(name, copy);
       } else if (run.hasListedCollections()) {
-        // Mark it as complete, or the next listing of collections would start a snapshot of it.
+        // The collection was created after the run had listed the collections, so the stream has
+        // delivered all its documents. Mark its snapshot as complete, or the next listing would
+        // start one.
         copies.put(name, CollectionCopy.empty(null, Generation.NONE));
       }
     }

@@ -19,6 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Converts the checkpoints of one run to offset entries, and back. Each batch stores the position.
  * Large snapshot progress goes into {@link SnapshotPages}. Not thread-safe.
+ *
+ * <p>A <em>run</em> is the work of one task on one set of collections, across restarts.
  */
 public final class RunEntries {
   private static final Logger LOG = LoggerFactory.getLogger(RunEntries.class);
@@ -140,7 +142,9 @@ public final class RunEntries {
     }
     CopyState copy =
         snapshots == null ? CopyState.NEW : Checkpoint.ofJson(text(snapshots, CHECKPOINT)).copy();
-    // Without exactly-once support, the worker may store one entry and not the other.
+    // Without exactly-once support, the worker may have stored only one of the two entries,
+    // position and snapshot progress. If they do not belong together, take new snapshots of all
+    // collections.
     boolean isOfPosition = text(position, SNAPSHOTS).equals(Long.toString(copy.revision()));
     return checkpoint.with(isOfPosition ? copy : copy.lost());
   }

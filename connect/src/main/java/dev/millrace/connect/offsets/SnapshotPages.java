@@ -49,7 +49,8 @@ final class SnapshotPages {
   private Map<String, String> reference = Map.of();
 
   /**
-   * @param position the run's stored position; null if there is none
+   * @param position the offset with the stored resume position of this run (the work of one task on
+   *     one set of collections); null if there is none
    */
   SnapshotPages(String run, @Nullable Map<String, Object> position) {
     this.run = run;
@@ -108,7 +109,8 @@ final class SnapshotPages {
       pages.accept(new Entry(partition(run, slot, page), Map.of(BASE, id, TEXT, part)));
     }
     base = checkpoint.copy().collections();
-    // Older versions of Millrace find no progress for this id, and so take a new snapshot.
+    // Versions of Millrace that cannot read pages use the SNAPSHOTS field too. They find no
+    // progress that matches this id, so after a downgrade they take a new snapshot.
     reference =
         Map.of(
             RunEntries.SNAPSHOTS, id, SLOT, Integer.toString(slot), PAGES, Integer.toString(count));

@@ -14,6 +14,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the collection names of each task under the task's number. This lets the catch-all task
  * find collections of earlier tasks that have since been dropped, and so are no longer assigned.
+ *
+ * <p>The <em>catch-all task</em> follows all collections that are not assigned to another task.
  */
 public final class TaskNames {
   static final String TASK = "task";
@@ -25,10 +27,12 @@ public final class TaskNames {
   private TaskNames() {}
 
   /**
-   * Returns the entry that a task stores when its run begins. It keeps the names of the previous
-   * task with this number, unless the catch-all task has since taken them over.
+   * Returns the entry that a task stores when it begins work on a new set of collections. It keeps
+   * the names of the previous task with this number, unless the catch-all task has since taken them
+   * over.
    *
-   * @param catchAll the pointer of the catch-all task; null if there is none yet
+   * @param catchAll the stored start time and scope of the catch-all task; null if there is none
+   *     yet
    */
   public static Entry of(
       int task,

@@ -49,7 +49,8 @@ public final class MillraceFormat implements RecordFormat {
   public void write(Change change, Consumer<OutgoingRecord> to) {
     boolean isOfRange = change instanceof Change.Reset || change instanceof Change.Swept;
     if (!isOfRange && !(change instanceof Change.OnDocument) && range.from() != null) {
-      // Only the task with the first range writes records about the whole collection.
+      // If several tasks share a collection by _id ranges, each sees events such as its drop. Only
+      // the task with the first range writes them, so that they appear once.
       return;
     }
     UnaryOperator<byte[]> limited =

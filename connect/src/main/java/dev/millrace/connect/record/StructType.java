@@ -95,7 +95,7 @@ final class StructType {
     String fieldName = freeName(key, value);
     ValueType type = ValueType.of(value, name + "." + fieldName);
     if (type == null) {
-      // Null, or an empty array: its type is not known yet.
+      // Add no field yet: the value is null or an empty array, which does not show its type.
       return false;
     }
     if (names.size() > MAX_FIELDS) {

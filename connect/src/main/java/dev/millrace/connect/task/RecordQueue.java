@@ -22,13 +22,15 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes batches from the pipeline to the worker. A queued batch counts as delivered, because the
- * queue survives a restart of the pipeline. If the task itself stops before the worker has stored a
- * batch, the next task resumes from the offset before that batch. Thread-safe.
+ * Passes batches from the pipeline to the Kafka Connect worker. A queued batch counts as delivered,
+ * because the queue survives a restart of the pipeline. If the task itself stops before the worker
+ * has stored a batch, the next task resumes from the offset before that batch. Thread-safe.
  *
  * <p>Records are in stream order. The last record of a batch has the batch's offset, and all others
  * have the offset of the previous batch. So the worker may safely store offsets between any two
- * records. Connect stores an offset only with a record, so heartbeats carry offsets that have none.
+ * records. Connect stores an offset only with a record, so an offset for which there is no change
+ * record is sent with a <em>heartbeat</em>, a record that has no other purpose. An <em>entry</em>
+ * is a source partition with its offset.
  */
 final class RecordQueue {
   /**
@@ -53,7 +55,10 @@ final class RecordQueue {
   /** The pipeline's newest checkpoint, whether or not it came with records. */
   private @Nullable Checkpoint last;
 
-  /** The offset of the newest record. */
+  /**
+   * The entry with the newest resume position that was attached to a record; null before the first.
+   * The worker may not have stored it yet.
+   */
   private @Nullable Entry stored;
 
   /** Whether {@link #last} is newer than the offset of the newest record. */
@@ -77,9 +82,11 @@ final class RecordQueue {
   }
 
   /**
-   * Sets the run and its start. Call it once, before any method except {@link #poll}.
+   * Initializes the queue. Call it once, before any method except {@link #poll}.
    *
-   * @param entries are stored together with the first position
+   * @param ofRun converts this pipeline's checkpoints to entries
+   * @param checkpoint where the pipeline resumes; empty at a first start
+   * @param entries additional entries to store together with the first position
    */
   synchronized void begin(RunEntries ofRun, Optional<Checkpoint> checkpoint, List<Entry> entries) {
     run = ofRun;
@@ -152,8 +159,9 @@ final class RecordQueue {
   }
 
   /**
-   * Returns one heartbeat for each pending offset entry. The worker may crash after the first few,
-   * so the resume position comes before the entries that refer to it.
+   * Returns heartbeats that store the newest checkpoint, followed by one for each pending entry. In
+   * this order, a worker that crashes after the first few leaves no entry that refers to a missing
+   * resume position.
    */
   private List<SourceRecord> heartbeats() {
     Checkpoint checkpoint = Objects.requireNonNull(last);

@@ -7,9 +7,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Numbers the batches of a sink. Each checkpoint carries this number in its mark, and the sink
- * writes it only if the target still has the previous batch's mark. So {@link Continuity} costs no
- * extra request. One thread at a time writes; any thread may call {@link #isCheckDue}.
+ * Numbers the batches of a sink, to detect a target that has lost commits. Each checkpoint carries
+ * its batch's number in a field called the mark. The sink writes a checkpoint only if the target
+ * still has the previous batch's mark, so the {@link Continuity} check costs no extra request. One
+ * thread at a time writes; any thread may call {@link #isCheckDue}.
  */
 public final class BatchChain {
   private static final long LONGEST_IDLE_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -34,8 +35,9 @@ public final class BatchChain {
   }
 
   /**
-   * Continues from the checkpoint that fencing found in the target. It is not used as the base of a
-   * delta, because the start may replace it.
+   * Continues the numbering from the checkpoint that fencing found in the target. The next
+   * checkpoint is written whole, not as a difference from this one, because the starting pipeline
+   * may overwrite this one.
    */
   public void startAfter(Optional<Checkpoint> own) {
     mark = DataMark.of(own);

@@ -23,7 +23,8 @@ public final class CheckpointUpdate {
   /**
    * Returns the expression for the new value of the field {@code checkpoint}.
    *
-   * @param base a checkpoint whose parts the field has; the update's filter must ensure that
+   * @param base a checkpoint whose scope and snapshot progress the field already has, which the
+   *     update's filter must ensure; empty to write the whole checkpoint
    */
   public static BsonDocument expression(Optional<Checkpoint> base, Checkpoint next) {
     if (base.isEmpty()) {

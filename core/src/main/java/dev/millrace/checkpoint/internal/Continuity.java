@@ -10,7 +10,11 @@ import java.util.Optional;
 /**
  * The rule for targets that store the checkpoint with their data: each write continues the last
  * batch. A target can lose its last commits while the connection survives, as in a failover behind
- * a proxy. The term is then still right, and only the {@link DataMark} shows the gap.
+ * a proxy. The term is then still right, and only the {@link DataMark}, the batch number in each
+ * checkpoint, shows the gap.
+ *
+ * <p>The <em>head</em> of a checkpoint is the checkpoint without its scope and the snapshot
+ * progress of its collections.
  */
 public final class Continuity {
   private Continuity() {}

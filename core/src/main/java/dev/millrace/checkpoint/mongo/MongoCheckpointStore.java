@@ -162,7 +162,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     BsonDocument before = newest();
     if (before != null
         && before.getNumber("format", new BsonInt32(0)).intValue() > Checkpoint.FORMAT) {
-      // If a newer version of Millrace wrote the document, this read throws the right error.
+      // A newer version of Millrace wrote the document. Parse it only to throw the error about an
+      // unsupported format, before anything is changed.
       checkpointIn(new BsonDocument("checkpoint", before));
     }
     WritingSession.end(client, before);
@@ -257,7 +258,9 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     Term term = checkpoint.term();
     KnownState last = knownState;
     KnownState mine = last != null && last.term().equals(term) ? last : null;
-    // In a target the write id proves nothing: a failover can bring back an earlier one.
+    // Write without reading first only if the store is in the source. In a target, a failover can
+    // undo the sink's batches and bring back the write id that this store knows, so the stored
+    // checkpoint must be read and checked.
     if (inSource && mine != null && isReplaced(session, mine, checkpoint)) {
       return true;
     }

@@ -144,7 +144,7 @@ public final class MongoRosterStore implements RosterStore {
             if (e.getError().getCategory() != ErrorCategory.DUPLICATE_KEY) {
               throw e;
             }
-            // Another instance created the document at the same time.
+            // Another instance created the document at the same time, so update that one.
             return collection.updateOne(id, update);
           }
         });

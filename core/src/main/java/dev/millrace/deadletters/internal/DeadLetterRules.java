@@ -91,7 +91,10 @@ public abstract class DeadLetterRules<T, E extends Exception> {
     }
   }
 
-  /** Deletes the dead letters from before a complete snapshot: it did not find their documents. */
+  /**
+   * Deletes the dead letters that are older than a snapshot which has just completed. That snapshot
+   * did not find their documents, so these no longer exist.
+   */
   public final void swept(T transaction, Namespace collection, String snapshotVersion) throws E {
     if (mayHaveAny(collection)) {
       deleteOlder(transaction, collection, snapshotVersion);
@@ -114,7 +117,10 @@ public abstract class DeadLetterRules<T, E extends Exception> {
     }
   }
 
-  /** Deletes the dead letters of the replaced collection, and moves those of the renamed one. */
+  /**
+   * Handles a rename: deletes the dead letters under the new name, whose collection the rename
+   * replaces, and then moves those of the renamed collection there.
+   */
   public final void renamed(T transaction, Namespace from, Namespace to) throws E {
     dropped(transaction, to);
     moved(transaction, from, to);

@@ -30,6 +30,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A position goes to the {@link SaveStage} only after the target has stored everything before
  * it. This is why no change is lost.
+ *
+ * <p>The <em>share of memory</em> is this pipeline's part of the heap that all pipelines use.
+ * <em>Announcements</em>, or markers, report the start or end of a snapshot, or a commit point: a
+ * time at which the target equals the source.
  */
 public final class DeliverStage implements Stage {
   /** A transaction starts a new batch unless the current one has room for this many changes. */
@@ -166,11 +170,13 @@ public final class DeliverStage implements Stage {
     }
     Checkpoint now = sequencer.checkpoint();
     if (now.copy().revision() != sent.copy().revision() || sink.needsParcel()) {
-      // An empty batch carries the checkpoint to the target.
+      // There are no changes, but the snapshot progress has changed or the sink has asked for a
+      // batch. Send an empty one, which carries the checkpoint to the target.
       send();
       return Progress.WORKED;
     }
-    // A stop does not wait for a snapshot. The next start reads the withheld events again.
+    // When stopping, do not wait for queued events that are withheld until a snapshot completes.
+    // The next start reads them again.
     boolean isDrained = queue.isDrained() || (queue.isClosed() && coordinator.holdsStream());
     if (isDrained || coordinator.isFinished()) {
       commit();
@@ -270,8 +276,8 @@ public final class DeliverStage implements Stage {
   }
 
   private void noteFirst(long eventTime) {
-    // An older event belongs to a collection that is catching up after a suspension, and does not
-    // count as lag.
+    // An event from before the last sent position is replayed for a collection that missed it while
+    // suspended. Leave such events out of the lag.
     if (!ClusterTime.isAfter(sent.position().clusterTime(), eventTime)) {
       firstEvent = eventTime;
       reportOldestEvent();

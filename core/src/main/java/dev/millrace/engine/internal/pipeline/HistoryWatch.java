@@ -108,9 +108,10 @@ public final class HistoryWatch {
     if (position != null) {
       return forecast.secondsLeft(oplog, ClusterTime.seconds(position.clusterTime()));
     }
-    // The target was unreachable at the start, so its position is unknown. It is older than assumed
-    // here, so the estimate is only an upper bound.
-    // A new server's oplog can be younger than the lag, and still have lost nothing.
+    // The target was unreachable at the start, so its position is unknown. Assume the newest
+    // possible one: the present minus the lag. The result is then only an upper bound, so report it
+    // only if it is short enough for a warning. Assume nothing before the oldest entry: a new
+    // server's oplog can be younger than the lag, and still have lost nothing.
     long newest = Math.max(oplog.oldestSeconds(), oplog.newestSeconds() - metrics.lagSeconds());
     long atMost = forecast.secondsLeft(oplog, newest);
     return atMost < OplogForecast.SHORT_SECONDS ? atMost : -1;

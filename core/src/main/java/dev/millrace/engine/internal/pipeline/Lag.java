@@ -118,7 +118,8 @@ final class Lag {
     resumedAt = null;
     // Compare whole cluster times, because a secondary can lack a write of the same second.
     if (!ClusterTime.isAfter(sourceTime, position.clusterTime())) {
-      // The time of an idle source stands still, but the target was complete at its last reply.
+      // The target had all changes at the source's last reply. Record the clock time of that reply,
+      // because the cluster time of an idle source stands still and would show a false lag.
       reached(at + aheadMillis);
     }
   }

@@ -87,8 +87,9 @@ public final class LeadershipTerm {
       begun = new Begun(begun.term(), fence(sink, begun, lost));
     }
     if (stored.isPresent() && isSetBack(stored.get(), begun)) {
-      // A new term is needed: in this one, the stored checkpoint would supersede those of the
-      // batches that must be repeated.
+      // The target has lost batches, so they must be repeated from an earlier position. That needs
+      // a new term: within one term the later position wins, so the stored checkpoint would
+      // supersede those of the repeated batches.
       throw startInNewTerm("the target lacks batches that it had confirmed");
     }
     fenced = true;

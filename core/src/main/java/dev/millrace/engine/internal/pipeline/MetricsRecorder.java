@@ -52,7 +52,7 @@ public final class MetricsRecorder {
   public void became(PipelineState state) {
     lag.became(state);
     if (state instanceof PipelineState.Waiting) {
-      // Another instance moves the position from here on.
+      // This instance is not the leader. Forget the position, which the leader will advance.
       resumable = null;
       historyLeft = -1;
     }

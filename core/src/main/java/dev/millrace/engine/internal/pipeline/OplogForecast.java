@@ -71,7 +71,8 @@ final class OplogForecast {
         || first.windowSeconds() >= SHORT_SECONDS) {
       estimate = byCuts(position);
     } else {
-      // The oplog of a new member is short too, but may have room for weeks.
+      // No estimate is possible. The oplog covers little time, but its size is unknown and no cut
+      // was seen. It may belong to a new member, and have room for weeks.
       return -1;
     }
     return Math.max(0, Math.round(Math.max(estimate, retained)));
@@ -142,7 +143,8 @@ final class OplogForecast {
     OplogState firstCut = cuts.isEmpty() ? now : cuts.getFirst();
     double removed = (double) now.oldestSeconds() - firstCut.oldestSeconds();
     double speed = Math.max(1, removed / Math.max(1, age(firstCut)));
-    // Entries age between two cuts, and the next cut removes them all at once. Subtract that time.
+    // The next cut removes at once all entries that have become due since the last one. Estimate
+    // how many seconds of the oplog that is, and count them as removed already.
     double due = Math.min(age(afterCut) * speed, afterCut.windowSeconds() * LARGEST_CUT);
     return (position - now.oldestSeconds() - due) / speed;
   }

@@ -193,7 +193,10 @@ public final class Pipeline implements AutoCloseable {
     close();
   }
 
-  /** Whether a restart was requested between two batches, so that no change arrives twice. */
+  /**
+   * Whether the pipeline ended because a restart was requested. That happens between two batches,
+   * so no change will arrive twice and no warning is needed.
+   */
   private boolean endedOnRequest() {
     return ended
         .getNow(Optional.empty())

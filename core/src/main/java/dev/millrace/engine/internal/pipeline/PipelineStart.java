@@ -121,7 +121,8 @@ public record PipelineStart(
       return plan.sink().get();
     } catch (MillraceException e) {
       if (e.failure() instanceof Failure.Fatal) {
-        // RestartPolicy retries a denied access only if the pipeline ran before.
+        // Find out whether the pipeline ran before, because RestartPolicy retries a denied access
+        // only in that case.
         leadershipTerm.check(store);
       }
       throw e;
@@ -129,9 +130,9 @@ public record PipelineStart(
   }
 
   /**
-   * Adapts the snapshot progress to a changed scope. Other collections require only a new listing.
-   * Another filter, projection or set of private fields requires new snapshots of the collections
-   * that it applies to.
+   * Adapts the snapshot progress to a changed scope. If only the selection of collections has
+   * changed, it is enough to list the source's collections again. Another filter, projection or set
+   * of private fields requires new snapshots of the collections that it applies to.
    */
   private static CopyState followingChanged(
       PipelinePlan plan, CopyState copy, String before, String now) {

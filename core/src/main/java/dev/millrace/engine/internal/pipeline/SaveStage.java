@@ -48,7 +48,8 @@ final class SaveStage implements Stage {
   /**
    * A position that advanced without a batch.
    *
-   * @param awaited whether a commit point or a snapshot waits for it
+   * @param awaited whether a snapshot or a commit point (the report that the target equals the
+   *     source) waits until this position is saved
    */
   private record Move(Checkpoint to, boolean awaited) {}
 
@@ -131,7 +132,8 @@ final class SaveStage implements Stage {
     boolean drains = draining != Draining.NO;
     if (delivered != null) {
       boolean mayWait = !drains && now - savedAt < everyNanos;
-      // A store in the target has the batch's checkpoint already, and need not write it.
+      // Prefer a position that has advanced beyond the last batch, unless saves are costly. In that
+      // case save the batch's checkpoint: a store in the target has it already, and need not write.
       return mayWait ? null : move != null && !isCostly ? move.to() : delivered;
     }
     if (move == null) {
@@ -153,9 +155,9 @@ final class SaveStage implements Stage {
   }
 
   /**
-   * Whether to save a position that advanced without a batch. A position at most one tick after the
-   * store's own write is not worth a save. An awaited one is saved anyway, because no other write
-   * may ever follow.
+   * Whether to save a position that advanced without a batch. A position at most one increment of
+   * the cluster time after the store's own write is not saved, or each save would cause the next.
+   * An awaited one is saved anyway, because no other write may ever follow.
    */
   private boolean isWorthSaving(Move move) {
     return move.awaited() || ClusterTime.isAfter(move.to().position().clusterTime(), ownWrite + 1);

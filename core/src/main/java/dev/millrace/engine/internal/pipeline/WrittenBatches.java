@@ -8,7 +8,8 @@ import dev.millrace.model.Checkpoint;
  *
  * @param checkpoint that of the last batch
  * @param covered the checkpoint covers all events up to this time
- * @param changes the number of events and rows, without announcements
+ * @param changes the number of events and rows, without markers such as the start or end of a
+ *     snapshot
  * @param sinceNanos when the first batch was written
  */
 record WrittenBatches(

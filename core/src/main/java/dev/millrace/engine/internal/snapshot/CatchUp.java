@@ -26,6 +26,11 @@ import org.slf4j.LoggerFactory;
  * Delivers the changes that collections have missed while they were suspended. A collection with a
  * {@link Gap} gets its events only from the {@link ReplayStream}, until that reaches the position
  * of the pipeline's stream. If the gap cannot be read, the collection gets a snapshot.
+ *
+ * <p>A collection is <em>suspended</em> while its table rejects writes; its <em>gap</em> is the
+ * part of the stream that it has missed. The <em>replay</em> reads the gap from a second change
+ * stream, one <em>page</em> of events at a time. To <em>emit</em> a change is to put it into a
+ * batch for the target.
  */
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
@@ -205,7 +210,8 @@ final class CatchUp {
       this.events = page.events().iterator();
       this.streamAt = streamAt;
       this.end = Collections.min(List.of(page.through(), streamAt));
-      // The page may lack events of a collection that was resumed or set back during the read.
+      // Leave out collections that were resumed, or whose gap was moved to an earlier start, while
+      // the page was being read. The page may lack some of their events.
       gaps.keySet().retainAll(page.collections());
       gaps.values().removeIf(after -> after.compareTo(page.after()) < 0);
     }
@@ -240,8 +246,9 @@ final class CatchUp {
           if (context.suspended().hasAccepted(name, replayedRevision)) {
             takeSnapshot(name, "it was created, dropped or renamed meanwhile");
           } else {
-            // Delay the snapshot until the table has accepted the replayed events. A snapshot could
-            // not bring back their documents.
+            // The collection was created, dropped or renamed here, so it needs a snapshot. Delay
+            // that until the table has accepted the events replayed so far: their documents are no
+            // longer in this collection, so a snapshot could not deliver them.
             state = new Idle(context.nanoClock().getAsLong() + RETRY_AFTER);
           }
         }

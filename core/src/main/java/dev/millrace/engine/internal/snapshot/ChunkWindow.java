@@ -6,9 +6,10 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One chunk of a snapshot, from its request to its delivery. The window opens before the read, so
- * that all concurrent events are recorded. Its rows are emitted when the stream has passed the time
- * of the read.
+ * One chunk (the rows of one read) of a snapshot, from its request to its delivery. During this
+ * period, the <em>window</em>, the collection's change events are recorded, so that rows which they
+ * make obsolete can be skipped. The window opens before the read. Its rows enter a batch after all
+ * events up to the time of the read.
  */
 final class ChunkWindow {
   final CollectionSnapshot collection;

@@ -13,7 +13,14 @@ import java.util.Objects;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** The snapshot of one collection: its stored progress, its ranges and their open windows. */
+/**
+ * The snapshot of one collection: its stored progress, its ranges of {@code _id}s and their open
+ * windows.
+ *
+ * <p>A <em>chunk</em> is the rows of one snapshot read. Its <em>window</em> tracks it from the
+ * request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for the
+ * target. A <em>listing</em> is a query for the collections that the source has.
+ */
 final class CollectionSnapshot {
   /**
    * The intended size of a chunk. It is just under 4 MiB, because G1 rounds a large array up to
@@ -117,7 +124,10 @@ final class CollectionSnapshot {
     return presence instanceof Presence.Missing;
   }
 
-  /** Updates status or estimate within the same generation. Open windows stay valid. */
+  /**
+   * Updates the status or the estimate without beginning another snapshot, so open windows stay
+   * valid.
+   */
   void note(CollectionCopy next) {
     copy = next;
   }
@@ -158,7 +168,10 @@ final class CollectionSnapshot {
     return oldest;
   }
 
-  /** A collection that needs a second chunk is not small, whatever the listing reported. */
+  /**
+   * Whether the collection is expected to fit in one small chunk. False once a chunk has delivered
+   * rows, whatever size the listing reported, because a further chunk is then needed.
+   */
   private boolean isSmall(Entry.@Nullable Copyable known) {
     return known != null
         && known.bytes() >= 0
@@ -208,7 +221,8 @@ final class CollectionSnapshot {
   private int fullChunkRows() {
     Entry.Copyable known = facts();
     if (known != null && isSmall(known)) {
-      // If the collection has grown further, the next chunk reads the rest.
+      // Ask for all listed rows, plus a margin for new ones. If the collection has grown by more,
+      // the next chunk reads the rest.
       return (int) known.rows() + MIN_ROWS;
     }
     if (rows == FIRST_ROWS && known != null && known.rows() > 0 && known.bytes() > 0) {

@@ -57,7 +57,10 @@ final class CommitPoints {
     newest = ClusterTime.later(newest, time);
   }
 
-  /** Withdraws the last point. Call it before a collection becomes incomplete. */
+  /**
+   * Declares that the target no longer equals the source as the last point reported. Call it before
+   * a collection becomes incomplete in the target, as when it needs a snapshot.
+   */
   void withdraw(String reason) {
     if (withdrawing || !(progress.isConsistent() || mayHaveUnknownPoint)) {
       return;
@@ -106,7 +109,9 @@ final class CommitPoints {
   }
 
   private long nextPoint(long covered) {
-    // A target that keeps the checkpoint stores the point and its position atomically.
+    // A point must not be ahead of the stored position. A target that keeps the checkpoint stores
+    // both atomically, so the current progress can be used. For other targets, use only what the
+    // checkpoint store has saved.
     SnapshotRules rules = context.rules();
     if (!rules.mayCommit(progress.isAnyPending())) {
       return ClusterTime.NONE;

@@ -19,9 +19,12 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes requests to refresh documents, one at a time. Each read has a window and follows the
- * {@link SnapshotRules}, so it never replaces a newer change. A document that is not found is
- * delivered as deleted.
+ * Executes requests to refresh documents, that is, to read them again and deliver their current
+ * state. One request runs at a time. The change events during each read are recorded, and the
+ * {@link SnapshotRules} apply, so a refresh never replaces a newer change. A document that is not
+ * found is delivered as deleted.
+ *
+ * <p>To <em>emit</em> a change is to put it into a batch for the target.
  */
 final class DocumentRefreshes {
   static final int MAX_IDS = 1_000;
@@ -78,8 +81,8 @@ final class DocumentRefreshes {
     }
     DocumentRefresh it = open;
     if (it != null && progress.gap(it.namespace()) != null) {
-      // Do not refresh a collection that is catching up: its replayed changes would overwrite the
-      // newer documents.
+      // Do not refresh a collection that is catching up on the changes that it missed while
+      // suspended: those would overwrite the newer documents.
       end(
           it,
           Failure.transientFailure(
@@ -152,7 +155,9 @@ final class DocumentRefreshes {
     }
   }
 
-  /** Whether documents were read and wait for the stream to pass them. */
+  /**
+   * Whether documents were read, and wait until the change stream has passed the time of that read.
+   */
   boolean waitsForStream() {
     DocumentRefresh it = open;
     return it != null && it.rows != null && ready() == null;

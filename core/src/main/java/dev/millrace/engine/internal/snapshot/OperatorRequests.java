@@ -95,13 +95,19 @@ public final class OperatorRequests {
     return !catchingUp.isEmpty();
   }
 
-  /** Completes the oldest {@link #catchUp} as soon as all that was emitted is stored. */
+  /**
+   * Completes the oldest {@link #catchUp} as soon as everything that was put into batches so far is
+   * stored.
+   */
   void caughtUp() {
     emitted(catchingUp.element());
     catchingUp.remove();
   }
 
-  /** Whether a restart with other collections is pending. No commit point may precede it. */
+  /**
+   * Whether a restart with other collections is pending. Until then, no commit point may report
+   * that the target equals the source.
+   */
   boolean isScopeChanging() {
     return restart != null;
   }
@@ -172,8 +178,9 @@ public final class OperatorRequests {
   }
 
   /**
-   * Requests snapshots of removed collections that are added again. The stream has skipped their
-   * changes, even if no listing has noticed the removal.
+   * Requests snapshots of collections that an operator removed from the pipeline and now adds
+   * again. The stream has skipped their changes meanwhile, even if the snapshot progress still
+   * shows them as followed.
    */
   private void snapshotAgain(Collection<String> removed, Collection<String> back) {
     for (CollectionSnapshot each : List.copyOf(progress.all())) {

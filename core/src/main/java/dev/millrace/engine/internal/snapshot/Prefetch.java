@@ -24,6 +24,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads snapshot chunks ahead of the target, up to a limit in bytes. It chooses the next chunk,
  * splits ranges so that every reader has work, and retries failed reads.
+ *
+ * <p>A collection is divided into <em>ranges</em> of {@code _id}s, which reader threads read in
+ * parallel. A <em>chunk</em> is the rows of one snapshot read. Its <em>window</em> tracks it from
+ * the request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for
+ * the target.
  */
 final class Prefetch {
   private static final long TRY_UNREADABLE_EVERY = TimeUnit.SECONDS.toNanos(30);
@@ -31,10 +36,16 @@ final class Prefetch {
   private static final int MAX_FAILURES = 3;
   private static final int CHUNKS_BEFORE_CUT = 8;
 
-  /** A smaller range is not worth a split. */
+  /**
+   * The first split of a collection aims at ranges of about this size. A smaller collection is not
+   * worth a split.
+   */
   private static final long BYTES_PER_RANGE = 16L << 20;
 
-  /** This many chunks of small collections count as one full chunk. */
+  /**
+   * The maximum number of small collections whose chunks share one request. The limit on concurrent
+   * chunks is multiplied by it too.
+   */
   private static final int SMALL_CHUNKS_PER_FULL = 32;
 
   private final SnapshotContext context;
@@ -78,9 +89,10 @@ final class Prefetch {
   }
 
   /**
-   * Returns a window whose rows may be emitted, or null.
+   * Returns a window whose rows may be emitted, or null. Normally, all change events up to the time
+   * of its read must have been emitted first.
    *
-   * @param early selects windows that need not wait for the stream to pass them
+   * @param early selects the windows that need not wait for those events
    */
   @Nullable ChunkWindow ready(Predicate<ChunkWindow> early) {
     arrived.removeIf(window -> !isWanted(window));
@@ -153,7 +165,10 @@ final class Prefetch {
     collection.notBeforeNanos = context.nanoClock().getAsLong() + nanos;
   }
 
-  /** Retries with a smaller chunk. Several errors in a row restart the pipeline. */
+  /**
+   * Handles a failed request: its chunks are read again after a short delay, with fewer rows. After
+   * {@code MAX_FAILURES} errors in a row it throws, which restarts the pipeline.
+   */
   private void failed(List<Read> some, MillraceException failure) {
     for (Read each : some) {
       ChunkWindow window = each.window();
@@ -175,8 +190,9 @@ final class Prefetch {
   }
 
   /**
-   * Requests two chunks for each reader, and more if they are small. Each chunk waits for the
-   * stream to pass it, so thousands of small collections must not be read one by one.
+   * Requests two chunks for each reader, and more if they are small. After its read, each chunk
+   * waits until the change stream has passed the time of that read. If thousands of small
+   * collections were read one by one, these waits would add up.
    */
   private void open(long now) {
     if (context.memory().pausesReading()) {
@@ -189,7 +205,10 @@ final class Prefetch {
     submitSmall();
   }
 
-  /** Takes the collections in turn, so that a large one does not delay the small ones. */
+  /**
+   * Requests one more chunk, and returns whether it did. It chooses the collections round-robin, so
+   * that a large one does not delay the small ones.
+   */
   private boolean openNext(long now) {
     for (Collection<CollectionSnapshot> part : progress.pendingAfter(openedLast)) {
       for (CollectionSnapshot each : part) {
@@ -207,7 +226,10 @@ final class Prefetch {
     return false;
   }
 
-  /** One chunk is always allowed, however low the limit is. */
+  /**
+   * Whether a chunk of this size fits within the prefetch limit. One chunk is always allowed,
+   * however low the limit is.
+   */
   private boolean hasRoom(long bytes) {
     long held = heldBytes();
     return held == 0 || held + bytes <= context.memory().ofPrefetch(plan.prefetchBytes());
@@ -263,7 +285,7 @@ final class Prefetch {
       boolean cutting = false;
       for (RangeSnapshot range : each.ranges()) {
         if (range.cut == Cut.WANTED && range.readAll) {
-          // The last read has finished the range.
+          // Cancel the planned split: the range was read to its end meanwhile.
           range.cut = Cut.NONE;
         }
         cutting |= range.cut != Cut.NONE;

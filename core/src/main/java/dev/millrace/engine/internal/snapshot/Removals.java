@@ -11,12 +11,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides whether rows are removed because MongoDB does not have their documents. Every removal
- * without a change event passes through here: a reset, a sweep and a refresh that finds nothing.
+ * Decides whether rows are removed from the target because MongoDB does not have their documents.
+ * Every removal without a change event passes through here. There are three kinds. A <em>reset</em>
+ * marks the start of a snapshot, and empties a table whose rows do not record when they were
+ * written (their version). A <em>sweep</em> marks the end, and removes the rows that are older than
+ * the snapshot. A <em>refresh</em> reads single documents again, and deletes the rows of those that
+ * it does not find.
  *
- * <p>Such a row may be one of the {@link KeptRows}, so it stays unless an operator has requested
- * its removal. If the settings keep only the rows of former collections, a table that never had one
- * is swept as usual.
+ * <p>Settings such as {@code on_drop: keep} preserve rows without documents ({@link KeptRows}).
+ * With such settings, nothing is removed unless an operator has requested it. There is one
+ * exception: if the settings keep only the rows of former collections of the same name, and all
+ * rows of a table come from the current collection, the table is swept as usual.
  */
 final class Removals {
   private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
@@ -27,7 +32,8 @@ final class Removals {
   private final Announcements announcements;
 
   /**
-   * The collections with a warning about a refresh. Refreshes are retried, so each gets only one.
+   * The collections for which a warning was logged that a refresh left a row without a document in
+   * place. Refreshes are retried, so each collection gets only one warning.
    */
   private final Set<Namespace> warnedOfRefresh = new HashSet<>();
 
@@ -91,8 +97,9 @@ final class Removals {
   /** Announces the start of a snapshot that replaces rows. */
   void reset(Namespace name, CollectionCopy copy, Runnable onEmitted) {
     boolean keeps = keepsRows(copy);
-    // A suspended collection needs the reset marker to resume. That deletes nothing, as long as the
-    // table's rows have versions.
+    // Even if rows must stay, send the reset marker for a suspended collection: the target needs it
+    // to resume writing the table. The marker deletes nothing, as long as the table's rows have
+    // versions.
     if (!keeps
         || sink.handlesKeptRows()
         || (sink.suspended().containsKey(name) && sink.copiesBeside(name))) {

@@ -33,8 +33,8 @@ public final class ReplayStream implements AutoCloseable {
   private record Reply(Batch batch, Iterator<Change.Streamed> changes) {}
 
   /**
-   * One page of the replay: all events about whole collections, and the document events of the
-   * given collections.
+   * The result of one read of this stream: all events about whole collections, and the document
+   * events of the given collections.
    */
   record Page(
       Set<Namespace> collections, Position after, List<Change.Streamed> events, Position through) {}

@@ -14,8 +14,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Merges stream events, snapshot rows and announcements into one order, and provides the checkpoint
- * for each point in it. It finishes a run, such as a reply of the stream or a chunk, before it
- * begins the next.
+ * for each point in it. An <em>announcement</em>, or marker, reports the start or end of a
+ * snapshot, or a time at which the target equals the source. Changes come in <em>runs</em>, such as
+ * the events of one reply of the stream, or the rows of one snapshot read (a <em>chunk</em>). Each
+ * run is finished before the next begins.
  *
  * <p>{@link #next} returns a change, and {@link #taken} confirms that it is in the batch: the
  * change is then <em>emitted</em>. After an announcement or an event about a whole collection,
@@ -205,7 +207,8 @@ public final class Sequencer {
       if (progress.gap(event.namespace()) == null) {
         return event;
       }
-      // CatchUp delivers it after the earlier events of its collection.
+      // Skip the event: its collection still lacks changes that it missed while suspended. CatchUp
+      // reads the event again, and delivers it after those.
       taken(event);
       return null;
     }
@@ -219,8 +222,8 @@ public final class Sequencer {
     boolean getsNoTable =
         event instanceof Change.Created created
             && created.contents() == Change.Created.Contents.NOT_REPLICATED;
-    // Skip the create event of a collection that is still catching up. It gets a new snapshot
-    // afterwards.
+    // Skip the create event of a collection that is still catching up on the changes that it missed
+    // while suspended. The collection gets a new snapshot afterwards.
     boolean overtakesGap =
         event instanceof Change.Created && progress.gap(event.namespace()) != null;
     if (getsNoTable || overtakesGap || !operations.contains(event.event().operation())) {
@@ -323,7 +326,8 @@ public final class Sequencer {
         chunk.unrecorded = chunk.last;
         commits.delivered();
         if (!chunk.rows.hasNext()) {
-          // Finish the chunk now, in case the batch and its checkpoint end here.
+          // That was the last row. Record the chunk as finished now, so that the checkpoint shows
+          // this even if the batch ends here.
           nextRow(chunk);
         }
       }

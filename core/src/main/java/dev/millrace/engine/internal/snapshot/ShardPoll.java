@@ -7,8 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * Notices that the shards of the source have changed since the last listing. A new shard can bring
- * collections, and the change stream reports neither them nor the shard.
+ * Notices that the shards of the source have changed since its collections were last listed. A new
+ * shard can bring collections, and the change stream reports neither them nor the shard.
  */
 final class ShardPoll {
   private static final long EVERY = TimeUnit.SECONDS.toNanos(5);

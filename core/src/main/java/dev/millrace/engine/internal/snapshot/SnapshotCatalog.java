@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>Found in the first listing, or unknown when its first event arrives: gets a snapshot.
- *   <li>Found in a later listing: waits for its event, and gets a snapshot if there is none.
+ *   <li>Found in a later listing: waits for the event that creates it, and gets a snapshot if there
+ *       is none.
  *   <li>Created: needs no snapshot, unless it may have documents that no event reports.
  *   <li>Dropped: its snapshot is cancelled. If that snapshot already reads a newer collection of
  *       the same name, it starts again.
@@ -37,6 +38,13 @@ import org.slf4j.LoggerFactory;
  *   <li>No longer followed: its rows stay. If it is followed again, a snapshot replaces them.
  *   <li>Found only in the target: its rows stay, with a warning, until the source has it.
  * </ul>
+ *
+ * <p>A <em>listing</em> is a query for the collections that the source has. To <em>emit</em> a
+ * change is to put it into a batch for the target. A snapshot that replaces existing rows sends two
+ * markers to the target: a <em>reset</em> at its start, and a <em>sweep</em> at its end, which
+ * removes the rows that are older than the snapshot. A <em>commit point</em> reports a cluster time
+ * at which the target equals the source. A collection is <em>suspended</em> while the target skips
+ * its changes, because its table rejects writes.
  */
 final class SnapshotCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCatalog.class);
@@ -69,8 +77,9 @@ final class SnapshotCatalog {
     this.followed = followed;
     this.unreported = new UnreportedCollections(context);
     this.copiedBefore = progress.barrier() != ClusterTime.NONE;
-    // Do not wait for a listing. A removed collection could be added again before it, and its
-    // missed changes would go unnoticed.
+    // Mark the collections that are no longer followed now, not at the next listing. If an operator
+    // added one again before that listing, it would look as if it had always been followed, and no
+    // snapshot would repair the changes that it missed.
     List.copyOf(progress.all()).stream()
         .filter(each -> !followed.test(each.namespace))
         .forEach(this::leave);
@@ -150,8 +159,9 @@ final class SnapshotCatalog {
   private void notCopyable(Namespace name, String reason) {
     CollectionSnapshot it = progress.find(name);
     if (it != null && (it.copy().isPending() || it.copy().status() == Status.LEFT)) {
-      // The name is a view or does not exist. The target may still have rows of a former collection
-      // with this name.
+      // The name is now a view or does not exist, but the target may still have rows of a former
+      // collection with this name. Keep the recorded state, so that absent() can still remove those
+      // rows.
       return;
     }
     if (it == null || it.copy().uuid() == null) {
@@ -187,8 +197,9 @@ final class SnapshotCatalog {
         progress.changed();
       }
     } else if (copy.isPending()) {
-      // Another collection has taken the name. Wait for the drop or rename event, unless the stream
-      // has already passed that time.
+      // The UUID differs, so another collection has taken the name. Wait for the drop or rename
+      // event. If the stream has passed the time at which this was noticed without such an event,
+      // none will come, so begin a new snapshot.
       if (isMissingWithoutEvent(it, time)) {
         begin(name, entry, true);
       } else {
@@ -199,7 +210,8 @@ final class SnapshotCatalog {
 
   private void absent(CollectionSnapshot it, long time) {
     if (it.copy().isFound()) {
-      // The rows may belong to another pipeline that writes to the same target.
+      // Only the target has this collection. Keep its rows, which may belong to another pipeline
+      // that writes to the same target, and warn at the first listing.
       if (!progress.isListed()) {
         LOG.warn(
             "MR-SINK-LEFTOVER: old documents of {} stay in the target, although the source has no such collection, because Millrace has no record of writing them. If no other pipeline writes them, delete their table or topic",
@@ -230,7 +242,9 @@ final class SnapshotCatalog {
   }
 
   private void begin(Namespace name, Entry.Copyable entry, boolean replacesRows) {
-    // A table without row versions cannot be swept, so a reset must empty it first.
+    // Some targets need the reset and sweep markers even if no rows are known to be there. One case
+    // is a table whose rows do not record when they were written: a sweep cannot recognize its
+    // stale rows, so the reset must empty it first.
     boolean replaces =
         replacesRows || context.sink().needsSnapshotMarkers() || !context.sink().copiesBeside(name);
     commits.withdraw("collection " + name + " needs a snapshot");
@@ -245,8 +259,9 @@ final class SnapshotCatalog {
       return;
     }
     if (known == null) {
-      // Record the collection at once, because checkpoints may be stored before its reset marker
-      // enters a batch.
+      // Record now that the collection needs a snapshot. The callback below runs only when the
+      // reset marker enters a batch. A checkpoint that is stored before then would otherwise show
+      // the listing as done, but lack this collection.
       progress.become(name, copy.again());
     } else {
       removals.warnIfRowsStay(name, copy);
@@ -310,8 +325,8 @@ final class SnapshotCatalog {
 
   private Generation newGeneration() {
     long since = context.rules().readFrom(watermarks);
-    // Begin one tick earlier: rows that are read exactly at the start must not be removed as stale
-    // when the snapshot ends.
+    // Date the snapshot one increment of the cluster time before its earliest read. Otherwise the
+    // sweep would remove the rows that were read at exactly that time as stale.
     return new Generation(
         "%016X.%d.%d".formatted(since, progress.revision(), begun++), ClusterTime.before(since));
   }
@@ -339,8 +354,9 @@ final class SnapshotCatalog {
   }
 
   /**
-   * Whether the target has all rows under the old name and moves them. False if that name already
-   * belongs to another collection, as when the position was set back before the rename.
+   * Whether a renamed collection needs no snapshot, because the target has all its rows under the
+   * previous name and moves them to the new one. False if those rows come from a collection with
+   * another UUID, as when the resume position was set back to before the rename.
    */
   private boolean movesWhole(Change.Renamed renamed) {
     CollectionSnapshot from = progress.find(renamed.namespace());
@@ -389,7 +405,9 @@ final class SnapshotCatalog {
     return followed.test(created.namespace())
         && switch (created.contents()) {
           case UNREPORTED -> true;
-          // Before the first listing, an unknown name may be that of an old collection.
+          // MongoDB also reports a creation if a collection moves to another shard with its
+          // documents. Before the first listing, an unknown name may be such a collection, so it
+          // needs a snapshot.
           case EMPTY_OR_MOVED -> !progress.isListed() && progress.find(created.namespace()) == null;
           case EMPTY, NOT_REPLICATED -> false;
         };
@@ -423,8 +441,9 @@ final class SnapshotCatalog {
   }
 
   /**
-   * Whether the collection was missing for an unknown reason, as after lost history. A running
-   * listing may not show yet that it exists again.
+   * Whether the collection awaits a snapshot, but was missing from a listing without a drop or
+   * rename event, as after the oplog has lost the resume position. If it is created again, another
+   * listing is needed, because one that is already running may not show it.
    */
   private static boolean isMissingUnexplained(CollectionSnapshot it) {
     return it.copy().isPending() && it.copy().uuid() == null && it.isMissing();
@@ -440,8 +459,9 @@ final class SnapshotCatalog {
             && gone != null
             && !gone.equals(it.copy().uuid());
     if (it != null && another) {
-      // The snapshot already reads a newer collection of this name, and this drop removes its rows
-      // from the target too.
+      // The event drops an earlier collection of this name, but the snapshot already reads the
+      // newer one. The drop also removes the rows that the snapshot has delivered, so start it
+      // again.
       restart(it, it.copy().uuid(), event);
     } else if (followed.test(name)) {
       end(name, event, null);
@@ -449,9 +469,10 @@ final class SnapshotCatalog {
   }
 
   /**
-   * Whether to leave this event to {@link CatchUp}. If the target does not receive the event, the
-   * table keeps its rows, and still needs the changes that it missed while suspended. The replay
-   * delivers those, and requests a snapshot when it reaches this event.
+   * Whether to ignore this create, drop or rename event here, and leave it to {@link CatchUp}. True
+   * if the collection still lacks changes that it missed while suspended, and the settings withhold
+   * this kind of event from the target. The table then keeps its rows, and still needs those
+   * changes. {@code CatchUp} delivers them, and requests a snapshot when it reaches this event.
    */
   private boolean isLeftToCatchUp(Namespace name, Event event) {
     return progress.gap(name) != null

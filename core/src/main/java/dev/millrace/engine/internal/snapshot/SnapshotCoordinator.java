@@ -19,6 +19,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Drives the work that the delivering thread does between two replies of the stream: snapshots,
  * commit points, retries of dead letters and operators' requests. It also publishes their status.
+ *
+ * <p>A <em>commit point</em> reports a cluster time at which the target equals the source. A
+ * <em>listing</em> is a query for the collections that the source has. To <em>emit</em> a change is
+ * to put it into a batch for the target. An <em>announcement</em> is a marker for the target, such
+ * as the start of a snapshot.
  */
 public final class SnapshotCoordinator {
   private static final long UPDATE_VIEW_EVERY = TimeUnit.MILLISECONDS.toNanos(200);
@@ -68,7 +73,8 @@ public final class SnapshotCoordinator {
     retries =
         new DeadLetterRetries(
             context.sink(), (name, ids) -> requests.ask(new CopyRequest.Renew(name, ids)));
-    // The first snapshot row waits until the stream has passed the time of this start.
+    // Use short polls right away. The first snapshot row waits until the stream has passed the time
+    // of this start, and a poll reports a new position only when it ends.
     queue.hurry(progress.isActive());
     updateView(context.nanoClock().getAsLong());
   }

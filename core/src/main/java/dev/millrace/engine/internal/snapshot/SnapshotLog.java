@@ -16,7 +16,10 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs the size and the end of each snapshot, and what one start of a pipeline leaves out. */
+/**
+ * Logs the size and the end of each snapshot, and the collections that cannot be replicated. A
+ * <em>listing</em> is a query for the collections that the source has.
+ */
 public final class SnapshotLog {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLog.class);
 
@@ -110,7 +113,8 @@ public final class SnapshotLog {
     }
     List<CollectionSnapshot> begun = new ArrayList<>();
     for (CollectionSnapshot each : progress.pending()) {
-      // Until a listing has found the collection, it has neither a UUID nor a size.
+      // Log the start of a snapshot only once the collection has a UUID. Before that, no listing
+      // has found it, so its size is unknown.
       if (each.copy().uuid() != null && announced.add(each.namespace)) {
         begun.add(each);
       }

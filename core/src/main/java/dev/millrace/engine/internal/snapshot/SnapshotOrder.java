@@ -9,11 +9,12 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Orders snapshots by the target's foreign keys. A child is read after its parents, because its
- * rows need theirs. A parent is swept after its children, because their outdated rows refer to its
- * own.
+ * Orders snapshots by the target's foreign keys. A child table, which has the foreign key, gets its
+ * snapshot after its parents, because its rows refer to theirs. Stale rows are removed in the
+ * opposite order, because a child's stale rows may still refer to those of the parent.
  *
- * <p>No snapshot waits for one that cannot advance: rows that come too early become dead letters.
+ * <p>No snapshot waits for one that cannot advance. It proceeds instead, and rows whose parent row
+ * is missing become dead letters.
  */
 final class SnapshotOrder {
   private final SnapshotContext context;
@@ -26,7 +27,10 @@ final class SnapshotOrder {
     this.progress = context.progress();
   }
 
-  /** Reads the target's foreign keys again. Call it after a listing, which can begin snapshots. */
+  /**
+   * Reads the target's foreign keys again. Call it after the source's collections were listed,
+   * which can begin snapshots.
+   */
   void update(Set<Namespace> listed) {
     parents = progress.pending().size() > 1 ? context.sink().parents(listed) : Map.of();
     children.clear();

@@ -21,6 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mutable form of the snapshot progress that each checkpoint stores. It always matches what the
  * {@link Sequencer} has emitted.
+ *
+ * <p>To <em>emit</em> a change is to put it into a batch for the target. The <em>revision</em> is a
+ * counter that grows with each change of the progress. A <em>commit point</em> reports a cluster
+ * time at which the target equals the source.
  */
 final class SnapshotProgress {
   private final boolean active;

@@ -6,8 +6,16 @@ import dev.millrace.model.CopyState;
 
 /**
  * The rules that merge a snapshot into the stream, so that no row replaces a newer change or brings
- * back a deleted document. Tests override each rule to show that it is needed. E, F and Z are the
- * cluster times of {@link Watermarks}.
+ * back a deleted document. Tests override each rule to show that it is needed.
+ *
+ * <p>A <em>chunk</em> is the rows of one snapshot read. Its <em>window</em> tracks it from the
+ * request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for the
+ * target. A <em>listing</em> is a query for the collections that the source has. A <em>commit
+ * point</em> reports a cluster time at which the target equals the source.
+ *
+ * <p>The rules use three cluster times of {@link Watermarks}. E is the time of the newest emitted
+ * event. All events before F were emitted. Z is at or after everything that an earlier start of the
+ * pipeline can have delivered.
  *
  * <ol>
  *   <li>A window opens at a time L that is not before any emitted event ({@link #readFrom}). From
@@ -23,9 +31,10 @@ import dev.millrace.model.CopyState;
  * is emitted until the stream has repeated those events.
  *
  * <p>These rules use only the order of delivery, so they hold for logs as well as tables. Two cases
- * need more. A document that was deleted while the stream was not followed has no event; the sweep
- * removes its row by version. A table without versions receives its rows before F has passed H; it
- * can show older states, and has no commit point, until the stream has caught up.
+ * need more. A document that was deleted while the stream was not followed has no event; its row is
+ * removed at the end of the snapshot, because the row's version (the time of its last write) is
+ * older than the snapshot. A table whose rows have no such version receives its rows before F has
+ * passed H; it can show older states, and has no commit point, until the stream has caught up.
  */
 public class SnapshotRules {
   /**
@@ -58,7 +67,7 @@ public class SnapshotRules {
 
   /**
    * Whether the window belongs to the current snapshot. A drop, a rename or a new snapshot changes
-   * the generation, and a new collection has another UUID.
+   * the generation (the id of the snapshot), and a new collection has another UUID.
    */
   boolean isCurrent(ChunkWindow window, CollectionCopy copy) {
     return copy.isPending()

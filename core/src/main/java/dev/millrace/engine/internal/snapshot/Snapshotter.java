@@ -28,6 +28,10 @@ import org.slf4j.LoggerFactory;
  * Takes snapshots while the stream continues. It requests listings and chunks, records the events
  * that supersede rows, and decides by the {@link SnapshotRules} when the {@link Sequencer} may emit
  * a chunk.
+ *
+ * <p>A <em>listing</em> is a query for the collections that the source has. A <em>chunk</em> is the
+ * rows of one snapshot read. Its <em>window</em> tracks it from the request until its rows are
+ * emitted. To <em>emit</em> a change is to put it into a batch for the target.
  */
 final class Snapshotter {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
@@ -221,7 +225,8 @@ final class Snapshotter {
   }
 
   /**
-   * Completes a snapshot. If it replaces older rows, it is complete once its sweep is in a batch.
+   * Completes a snapshot. If it replaces older rows, it is complete only once the marker that makes
+   * the target remove the stale rows is in a batch.
    */
   private void finish(CollectionSnapshot collection) {
     CollectionCopy copy = collection.copy();

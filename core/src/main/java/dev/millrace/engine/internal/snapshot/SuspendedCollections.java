@@ -23,8 +23,13 @@ import org.slf4j.LoggerFactory;
  * attempt tests whether the table accepts writes again. The pause before it doubles with every
  * rejection.
  *
- * <p>The target's report describes acknowledged batches only. So it is ignored for a collection
- * whose snapshot began or ended in a later batch.
+ * <p>The target's report, its list of suspended collections, describes acknowledged batches only.
+ * So it is ignored for a collection whose snapshot began or ended in a later batch.
+ *
+ * <p>The <em>revision</em> is a counter in each checkpoint, which grows with each change of the
+ * snapshot progress. A <em>sweep</em> ends a snapshot, and removes the rows that are older than the
+ * snapshot's start. A <em>commit point</em> reports a cluster time at which the target equals the
+ * source.
  */
 final class SuspendedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedCollections.class);
@@ -65,7 +70,8 @@ final class SuspendedCollections {
    * The repair has not begun.
    *
    * @param until the end of the pause, in nanoseconds
-   * @param behind the cluster time of the table's newest possible row, which the sweep must reach
+   * @param behind the cluster time of the table's newest possible row. A snapshot must begin after
+   *     it, or its sweep could leave stale rows
    */
   private record Waiting(long pause, long until, long behind) implements State {}
 
@@ -104,7 +110,10 @@ final class SuspendedCollections {
     progress.acknowledged(copyRevision);
   }
 
-  /** Releases the repairs whose pause is over. Call it only between changes. */
+  /**
+   * Records new suspensions, and lets the repairs begin whose pause is over. Call it only between
+   * changes.
+   */
   void advance(SnapshotCatalog catalog, DurableState durable) {
     if (newlyReported.isEmpty() && states.isEmpty()) {
       starting = false;
@@ -173,8 +182,9 @@ final class SuspendedCollections {
   private State after(Namespace name, State state, long now, DurableState durable) {
     boolean isLeftOut = reported.containsKey(name) || !isReportCurrent(name);
     return switch (state) {
-      // The checkpoint must have stored where to catch up from, because the target deletes its own
-      // record when the suspension ends.
+      // End the suspension only after a stored checkpoint has the position to catch up from. The
+      // target deletes its bookmark when the suspension ends, so a crash would otherwise lose that
+      // position.
       case Waiting waiting when progress.gap(name) != null ->
           isOver(waiting, now) && durable.copy().revision() >= gapRevision
               ? resume(waiting)
