@@ -130,8 +130,9 @@ public final class CellReader {
         return;
       }
       if (isObject && node.isFlattened) {
-        // Skip an object without values. It leaves no trace in the row, so a column that is added
-        // later could not restore it.
+        // Add a cell for the whole object only if one of its fields got a cell. Otherwise the
+        // object leaves no trace in the row's columns, so a column for it that is added later could
+        // not be filled with the same value.
         if (hasOptionalCells && cells.size() > before) {
           cells.add(new Cell(node.path, ColumnType.JSON, new FlattenedObject(bson, value, end)));
         }

@@ -77,7 +77,10 @@ public record ColumnOptions(
     return new ColumnOptions(chosen, plainJson, rules, other);
   }
 
-  /** Reads {@link #SETTINGS}, and whether {@link TableOptions#JSON} is set. */
+  /**
+   * Reads {@link #SETTINGS}. Documents are stored as plain JSON unless {@link TableOptions#JSON} is
+   * set.
+   */
   public static ColumnOptions in(Settings settings) {
     return read(settings, true);
   }

@@ -17,7 +17,8 @@ import java.util.function.Function;
  * The {@link FieldRules} of all collections.
  *
  * @param usual the rules of collections that no name in {@code named} matches
- * @param named rules by names and patterns of collections, with or without their database
+ * @param named the rules for particular collections. Each key is a collection's name or a pattern,
+ *     with or without the database.
  * @param retyped types from the command line, by collection and field path
  */
 public record ColumnRules(

@@ -44,11 +44,12 @@ public record DataMark(String place, long written) {
   }
 
   /**
-   * Returns the checkpoint to resume from. The target's own wins if it supersedes the stored one,
-   * or if the data is older than the stored one, as after a restore or on a lagging standby. A
-   * stored checkpoint without a mark, set by a user or a first start, is not checked against the
-   * data.
+   * Chooses the checkpoint to resume from. That is {@code own} if it supersedes {@code stored}, or
+   * if its mark counts fewer transactions, as after a restore or on a lagging standby. The marks
+   * are not compared if {@code stored} has none, because a user or a first start has set it.
    *
+   * @param own the checkpoint that the target keeps with its rows
+   * @param stored the checkpoint from the pipeline's checkpoint store
    * @param sink the target's name, for messages
    * @throws MillraceException {@code PositionLost} if the stored checkpoint belongs to other data
    */

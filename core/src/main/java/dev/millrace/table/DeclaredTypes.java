@@ -44,7 +44,10 @@ public interface DeclaredTypes extends AutoCloseable {
     return true;
   }
 
-  /** Whether deletes or drops are left out, so that a target keeps rows without documents. */
+  /**
+   * Whether the pipeline does not replicate deletes or drops, so that the target keeps rows whose
+   * documents no longer exist.
+   */
   default boolean omitsDeletes() {
     return false;
   }

@@ -8,9 +8,9 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Counts values that documents have and columns lack, by collection and field. The result is fit
- * for any output: it has a limited number of fields, and none whose name looks like data.
- * Thread-safe.
+ * Counts values that are in a document but not in its column, because the column cannot hold them,
+ * by collection and field. The result is safe to print or export: it has a limited number of
+ * fields, and none whose name looks like data. Thread-safe.
  */
 public final class MissingValues {
   /** Replaces a field name that looks like data, and stands for all fields beyond the limit. */
@@ -79,7 +79,10 @@ public final class MissingValues {
     return Collections.unmodifiableMap(new TreeMap<>(counts.getOrDefault(namespace, Map.of())));
   }
 
-  /** Returns a path as outputs may show it: the keys of a map can be private data. */
+  /**
+   * Returns a field's path for display, with names that look like data replaced. In an object that
+   * is used as a map, the field names can be private data.
+   */
   public static String shown(String field) {
     if (field.equals(FieldRules.ID_AS_TEXT)) {
       return FieldRules.ID;

@@ -30,7 +30,7 @@ public final class NameWarnings {
   /**
    * Warns of existing tables that keep their old names. Returns nothing for an empty map.
    *
-   * @param names the configured names of tables, by their present ones
+   * @param names maps each table's present name to the name that the settings would give it
    * @param remedy a sentence without its full stop, such as {@link #UPGRADE}
    */
   public static Optional<Finding> tablesKept(Map<String, String> names, String remedy) {
@@ -40,7 +40,8 @@ public final class NameWarnings {
   /**
    * Warns of existing columns that keep their old names. Returns nothing for an empty map.
    *
-   * @param names the configured names of columns and child tables, by their present ones
+   * @param names maps the present name of each column or child table to the name that the settings
+   *     would give it
    */
   public static Optional<Finding> columnsKept(String table, Map<String, String> names) {
     return kept("the fields of table " + table, "`snake_case`, `rename` or `key`", names, UPGRADE);
@@ -68,7 +69,7 @@ public final class NameWarnings {
   /**
    * Warns once of each table whose name is also configured for a collection of another database.
    *
-   * @param configured the name that a collection's table gets if it is free
+   * @param configured the name that a collection's table gets if no other collection has that name
    * @param remedy as for {@link #tablesKept}
    */
   public static List<Finding> shared(

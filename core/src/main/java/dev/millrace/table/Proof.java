@@ -18,27 +18,30 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * The stored result of comparing one collection. After the mark, each document and each row was
- * seen equal to its counterpart, except the open ones. So the others are still equal, unless one of
- * the two sides has changed them since the mark.
+ * The stored result of comparing one collection with its table, which lets the next comparison skip
+ * unchanged documents. At some time after {@code mark}, each document and each row was seen equal
+ * to its counterpart, except those in {@code open}. So they are still equal, unless the source or
+ * the target has changed them since the mark.
  *
+ * @param mark a moment before the comparison read its first document
  * @param scope the settings that select and alter documents, as in a checkpoint
  * @param open the {@code _id}s that were not seen equal
- * @param complete false if not all of them are listed. It then proves nothing, but still replaces
- *     older proofs
+ * @param complete false if {@code open} lacks some of those ids. The proof then allows no document
+ *     to be skipped, but still replaces older proofs.
  */
 public record Proof(Mark mark, String scope, List<BsonValue> open, boolean complete) {
   /**
-   * The size limit of the open ids, enough for about 20,000 ObjectIds. The audit stores them after
-   * each turn.
+   * The size limit of the ids in {@code open}, enough for about 20,000 ObjectIds. The audit (the
+   * background comparison) stores them repeatedly as it advances.
    */
   private static final int MOST_OPEN_BYTES = 400_000;
 
   /**
-   * A moment in the histories of both sides.
+   * A moment in the change histories of source and target, from which later changes can be listed.
    *
    * @param sourceTime a comparison must read documents as of this cluster time or later
-   * @param facts only {@link Proofs} reads them; never modified
+   * @param facts further data about that moment, which only the target's {@link Proofs} interprets;
+   *     never modified
    */
   public record Mark(long sourceTime, BsonDocument facts) {}
 

@@ -6,11 +6,13 @@ import java.util.Set;
 import org.bson.BsonValue;
 
 /**
- * Stores {@link Proof}s, and finds what has changed since, in the source and in the target.
- * Collections have the source's names. Not thread-safe.
+ * Stores the results of comparisons ({@link Proof}s), and finds the documents that have changed
+ * since, in the source or in the target. Collections are identified by their names in the source.
+ * Not thread-safe.
  *
  * <p>A method throws {@link dev.millrace.model.MillraceException} if a server does not answer. If a
- * server refuses to show its history, the collection is in doubt instead.
+ * server refuses to show its history of changes, the method reports the collection to {@code
+ * Doubts} instead, so that it is compared completely.
  */
 public interface Proofs {
   /** Receives the collections that must be compared completely. */
@@ -35,14 +37,16 @@ public interface Proofs {
   void save(Map<Namespace, Proof> proofs);
 
   /**
-   * Marks the present: after every acknowledged write, and before every write that a later read may
-   * miss. Each collection gets a mark or a doubt.
+   * Returns a mark of the present moment for each collection: after every acknowledged write, and
+   * before every write that a later read may miss. A collection that gets no mark is reported to
+   * {@code doubts}.
    */
   Map<Namespace, Proof.Mark> mark(Set<Namespace> collections, Doubts doubts);
 
   /**
-   * Reports, for each collection of {@code from}, all documents that either side has changed
-   * between its two marks, or a doubt.
+   * Reports, for each collection of {@code from}, all documents that source or target has changed
+   * between its marks in {@code from} and {@code to}. If they cannot be listed, it reports the
+   * collection to {@code doubts}.
    *
    * @param to the result of one call of {@link #mark}
    */

@@ -16,7 +16,10 @@ public final class RowBatches {
   /** Driver, view and comparison together hold about this many copies of a row. */
   private static final int COPIES = 5;
 
-  /** The limit for all views of the process. With their copies, rows take an eighth of the heap. */
+  /**
+   * The total size of the rows that all threads of the process may read at once. With their copies,
+   * these rows use an eighth of the heap.
+   */
   private static final int MEBIBYTES_AT_ONCE =
       Math.clamp((Runtime.getRuntime().maxMemory() >> 20) / (8 * COPIES), 4, 1 << 20);
 
@@ -30,7 +33,10 @@ public final class RowBatches {
     void read(List<String> keys) throws E;
   }
 
-  /** Reads the batches {@link #of} these rows. Waits while other threads hold large rows. */
+  /**
+   * Divides the keys into batches with {@link #of}, and passes each batch to the reader. Waits if a
+   * batch and those of other threads would together exceed {@code MEBIBYTES_AT_ONCE}.
+   */
   public static <E extends Exception> void read(
       String table, Map<String, Long> bytes, Reader<E> reader) throws E {
     for (List<String> batch : of(table, bytes)) {

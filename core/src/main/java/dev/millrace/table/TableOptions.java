@@ -114,7 +114,8 @@ public record TableOptions(
    * Returns the settings whose change does not affect existing rows, followed by the target's own.
    */
   public List<LastingSetting> lastingSettings(LastingSetting... own) {
-    // The default format depends on whether the pipeline began with columns.
+    // If sink.json is not set, record "default" instead of a format, because the actual format
+    // depends on whether the pipeline began with typed columns.
     return Stream.concat(
             Stream.of(
                 LastingSetting.ofDocuments("sink.json", columns.plainJson() ? "default" : json),
@@ -131,7 +132,10 @@ public record TableOptions(
     };
   }
 
-  /** Whether the settings of the target or of its source keep rows without documents. */
+  /**
+   * Whether rows can stay although their documents no longer exist, because {@code keepOnDrop} is
+   * set or the pipeline does not replicate deletes or drops.
+   */
   public boolean keepsRows() {
     return keepOnDrop || columns.declared().omitsDeletes();
   }

@@ -135,8 +135,9 @@ public final class TableParcel extends CountingParcel {
               new TableStep.Sweep(
                   swept.namespace(), copyVersion(swept.generation().since()), swept.keepsRows()));
       case Change.Committed committed -> {
-        // Later rows may still join the step before this commit point, because the whole batch
-        // becomes visible at once.
+        // A commit point records when the tables are consistent with the source. Unlike other
+        // steps, it does not end the current step of rows. Later rows may thus be written before
+        // it, which is harmless because the whole batch becomes visible at once.
         steps.add(new TableStep.Commit(committed.point()));
         yield TableStep.ROW_BYTES;
       }

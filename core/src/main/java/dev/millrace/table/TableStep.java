@@ -18,8 +18,8 @@ public sealed interface TableStep {
    * The row changes up to the next step about a whole table. Only the last state of each document
    * is kept, because readers cannot see the middle of a transaction.
    *
-   * @param renewed the keys of refreshed documents, whose existing rows are removed before the
-   *     write
+   * @param renewed the keys of documents that were read again from the source (refreshed), whose
+   *     existing rows are removed before the write
    * @param softDeletes whether a deleted document's row stays. If so, a delete keeps the document's
    *     last state from the same batch.
    * @param retried keys whose only change here is the automatic retry of a dead letter
@@ -80,7 +80,8 @@ public sealed interface TableStep {
 
     /**
      * Stops treating the key as a mere retry, because the document has another change. Its dead
-     * letter needs that change's version, or a sweep would remove it.
+     * letter needs that change's version, or the {@code Sweep} at the end of a snapshot would
+     * remove it as outdated.
      */
     private void changedAgain(Namespace namespace, String key) {
       Set<String> keys = retried.get(namespace);
@@ -133,7 +134,7 @@ public sealed interface TableStep {
    * A new snapshot of a collection begins.
    *
    * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
-   *     rows without documents
+   *     rows whose documents no longer exist
    */
   record Reset(Namespace namespace, String version, boolean keepsRows) implements TableStep {
     public Reset(Namespace namespace, String version) {
@@ -146,7 +147,7 @@ public sealed interface TableStep {
    * are removed.
    *
    * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
-   *     rows without documents
+   *     rows whose documents no longer exist
    */
   record Sweep(Namespace namespace, String version, boolean keepsRows) implements TableStep {
     public Sweep(Namespace namespace, String version) {

@@ -158,7 +158,8 @@ public interface TableView extends AutoCloseable {
    * Opens a further view of the same target, so that a comparison reads several ranges of rows at
    * once. Any thread may call this, also while this view is in use.
    *
-   * @return empty if the ranges should take turns with this view, as with an index of all rows
+   * @return empty if all ranges should be read through this view, one at a time, for example
+   *     because a view holds an index of all rows
    */
   default Optional<TableView> another() {
     return Optional.empty();

@@ -20,7 +20,13 @@ public final class Utf8Text {
     return new Utf8Text(utf8);
   }
 
-  /** Copies the BSON string from {@code offset} up to {@code end}. Invalid UTF-8 becomes U+FFFD. */
+  /**
+   * Copies the text of a BSON string, without its length prefix and its final NUL. Invalid UTF-8
+   * becomes U+FFFD.
+   *
+   * @param offset the index of the four-byte length prefix
+   * @param end the index after the final NUL
+   */
   static Utf8Text ofBson(byte[] bson, int offset, int end) {
     byte[] copy = Arrays.copyOfRange(bson, offset + 4, end - 1);
     return new Utf8Text(

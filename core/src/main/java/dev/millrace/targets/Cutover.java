@@ -28,7 +28,8 @@ public interface Cutover extends AutoCloseable {
    * @param names lists the followed names, including views and time series
    * @param includes whether the pipeline would follow a collection of this name
    * @param hiding hides the private fields of a document that the target reads by itself
-   * @param patterns the configured names, with the edits of operators
+   * @param patterns the configured collection names and patterns, as changed by {@code millrace
+   *     collections add} and {@code remove}
    */
   record Followed(
       Supplier<Set<Namespace>> names,
@@ -111,7 +112,10 @@ public interface Cutover extends AutoCloseable {
   /** Reads the stored stage. */
   Stage stage();
 
-  /** Compares the definitions of source and target, and changes nothing. */
+  /**
+   * Compares the definitions (such as indexes and collection options) of source and target, and
+   * changes nothing.
+   */
   Review review();
 
   /**
@@ -160,13 +164,14 @@ public interface Cutover extends AutoCloseable {
 
   /**
    * Returns the target's collections that await a drop, a rename or the deletes after a snapshot.
-   * The stored position already covers these steps, so read it first.
+   * The stored position already covers these steps, so it does not show that they are done. Read
+   * the position before this call, or a step that is added in between would be missed.
    */
   List<Namespace> unfinished();
 
   /**
-   * Counts the documents in followed collections that have no change stream. Two equal results of
-   * the same cut-over mean that no documents were added in between.
+   * Counts the documents in followed collections that have no change stream. Equal results of two
+   * calls on this object mean that no documents were added in between.
    */
   Map<Namespace, Long> countUnstreamed();
 
@@ -190,12 +195,15 @@ public interface Cutover extends AutoCloseable {
   /** Makes the target reject all writes of the pipeline, those of later starts too. */
   void end(Checkpoint last);
 
-  /** Returns the collections without a change stream that differ from their copies. */
+  /**
+   * Returns the collections without a change stream that now differ from the copies that {@code
+   * prepare} made of them.
+   */
   Set<Namespace> changedSincePrepared();
 
   /**
-   * Enables the definitions that were held back during replication, and then compares those of both
-   * sides.
+   * Enables the definitions that the target did not apply during replication, such as the expiry of
+   * TTL indexes. Then compares the definitions of source and target.
    *
    * @param progress receives a line before each step
    * @return the problems

@@ -28,8 +28,8 @@ public interface TargetDefaults {
   }
 
   /**
-   * The collection names and patterns in each setting. {@code millrace check} reports those that
-   * match nothing.
+   * For each setting of the target that refers to collections, the names and patterns in its value.
+   * {@code millrace check} reports those that match no collection.
    */
   default Map<String, Set<String>> namedCollections() {
     return Map.of();
@@ -52,11 +52,12 @@ public interface TargetDefaults {
 
   /**
    * Finds data that the pipeline did not write, and would replace or delete. Changes nothing. By
-   * default, a warning of {@link #existingRows} counts for each collection that is not recorded.
+   * default, if {@link #existingRows} returns a warning, every collection that is not in {@code
+   * recorded} is assumed to have such data.
    *
-   * @param collections those that the pipeline is about to write
-   * @param recorded those that its checkpoint lists as its own
-   * @return for each collection with such data, its place: {@code table users}
+   * @param collections the collections that the pipeline is about to write
+   * @param recorded the collections that the pipeline's checkpoint already lists
+   * @return for each collection with such data, where the data is, such as {@code table users}
    */
   default Map<Namespace, String> foreignRows(
       String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
@@ -159,7 +160,10 @@ public interface TargetDefaults {
     return types.isEmpty() ? upgrade(pipeline) : Optional.empty();
   }
 
-  /** Whether rows stay when their collection is dropped, as its sink reports too. */
+  /**
+   * Whether rows stay when their collection is dropped. The target's sink must give the same
+   * answer.
+   */
   default boolean keepsDropped() {
     return false;
   }

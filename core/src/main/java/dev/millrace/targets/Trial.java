@@ -50,7 +50,8 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
         again = false;
       } catch (MillraceException e) {
         faults.add(Finding.fault(e.failure()));
-        // If only one document failed, the others may reveal further problems.
+        // Continue with the remaining documents, which may reveal further problems. Stop if the
+        // error came before any document was tried.
         again = left.size() < before && !left.isEmpty();
       }
     }

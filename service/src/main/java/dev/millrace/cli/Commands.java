@@ -72,7 +72,8 @@ final class Commands {
           new Entry(Subject.HELP, "help", HelpCommand::new),
           new Entry(Subject.HELP, "completion", CompletionCommand::new),
           new Entry(Subject.HELP, "schema", SchemaCommand::new),
-          // Method references would load these classes, and parts of the lab, at every start.
+          // Use lambdas: method references would load these classes, and parts of the module that
+          // starts test servers, at every start.
           new Entry(Subject.TRY, "demo", console -> DemoCommand.line(console)),
           new Entry(Subject.TRY, "db-workload", console -> new DbWorkloadCommand(console)),
           new Entry(Subject.TRY, "conformance", console -> new ConformanceCommand(console)));
@@ -103,7 +104,10 @@ final class Commands {
         .toList();
   }
 
-  /** A command that is not built in comes from a target, and runs a pipeline. */
+  /**
+   * Returns the help heading of a command. A command that is not built in comes from a target and
+   * runs a pipeline, so it is listed under {@code REPLICATE}.
+   */
   static Subject subjectOf(String name) {
     return BUILT_IN.stream()
         .filter(entry -> entry.name().equals(name))

@@ -255,7 +255,8 @@ final class TapCommand implements Callable<Integer> {
         input.streams().stream()
             .map(TapStream::namespace)
             .filter(name -> !existing.contains(name.toString()))
-            // The listing omits views, so try to read the name before reporting it as missing.
+            // The list of collections omits views, so try to read from the name before reporting it
+            // as missing.
             .filter(name -> tables.greatestId(name).isEmpty())
             .map(Namespace::toString)
             .toList();
@@ -285,7 +286,8 @@ final class TapCommand implements Callable<Integer> {
       return ExitCode.OK;
     } catch (MillraceException e) {
       if (e.failure().code().equals("MR-STDOUT-CLOSED")) {
-        // The program that closed the pipe reports the cause.
+        // Log no error: the program that reads stdout has closed the pipe, and reports the cause
+        // itself.
         LOG.info("{}", e.getMessage());
         return ExitCode.FAILED;
       }

@@ -35,8 +35,9 @@ record AccessRoutes(ControlOptions control) {
     String challenge = context.queryParam("challenge");
     InetAddress own = InetAddress.getByName(context.req().getLocalAddr());
     InetAddress peer = InetAddress.getByName(context.req().getRemoteAddr());
-    // The proof shows a command that this process wrote the token file, so that it may send the
-    // token. Only local callers get it: another machine may share the folder, but must not send the
+    // Answer the caller's challenge with a value derived from the token. It proves to a CLI command
+    // that this process wrote the token file, so the command can safely send the token here. Only
+    // local callers get the proof: another machine may share the folder, but must not send the
     // token over the network.
     if (challenge != null && (peer.isLoopbackAddress() || peer.equals(own))) {
       InetSocketAddress called = new InetSocketAddress(own, context.req().getLocalPort());

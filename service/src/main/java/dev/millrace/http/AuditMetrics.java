@@ -9,7 +9,10 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.function.ToDoubleFunction;
 
-/** The metrics of audits. A pipeline without an audit has none of them. */
+/**
+ * The metrics of audits, which compare source and target in the background. A pipeline without an
+ * audit has none of them.
+ */
 final class AuditMetrics {
   private final MeterRegistry registry;
   private final PipelineHandle pipeline;

@@ -104,7 +104,8 @@ record AuditWording(AuditView audit, Instant now) {
     if (pass.isEmpty() || total <= 0) {
       return "";
     }
-    // A pass reads each document, and then the key of each row.
+    // One pass of the audit reads each document, and then the key of each row. So it is complete
+    // after about twice as many reads as there are documents.
     long read = pass.get().tally().documents() + pass.get().tally().rows();
     return " (%d %% compared)".formatted(Math.min(99, 100 * read / (2 * total)));
   }

@@ -14,8 +14,10 @@ import dev.millrace.model.Namespace;
  */
 public record EarlyRows(Checkpoint stored, Checkpoint next) {
   /**
-   * Whether the batch only continues a stored snapshot of the collection. Then there is no commit
-   * point, and a start after a crash knows that the table may have rows.
+   * Whether the batch continues an unfinished snapshot of the collection that the stored checkpoint
+   * already records. If so, the target does not currently claim to be consistent with the source,
+   * so early rows cannot break that claim. Also, a start after a crash knows that the table may
+   * have rows.
    */
   public boolean continuesSnapshot(Namespace collection) {
     CollectionCopy before = stored.copy().collections().get(collection);

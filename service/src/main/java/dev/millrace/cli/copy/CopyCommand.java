@@ -175,7 +175,8 @@ public final class CopyCommand implements Callable<Integer> {
     try {
       Runtime.getRuntime().removeShutdownHook(hook);
     } catch (IllegalStateException shuttingDown) {
-      // The hook is running, and the signal decides the exit code.
+      // The JVM is already shutting down after a signal, so the hook cannot be removed. The signal
+      // decides the exit code.
     }
   }
 }

@@ -57,7 +57,8 @@ final class CopySteps {
               + ": an earlier copy had other settings. To take the new snapshot with this command, add --overwrite");
     }
     if (!needSnapshot.isEmpty()) {
-      // A first snapshot can leave rows that are not in the source. A repeated one deletes them.
+      // Request a new snapshot explicitly. Unlike a collection's first snapshot, it also deletes
+      // existing rows whose documents are not in the source.
       List<String> names = needSnapshot.stream().map(Namespace::toString).toList();
       watch.ask(() -> pipeline.request(new CopyRequest.Again(names)));
     }

@@ -96,7 +96,8 @@ final class CopyWatch implements AutoCloseable {
     while (true) {
       pause();
       if (isSettled(pipeline.copy())) {
-        // The last batch can suspend a table, or ask for another snapshot.
+        // Wait for the pending changes and check again, because delivering them can suspend a table
+        // or require another snapshot.
         CopyView view = ask(() -> pipeline.catchUp().thenApply(done -> pipeline.copy()));
         if (isSettled(view)) {
           return view;

@@ -151,7 +151,8 @@ final class PipelineArguments {
    * conversion must never change.
    */
   private static String pipelineName(String wanted) {
-    // MongoDB allows no two databases whose names differ only in case.
+    // Lower case causes no collisions, because MongoDB allows no two databases whose names differ
+    // only in case.
     String lower = wanted.toLowerCase(Locale.ROOT);
     String legal = lower.replaceAll("[^a-z0-9_-]", "_");
     return legal.equals(lower) ? legal : legal + "-" + hash(lower);

@@ -105,7 +105,8 @@ public final class CutoverCommand implements Callable<Integer> {
         .ifPresent(why -> {
           throw CommandFailure.usage(why);
         });
-    // With these settings, the comparison would accept documents that the source no longer has.
+    // Refuse a pipeline that keeps deleted or dropped documents in the target. The comparison would
+    // accept them, although the source no longer has them.
     KeptRows kept = pipeline.keptRows();
     if (kept.any()) {
       throw CommandFailure.usage(

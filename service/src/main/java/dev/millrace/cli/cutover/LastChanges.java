@@ -125,7 +125,8 @@ final class LastChanges implements AutoCloseable {
   private Optional<String> lag(Checkpoint checkpoint) {
     Supervisor running = localPipeline;
     switch (running == null ? null : running.state()) {
-      // An instance that this command cannot reach has taken the pipeline back.
+      // An instance that this command cannot reach has taken over the pipeline. That is no error,
+      // because that instance now delivers the changes.
       case PipelineState.Stopped(Failure.Fenced fenced) -> {}
       case PipelineState.Stopped(Failure failure) -> throw new MillraceException(failure, null);
       case PipelineState.Retrying retrying -> {

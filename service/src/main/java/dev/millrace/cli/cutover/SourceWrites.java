@@ -26,7 +26,10 @@ import java.util.function.Predicate;
  * transaction that stays open counts as a write.
  */
 final class SourceWrites {
-  /** Each search ends with one empty poll while the applications are stopped, so keep it short. */
+  /**
+   * How long one poll of the change stream waits. It is short, because each search for writes ends
+   * with an empty poll, which adds to the downtime of the applications.
+   */
   private static final long POLL_MILLIS = 20;
 
   private static final Duration TRANSACTION_POLL = Duration.ofMillis(100);
@@ -97,8 +100,9 @@ final class SourceWrites {
    */
   Result after(Cutover.Completion completion) {
     Checkpoint from = completion.last();
-    // Accept every delete in a collection with a TTL. Applications now change the target, so it no
-    // longer shows whether the document had expired.
+    // Treat every delete in a collection with a TTL as an expiry, not as a write. Applications now
+    // change the target, so its copy of a document no longer shows whether the document had
+    // expired.
     Predicate<Change.Streamed> harmless =
         it -> it instanceof Change.Delete && completion.expires().test(it.namespace());
     try (Source source = opener.open(Optional.of(from), new StartFrom.Now(), from.copy().edits())) {

@@ -109,7 +109,8 @@ final class LoginRotation implements AutoCloseable {
     if (pipeline.answers(old, server)) {
       return false;
     }
-    // Try the old login again: some probes do not log in, and the server may just have recovered.
+    // Try the old login once more. Its first failure may have been an outage that has just ended.
+    // Success with the new login alone proves nothing, because some connection tests do not log in.
     return pipeline.answers(next, server) && !pipeline.answers(old, server);
   }
 
@@ -145,7 +146,7 @@ final class LoginRotation implements AutoCloseable {
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException e) {
-        // The pipeline reports what is wrong with its servers.
+        // Log only at debug level, because the pipeline itself reports problems with its servers.
         LOG.debug("pipeline {}: trying its logins", pipeline.inUse().name(), e);
       }
     }

@@ -40,8 +40,8 @@ final class Pipelines implements Reloader.PipelineControl {
   private static final long FIRST_WRITE_SECONDS = 2;
 
   /**
-   * How often a restart may extend its wait for the pipeline's first write. The total must stay
-   * below the timeout of the HTTP request that asked for the restart.
+   * How many times a restart may extend its wait for the pipeline's first write. The total must
+   * stay below the timeout of the HTTP request that asked for the restart.
    */
   private static final int FIRST_WRITE_WAITS = 12;
 

@@ -147,8 +147,9 @@ public final class RunningProgram implements AutoCloseable {
       return Optional.empty();
     }
     GeneratedToken token = GeneratedToken.of(state, listener.address());
-    // With port 0, the next start has another port and would not replace the token file. So the
-    // file is then written only on request.
+    // Write the token file now, unless the port is 0 (any free port). The next start would then
+    // have another port and leave this file behind, so it is written only when a client asks for
+    // it.
     if (http.port() != 0) {
       token
           .file()

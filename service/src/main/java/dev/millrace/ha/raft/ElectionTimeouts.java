@@ -43,7 +43,10 @@ final class ElectionTimeouts {
     return factor;
   }
 
-  /** The minimum timeout: after a message of the leader, no other gets a vote for this long. */
+  /**
+   * The minimum timeout: after a message from the leader, an instance votes for no other candidate
+   * for this long.
+   */
   Duration shortest() {
     return SHORTEST.multipliedBy(factor);
   }

@@ -22,8 +22,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Elects a leader among several instances with Raft. The instances find each other in the
- * checkpoint database. Members read it once a second. After registering, they write to it only
- * while an instance is waiting to join, or to form a new group.
+ * checkpoint database. Members read the list of registered instances there (the roster) once a
+ * second. After registering, they write to it only while an instance is waiting to join, or to form
+ * a new group.
  */
 public final class RaftLeadership implements Leadership {
   private static final Logger LOG = LoggerFactory.getLogger(RaftLeadership.class);
@@ -158,7 +159,10 @@ public final class RaftLeadership implements Leadership {
     return true;
   }
 
-  /** Notes a temporary error. The leader keeps its role while the database is unavailable. */
+  /**
+   * Records that the database is unavailable, and warns once per outage. The leader keeps its role
+   * while the database is unavailable.
+   */
   private void postpone(Exception e) {
     steadySince = null;
     if (!isStoreUnavailable) {

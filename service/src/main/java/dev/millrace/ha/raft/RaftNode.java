@@ -100,8 +100,8 @@ final class RaftNode implements AutoCloseable {
     GRPC_LOGGER.setLevel(java.util.logging.Level.SEVERE);
     // Newer JDKs print a warning if Netty uses sun.misc.Unsafe.
     System.setProperty("org.apache.ratis.thirdparty.io.netty.noUnsafe", "true");
-    // Otherwise Ratis exits the process if it cannot listen, or if any thread has an uncaught
-    // exception.
+    // Keep Ratis from exiting the process if it cannot listen, or if any thread has an uncaught
+    // exception. Ratis installs its own handler for those, so restore the previous one.
     Thread.UncaughtExceptionHandler before = Thread.getDefaultUncaughtExceptionHandler();
     ExitUtils.disableSystemExit();
     Thread.setDefaultUncaughtExceptionHandler(before);
@@ -127,7 +127,8 @@ final class RaftNode implements AutoCloseable {
   private int leaderless;
 
   /**
-   * The number of consecutive checks that found no working leader although the Raft log is in use.
+   * The number of consecutive checks that found either no leader although the Raft log has entries,
+   * or a leader from whose term this instance has applied no entry.
    */
   private int stalled;
 
@@ -223,11 +224,13 @@ final class RaftNode implements AutoCloseable {
     RaftProperties properties = new RaftProperties();
     RaftServerConfigKeys.Read.setOption(properties, RaftServerConfigKeys.Read.Option.LINEARIZABLE);
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
-    // Ratis shuts down permanently after a longer JVM pause. A sleeping laptop exceeds the default.
+    // Ratis shuts down permanently after a JVM pause that exceeds this threshold. Make it
+    // practically infinite, because a sleeping laptop exceeds the default.
     RaftServerConfigKeys.setCloseThreshold(properties, of(Duration.ofDays(3_650)));
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(STEP_DOWN_WAIT));
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRY_POLICY);
-    // If appends are chained, one failure fails all later ones, until the server restarts.
+    // Do not let Ratis chain each log append to the previous one. One failure would then fail all
+    // later appends, until the server restarts.
     RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
     // Do not store the commit index. A restarted candidate that knew of commits would ignore the
     // votes of instances whose log is empty.

@@ -35,18 +35,22 @@ final class SecondaryReads implements DocumentReads {
 
   /**
    * The time limit for a command that has none. It expires before the client's timeout, whose error
-   * would not show the cause.
+   * would not show that the secondary is behind.
    */
   private static final long COMMAND_MILLIS = 25_000;
 
-  /** One wait for a member. mongos needs 15 s to report that a shard has no matching member. */
+  /**
+   * The time limit of one request that waits for a secondary to catch up. The limit through mongos
+   * is longer, because mongos needs 15 s to report that no member of a shard matches the read
+   * preference.
+   */
   private static final long WAIT_MILLIS = 5_000;
 
   private static final long WAIT_THROUGH_MONGOS_MILLIS = 20_000;
 
   /**
-   * The limit of all waits for a member. It slightly exceeds the lag at which a member no longer
-   * matches.
+   * The total time to wait for a secondary to catch up. It slightly exceeds the lag at which the
+   * read preference stops selecting that secondary.
    */
   private static final long ALL_WAITS_MILLIS =
       TimeUnit.SECONDS.toMillis(SecondaryMembers.MAX_SECONDS_BEHIND + 10);
@@ -62,8 +66,9 @@ final class SecondaryReads implements DocumentReads {
   private final boolean ofStream;
 
   /**
-   * The earliest time for reads that name no exact time. It starts at the primary's time of the
-   * first read.
+   * A read without {@code atClusterTime} must see the data of this cluster time or later. It is set
+   * to the primary's time at the first such read, and each read advances it, so that no read sees
+   * older data than an earlier one.
    */
   private final AtomicLong floor = new AtomicLong(ClusterTime.NONE);
 
@@ -76,7 +81,8 @@ final class SecondaryReads implements DocumentReads {
   private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
   /**
-   * @param ofStream whether the times of reads are those of events, which a secondary has sent
+   * @param ofStream true if the reads look up documents for change events, false for snapshots. A
+   *     secondary has sent those events, so a read skips the separate wait for an event's time.
    */
   SecondaryReads(MongoClient client, SecondaryMembers members, boolean ofStream) {
     this.client = client;
@@ -102,7 +108,9 @@ final class SecondaryReads implements DocumentReads {
     }
     boolean throughMongos = isThroughMongos();
     if (floor.get() == ClusterTime.NONE || (throughMongos && !level.equals("snapshot"))) {
-      // With the read concern "snapshot", mongos chooses its newest time by itself.
+      // Read no earlier than the present. Through mongos, that time is fetched for each read,
+      // except with the read concern "snapshot", for which mongos chooses its newest time by
+      // itself.
       notBefore(ServerFacts.newest(client).getValue());
     }
     long after = ClusterTime.later(floor.get(), time(concern, AFTER));
@@ -152,8 +160,8 @@ final class SecondaryReads implements DocumentReads {
       if (command.containsKey("maxTimeMS")) {
         throw members.behind(e);
       }
-      // If the member is not behind, the read itself is slow. Retry it with only the client's
-      // timeout, which adapts to slow reads.
+      // The timeout can mean a lagging member or a slow read. The wait below throws if the member
+      // stays behind. Otherwise, retry with only the client's timeout, which adapts to slow reads.
       BsonDocument concern = command.getDocument("readConcern");
       awaitMember(namespace, session, ClusterTime.later(time(concern, AT), time(concern, AFTER)));
       reply = send(namespace.database(), session, command);
@@ -164,8 +172,9 @@ final class SecondaryReads implements DocumentReads {
   }
 
   /**
-   * The driver sends the newest cluster time that it has seen, so a secondary learns the primary's
-   * time.
+   * Sends a command. If the secondary rejects its cluster time as unknown, this fetches the
+   * primary's time and retries once. That helps because the driver sends the newest cluster time
+   * that it has seen with each command.
    */
   private RawReply send(String database, @Nullable ClientSession session, BsonDocument command) {
     try {

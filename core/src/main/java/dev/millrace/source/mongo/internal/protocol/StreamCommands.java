@@ -23,12 +23,12 @@ import org.bson.BsonTimestamp;
 
 /** Builds the {@code aggregate} and {@code getMore} commands of a change stream. */
 public final class StreamCommands {
-  /** Marks an event whose images {@link #slimming} has removed. */
+  /** The field that marks an event as so large that {@link #slimming} has removed parts of it. */
   public static final String SLIMMED = "millraceSlimmed";
 
   /**
-   * The size limit for an event's images. It leaves room for an event's other fields below the
-   * server's limit of 16 MiB and 16 KiB.
+   * The size limit for the sum of an event's document, pre-image and update description. It leaves
+   * room for an event's other fields below the server's limit of 16 MiB and 16 KiB.
    */
   private static final int MAX_IMAGE_BYTES = 16_000_000;
 
@@ -62,7 +62,11 @@ public final class StreamCommands {
     this.split = split;
   }
 
-  /** Opens the stream with an empty first batch, so that the command returns at once. */
+  /**
+   * Opens the stream with an empty first batch, so that the command returns at once.
+   *
+   * @param slim whether the server shrinks events over 16 MB; see {@link #slimming}
+   */
   public BsonDocument open(From from, boolean slim) {
     BsonDocument stage = new BsonDocument();
     if (scope.isDeployment()) {
@@ -108,10 +112,11 @@ public final class StreamCommands {
   }
 
   /**
-   * Filters only frequent events, because each predicate costs the server time for every oplog
-   * entry: other collections and unwanted operations on documents. The client filters the rest. If
-   * images are required, it also excludes Millrace's own collections, whose missing images would
-   * end the stream.
+   * Builds the filter that the server applies. Each predicate costs the server time for every oplog
+   * entry, so it excludes only frequent events: those of collections that are not replicated, and
+   * unwanted operations on documents. The client filters the rest. If pre- or post-images are
+   * required, it also excludes Millrace's own collections, whose missing images would end the
+   * stream.
    */
   private BsonDocument match() {
     BsonDocument match = wanted();

@@ -19,7 +19,10 @@ public final class SubsetStages {
   /** A temporary field that marks an event whose document does not match the filter. */
   private static final String OUT = "millraceOut";
 
-  /** A temporary field with the number of the event's projection; -1 for none. */
+  /**
+   * A temporary field with the index of the projection that applies to the event's collection, in
+   * the list of all projections; -1 if none applies.
+   */
   private static final String PROJECTION = "millraceProjection";
 
   private static final BsonValue NAMESPACE =
@@ -78,7 +81,10 @@ public final class SubsetStages {
     return stages;
   }
 
-  /** An expression for the value that belongs to the subset of an event's collection. */
+  /**
+   * Builds an expression whose result depends on the event's collection: it is {@code value} of the
+   * subset (filter and projection) that is configured for that collection.
+   */
   private static BsonValue byCollection(Subset subset, Function<Subset, BsonValue> value) {
     if (subset.rules().isEmpty()) {
       return value.apply(subset);
@@ -223,7 +229,10 @@ public final class SubsetStages {
     return new BsonDocument(name, new BsonArray(List.of(arguments)));
   }
 
-  /** Adds a filter to a condition. It is nested, because both may name the same field. */
+  /**
+   * Returns a query that requires both the filter and the condition. The filter is nested in {@code
+   * $and}, because both may name the same field.
+   */
   static BsonDocument among(BsonDocument filter, BsonDocument condition) {
     return filter.isEmpty()
         ? condition

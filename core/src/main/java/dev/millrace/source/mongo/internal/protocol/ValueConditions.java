@@ -101,7 +101,10 @@ final class ValueConditions {
     return operand;
   }
 
-  /** A query orders only values of the same kind, and gives NaN no place among the numbers. */
+  /**
+   * Translates {@code $gt}, {@code $gte}, {@code $lt} or {@code $lte}. As in a query, only a value
+   * of the operand's kind can match, and NaN is neither less nor greater than any number.
+   */
   BsonValue ordered(String comparison, BsonValue value, BsonValue operand) {
     if (operand.isNull() || isNan(operand)) {
       return Set.of("$gte", "$lte").contains(comparison)

@@ -28,7 +28,11 @@ import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 
-/** Lists the collections of a scope, with their sizes. Each instance makes one listing. */
+/**
+ * Lists the collections that a pipeline replicates, with their sizes. The result, a listing, has a
+ * cluster time, after which the change stream reports all changes to the list. Use each instance
+ * only once.
+ */
 final class CollectionList {
 
   private final MongoClient client;
@@ -42,9 +46,10 @@ final class CollectionList {
   private final AtomicLong time;
 
   /**
-   * @param positions identifies collections of resume positions, which are omitted
-   * @param after the server must reach this time first, or a stale primary could miss new
-   *     collections
+   * @param positions identifies the collections in which Millrace stores resume positions; they are
+   *     omitted
+   * @param after a cluster time that the server must reach before it answers, or a stale primary
+   *     could miss new collections
    */
   CollectionList(
       MongoClient client,
@@ -69,7 +74,8 @@ final class CollectionList {
   }
 
   /**
-   * @param copied collections whose size is not needed while they keep their UUID
+   * @param copied the UUID of each collection whose size the caller does not need. The size is
+   *     still read if the name now belongs to a collection with another UUID.
    */
   Listing readListing(Map<Namespace, UUID> copied) {
     List<Listed> unknown = new ArrayList<>();
@@ -123,8 +129,9 @@ final class CollectionList {
   private record Listed(Namespace name, BsonDocument info) {}
 
   /**
-   * Reads the sizes of the collections, and skips those that store positions. The later times of
-   * these replies must not become the time of the listing.
+   * Adds the collections to the result with their sizes, except those that store resume positions.
+   * These requests must not advance the listing's cluster time: the names were read earlier, so the
+   * listing lacks collections that were created since.
    */
   private void examine(List<Listed> collections) {
     Set<Namespace> withPositions =

@@ -39,7 +39,8 @@ final class CollectionSizes {
         bytes += shard.getNumber("size", new BsonInt64(0)).longValue();
       }
     } catch (MongoCommandException e) {
-      // A snapshot does not need the size. If the collection was dropped, the stream reports it.
+      // Ignore a permanent error, because a snapshot also works without the size. If the collection
+      // was dropped, the change stream reports that.
       if (MongoFailures.isTransient(e)) {
         throw e;
       }

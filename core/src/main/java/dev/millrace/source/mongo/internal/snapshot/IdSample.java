@@ -137,7 +137,7 @@ final class IdSample {
       }
     } catch (MongoCommandException e) {
       MongoFailures.throwIfWorthRetrying(e);
-      // The user may read documents, but no statistics.
+      // The user may lack the privilege to read statistics. Without them, choose random reads.
       return false;
     }
     return count <= READS_ALL_FROM * size || count * KEY_BYTES < size * (bytes / count);

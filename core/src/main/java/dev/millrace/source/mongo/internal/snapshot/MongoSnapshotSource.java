@@ -76,7 +76,10 @@ public final class MongoSnapshotSource implements CopySource {
           175, // QueryPlanKilled: dropped or renamed while it was read
           26); // NamespaceNotFound
 
-  /** The error for equal bounds, as for a span that begins after MaxKey. */
+  /**
+   * MongoDB's error code for equal lower and upper index bounds, as for a range of ids that begins
+   * after MaxKey. Such a range is treated as empty.
+   */
   private static final int NOTHING_BETWEEN = 51175;
 
   private final MongoClient client;
@@ -91,12 +94,16 @@ public final class MongoSnapshotSource implements CopySource {
 
   private final Set<ClientSession> activeSessions = ConcurrentHashMap.newKeySet();
 
-  /** The collections of resume positions that the last listing found. */
+  /**
+   * The collections in which Millrace stores resume positions, as found by the last call of {@code
+   * list}. They are not replicated.
+   */
   private volatile Set<Namespace> positions = Set.of();
 
   /**
-   * On a sharded cluster, when each collection was first listed. At an earlier time, {@code
-   * movePrimary} or resharding may still have been filling it, and no event brings the rest.
+   * On a sharded cluster, the cluster time at which {@code list} first found each collection. A
+   * snapshot never reads it at an earlier time: {@code movePrimary} or resharding may still have
+   * been filling it then, and no change event reports the remaining documents.
    */
   private volatile Map<UUID, Long> completeSince = Map.of();
 
@@ -120,8 +127,9 @@ public final class MongoSnapshotSource implements CopySource {
   }
 
   /**
-   * A linearizable read writes an oplog entry after all acknowledged writes. This returns the time
-   * just before that entry, so the stream has passed it as soon as it reaches the entry.
+   * Returns a cluster time at or after all acknowledged writes. It runs a linearizable read, which
+   * writes an oplog entry, and returns the time just before that entry. So even an idle change
+   * stream advances beyond the returned time, as soon as it reaches the entry.
    */
   @Override
   public long now() {
@@ -141,7 +149,7 @@ public final class MongoSnapshotSource implements CopySource {
       return RawReply.run(client.getDatabase(database), session, command);
     }
     try {
-      // This database always exists.
+      // The pipeline names no single database, so use admin, which always exists.
       return RawReply.run(client.getDatabase("admin"), session, command);
     } catch (MongoCommandException e) {
       if (!MongoFailures.isRefusedByAtlas(e)) {
@@ -358,7 +366,8 @@ public final class MongoSnapshotSource implements CopySource {
   }
 
   /**
-   * Reads by name, without a UUID. If another collection takes the name, the stream reports that.
+   * Looks up documents by their ids. It does not check the collection's UUID: if another collection
+   * has got the name meanwhile, the change stream reports that.
    */
   @Override
   public Outcome find(Wanted wanted) {
@@ -383,7 +392,8 @@ public final class MongoSnapshotSource implements CopySource {
             reads.close(namespace, session, reply.cursorId);
           }
           ReplyRows rows = rows(namespace, reply, wanted.ids().size() + 1, null);
-          // If the collection did not exist at that time, the server reads at the present.
+          // Check at which time the server has read. If the collection did not exist at the
+          // requested time, the server reads at the present instead.
           boolean asOf = wanted.exact() && reply.atClusterTime == wanted.at();
           return new Outcome.Rows(
               rows,
@@ -404,7 +414,8 @@ public final class MongoSnapshotSource implements CopySource {
       return refusal(chunk.namespace(), chunk.at(), chunk.exact(), e);
     }
     if (chunk.exact() && reply.atClusterTime != chunk.at()) {
-      // The server reports a missing collection in this way, without an error.
+      // The collection did not exist at the requested time. The server then returns no error, but
+      // reads at another time.
       return new Outcome.Gone(reply.operationTime().getValue());
     }
     ReplyRows rows = rows(chunk.namespace(), reply, ReadCommands.rows(chunk), chunk.span().after());
@@ -417,7 +428,8 @@ public final class MongoSnapshotSource implements CopySource {
         && rows.sent() > 0
         && (reply.cursorId != 0 || rows.sent() == ReadCommands.rows(chunk))
         && !greatest) {
-      // The reply had room only for the previous chunk's last row.
+      // A read starts at the last document of the previous read, and this reply had room for no
+      // other. Read again without that document, or the snapshot would not advance.
       return rows(session, chunk, ReadCommands.without(after, command), false);
     }
     List<BsonValue> shared = new ArrayList<>();
@@ -428,7 +440,8 @@ public final class MongoSnapshotSource implements CopySource {
       });
     }
 
-    // An open cursor means that the reply was full before the span ended.
+    // The range of ids has ended only if the reply reached neither the row limit nor the size
+    // limit. An open cursor means that it reached the size limit.
     boolean ended = reply.cursorId == 0 && rows.sent() < ReadCommands.rows(chunk);
     return new Outcome.Rows(
         rows,

@@ -22,14 +22,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Samples collections for a target that creates many tables, and asks for one after the other. If
- * MongoDB is distant, it samples the next small collections together, in the order of snapshots.
- * For one thread at a time.
+ * Reads sample documents for a target that creates many tables, and asks for one collection after
+ * the other. If round trips to MongoDB are slow, it also samples the next small collections
+ * concurrently, in the order in which snapshots read them, and caches the results. For one thread
+ * at a time.
  */
 public final class SamplesAhead {
   private static final Logger LOG = LoggerFactory.getLogger(SamplesAhead.class);
 
-  /** After this many requests in one period, further collections are sampled in advance. */
+  /**
+   * After this many collections were requested within {@code PERIOD_SECONDS}, further collections
+   * are sampled in advance.
+   */
   private static final int SINGLE_REQUESTS = 3;
 
   private static final int TOGETHER = 64;
@@ -46,7 +50,8 @@ public final class SamplesAhead {
   private Period period = new Period();
 
   /**
-   * The cache for one period, which begins with a request. Its samples are released when it ends.
+   * A cache that lasts {@code PERIOD_SECONDS} from its first request, and then releases its
+   * samples.
    */
   private static final class Period {
     final Map<Namespace, List<RawValue>> samples = new ConcurrentHashMap<>();

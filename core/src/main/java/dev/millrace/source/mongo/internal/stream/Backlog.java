@@ -84,8 +84,9 @@ public final class Backlog implements StreamCursors.Planner {
     long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
     long from = writes(last) + span;
     long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
-    // The number of writes in a busy second is unknown. If the estimate is too high, the cursor
-    // starts at the next second. Starting too near costs less than starting too far ahead.
+    // If the whole reply lies within one second, that second's total of writes is unknown, so only
+    // advance the count within it. If the second has fewer writes, the cursor starts at the next
+    // second. Starting too near costs less than starting too far ahead.
     long start = ClusterTime.seconds(first) == ClusterTime.seconds(last) ? last + span : time(from);
     if (span <= 0 || from + span > written || ClusterTime.isAfter(start, newest)) {
       return null;

@@ -33,8 +33,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decodes change events into {@link Change}s, usually without copying their bytes. It skips events
- * outside the scope, joins fragments, adds missing documents and hides private fields. Each stream
- * has one decoder, which one thread calls with the events in order.
+ * of collections that the pipeline does not replicate (those outside its scope), joins the
+ * fragments of events that the server has split, adds missing documents and hides private fields.
+ * Each stream has one decoder, which one thread calls with the events in order.
  */
 public final class ChangeDecoder {
   private static final Logger LOG = LoggerFactory.getLogger(ChangeDecoder.class);
@@ -87,11 +88,14 @@ public final class ChangeDecoder {
 
   /**
    * @param operations the operations to deliver
-   * @param collections null to deliver events of collections unchecked
-   * @param lookup null to look up no documents
-   * @param positions null to deliver collections of resume positions too
-   * @param privateFields null if there are none
-   * @param checkNew throws if a collection that was just given this name cannot be followed
+   * @param collections interprets misleading create, drop and rename events; null to deliver them
+   *     as the server reports them
+   * @param lookup reads the documents that events lack; null to read none
+   * @param positions identifies the collections that store resume positions, whose events are
+   *     skipped; null to deliver those too
+   * @param privateFields hides private fields; null if there are none
+   * @param checkNew called with the name of each created or renamed collection; throws if the
+   *     pipeline cannot replicate it
    */
   ChangeDecoder(
       Scope scope,
@@ -172,8 +176,9 @@ public final class ChangeDecoder {
     if (operation == Operation.CREATE || operation == Operation.RENAME) {
       checkNew.accept(Objects.requireNonNullElse(described.renamedTo(), described.namespace()));
     }
-    // Deliver an event that brings unreported documents even if its operation is filtered out, so
-    // that the pipeline can warn of them.
+    // After some events, a collection can have documents for which there are no insert events, as
+    // with cloneCollectionAsCapped. Deliver such an event even if its operation is filtered out, so
+    // that the pipeline can warn of these documents.
     if (operation == null
         || !(operations.contains(operation)
             || (collections != null && collections.hidesDocuments(described)))) {
@@ -332,7 +337,7 @@ public final class ChangeDecoder {
 
   /**
    * Whether an event or a fragment is at or before a position. All fragments of the position's own
-   * event count, even if the server now splits it into more parts.
+   * event are treated as at that position, even if the server now splits it into more parts.
    */
   static boolean isThrough(byte[] bytes, int offset, Position position) {
     EventFields f = new EventFields(bytes, offset);

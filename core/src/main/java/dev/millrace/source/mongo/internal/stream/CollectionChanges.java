@@ -84,7 +84,8 @@ public final class CollectionChanges {
       return Contents.NOT_REPLICATED;
     }
     if (lookahead != null) {
-      // mongos has no cloneCollectionAsCapped.
+      // On a sharded cluster, the collection is new or movePrimary is moving it. Even a capped one
+      // cannot come from cloneCollectionAsCapped, because mongos lacks that command.
       return Contents.EMPTY_OR_MOVED;
     }
     return options.containsKey("capped") ? Contents.UNREPORTED : Contents.EMPTY;
@@ -116,9 +117,9 @@ public final class CollectionChanges {
                 .isPresent())) {
       return true;
     }
-    // The stream may have been opened after the create. If the name exists, and no later event has
-    // given it to a collection, it was never free. Test the name again afterwards, in case a drop
-    // was in progress.
+    // The stream may have been opened after the create event of movePrimary. So the collection has
+    // also survived if its name exists now, and no create or rename after this drop explains that.
+    // Test the name again afterwards, in case a drop was in progress.
     return exists(name)
         && lookahead.first(name.database(), drop.time(), event -> event.gives(name)).isEmpty()
         && exists(name);

@@ -4,13 +4,15 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.source.mongo.internal.stream.Backlog.Share;
 
 /**
- * Sizes the requests with which the first cursor reads up to the start of the {@link SecondCursor}.
- * A large request may read events twice, and each small one costs a round trip.
+ * While a change stream is far behind, a {@link SecondCursor} reads from further ahead. This class
+ * sizes the requests with which the first cursor reads up to the start of the second. A large
+ * request may pass that point, so that both cursors read the same events, and each small one costs
+ * a round trip.
  */
 final class HandoverSteps {
   /**
-   * The second cursor is abandoned if its start is further away than estimated, by this multiple of
-   * the estimate.
+   * The second cursor is abandoned once the first has requested the estimated number of events,
+   * plus this multiple of that number, without reaching the second's start.
    */
   private static final int MAX_SHARES_LATE = 2;
 

@@ -25,14 +25,20 @@ public final class MajorityWatch implements StreamWatch {
 
   private final LongSupplier nanoClock;
 
-  /** The time at which the majority was found stalled; null if it is not stalled. */
+  /**
+   * The time of the last majority-committed write when a stall was detected; null if there is no
+   * stall.
+   */
   private volatile @Nullable BsonTimestamp lost;
 
   private @Nullable Position quietAt;
   private long quietSince;
   private long askedAt;
 
-  /** The majority's time when the primary was first seen ahead of it; null if it is not ahead. */
+  /**
+   * The time of the last majority-committed write when the primary was first seen ahead of it; null
+   * if the primary is not ahead.
+   */
   private @Nullable BsonTimestamp behindAt;
 
   private long behindSince;
@@ -67,7 +73,7 @@ public final class MajorityWatch implements StreamWatch {
     }
   }
 
-  /** Fails if the majority is still stalled at the same time. */
+  /** Fails if an earlier stream detected a stall, and the majority has committed nothing since. */
   @Override
   public void opening(MongoClient client) {
     BsonTimestamp before = lost;

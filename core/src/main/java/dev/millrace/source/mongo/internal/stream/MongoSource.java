@@ -53,7 +53,8 @@ import org.slf4j.LoggerFactory;
  *
  * <ul>
  *   <li>After an invalidate, or when a shard was added.
- *   <li>For an event over 16 MB, which it reads <em>slim</em>: without its images.
+ *   <li>For an event over 16 MB, which it reads <em>slim</em>: the server removes its pre-image
+ *       and, if necessary, other large parts.
  *   <li>If the server does not find the resume token, for example because it now splits that event
  *       differently. The stream then opens at the token's cluster time.
  * </ul>
@@ -110,12 +111,15 @@ public final class MongoSource implements Source {
   private final ReplySizes replySizes = new ReplySizes();
   private DoubleSupplier memoryFraction = () -> 1;
 
-  /** The error that ended the stream. It is thrown after all held batches were returned. */
+  /**
+   * The error that ended the stream. It is thrown after the batches that were read before it have
+   * been returned.
+   */
   private @Nullable MillraceException failure;
 
   /**
-   * The time of the last event's transaction, until the stream has passed it; otherwise {@link
-   * ClusterTime#NONE}.
+   * If the last event belongs to a transaction of which more events may follow, its cluster time;
+   * otherwise {@link ClusterTime#NONE}.
    */
   private long insideTransaction = ClusterTime.NONE;
 
@@ -224,8 +228,9 @@ public final class MongoSource implements Source {
   }
 
   /**
-   * The lookahead gets its own {@code ShardWatch}, because the main stream is not read while its
-   * queue is full.
+   * Creates the reader that looks for later creates, drops and renames on a sharded cluster. It
+   * gets its own {@code ShardWatch} to detect a hanging shard. The main stream cannot be relied on
+   * for that, because it is not read while its queue is full.
    */
   private static CollectionLookahead lookahead(Context context) {
     ShardWatch shards = new ShardWatch(System::nanoTime);
@@ -247,9 +252,10 @@ public final class MongoSource implements Source {
   }
 
   /**
-   * A second cursor is not used on mongos, where it opens one on every shard, nor if the pool has
-   * no third connection. It is also not used if the server looks up documents, because it could
-   * give a later event an older document.
+   * Whether a second cursor may read from further ahead in the stream, to catch up faster. It is
+   * not used on mongos, where it opens one on every shard, nor if the pool has no third connection.
+   * It is also not used if the server looks up documents, because it could give a later event an
+   * older document.
    */
   private static boolean allowsSecondCursor(MongoSourceOptions options, ServerFacts facts) {
     Integer connections = ConnectionStrings.parse(options.uri()).getMaxConnectionPoolSize();
@@ -428,8 +434,9 @@ public final class MongoSource implements Source {
   }
 
   /**
-   * After an event of a transaction, polls return at once. The batch waits for the end of the
-   * transaction, which only a reply without events shows.
+   * Limits how long a poll waits for events. On a replica set, it is 1 ms after an event of a
+   * transaction. Delivery waits for the end of the transaction, which an empty reply shows, so a
+   * longer poll would delay it.
    */
   private long longestWaitMillis() {
     return insideTransaction == ClusterTime.NONE || facts.isSharded() ? Long.MAX_VALUE : 1;
@@ -445,10 +452,13 @@ public final class MongoSource implements Source {
   }
 
   /**
-   * The time before which all events have arrived. After a high-water token of time t, events of t
-   * may still follow. An empty {@code getMore} reply with an event's token shows that t is complete
-   * (measured on 6.0.5). That does not hold on a sharded cluster, where events wait for other
-   * shards. Nor does it hold for the token that a secondary was given: it may not have t yet.
+   * Returns the cluster time before which all events have arrived. For a position with time t, that
+   * is normally t, because more events of t may follow.
+   *
+   * <p>It is t + 1 if an empty {@code getMore} reply has the token of an event, rather than a
+   * high-water token, which names only a time. Such a reply shows that t is complete (measured on
+   * 6.0.5), with two exceptions. On a sharded cluster, events may be waiting for other shards. And
+   * a secondary may repeat the token with which the cursor was opened before it has replicated t.
    *
    * @param waited whether the reply was empty and the cursor is still open
    */
@@ -488,8 +498,8 @@ public final class MongoSource implements Source {
       stream = open(new From.Time(new BsonTimestamp(open.at().clusterTime())), open.slim());
       return new EmptyBatch(open.at(), ClusterTime.NONE, facts.now());
     }
-    // The oplog has overtaken the cursor. Only a restart shows whether the stored position is lost
-    // too.
+    // MongoDB has removed oplog entries that the cursor had not read. Report a transient error,
+    // because only a restart shows whether the stored resume position is lost too.
     if (code == MongoFailures.HISTORY_LOST && !open.fresh()) {
       throw Failure.transientFailure(
           "MR-SOURCE-CURSOR-LOST",

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param through the position after the last event
  * @param skipThrough events up to this position are skipped; null skips none
- * @param sourceTime what lag is measured against
+ * @param sourceTime the source's current cluster time, from which the lag is computed
  */
 record ReplyEvents(
     RawReply reply,

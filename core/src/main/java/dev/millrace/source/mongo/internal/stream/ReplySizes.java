@@ -33,7 +33,11 @@ final class ReplySizes {
     }
   }
 
-  /** How many events to ask for, with this fraction of the full buffers; at least one. */
+  /**
+   * Returns how many events to ask for; at least one.
+   *
+   * @param fraction the part of {@code FULL_BYTES} that the reply may use
+   */
   int next(double fraction) {
     return Math.clamp((long) (FULL_BYTES * fraction) / eventBytes, 1, GROWTH * lastEvents);
   }

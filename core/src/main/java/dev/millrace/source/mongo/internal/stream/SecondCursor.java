@@ -53,7 +53,8 @@ final class SecondCursor {
   private RawReply read(StreamCommands commands) {
     From from = new From.Time(new BsonTimestamp(share.from()));
     long cursor = session.open(commands.open(from, false)).cursorId;
-    // Read less than the first cursor, which is already open, so that both finish together.
+    // Read fewer events than the first cursor reads meanwhile, so that both finish together: this
+    // one has spent some of the time on opening.
     int maxEvents = Math.ceilDiv(share.events() * 3, 4);
     return session.more(cursor, maxEvents, 1);
   }

@@ -62,8 +62,9 @@ final class SecondaryStream {
   }
 
   /**
-   * Replaces "now" with the primary's time. A secondary would begin at its own, before changes that
-   * the caller has already seen. mongos uses its own time anyway.
+   * If the stream is to start at the present, returns a start just after the primary's time. A
+   * secondary would start at its own, earlier time, and report changes that the caller has already
+   * seen. Through mongos the start stays unchanged, because mongos uses its own time.
    */
   From start(From from, ServerFacts facts) {
     return from instanceof From.Opening && !facts.isSharded()

@@ -20,8 +20,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StreamCursors implements AutoCloseable {
   /**
-   * Reading this much without a pause shows a fast target. It exceeds the default queue plus one
-   * reply.
+   * If this many bytes are read without waiting for the target, the target is fast enough for a
+   * second cursor. Buffering alone cannot explain that: the amount exceeds the default size of the
+   * event queue plus one reply.
    */
   private static final long BYTES_THAT_SHOW_A_FAST_TARGET = 64 << 20;
 
@@ -115,8 +116,11 @@ public final class StreamCursors implements AutoCloseable {
   }
 
   /**
-   * @param met the first event of {@code reply} that the second cursor must have too
-   * @param before the offset of the preceding event; 0 if there is none
+   * Switches to the second cursor if its reply begins with {@code met}; otherwise discards it.
+   *
+   * @param met the first event of {@code reply} at or after the second cursor's start time
+   * @param before the byte offset in {@code reply} of the event before {@code met}; 0 if there is
+   *     none
    */
   private RawReply handOver(SecondCursor ahead, Position met, RawReply reply, int before) {
     RawReply rest = ahead.replyFrom(met).orElse(null);
