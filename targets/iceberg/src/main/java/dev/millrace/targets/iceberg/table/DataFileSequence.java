@@ -40,10 +40,12 @@ public final class DataFileSequence implements AutoCloseable {
     records.stream()
         .collect(
             Collectors.groupingBy(format::partitionOf, LinkedHashMap::new, Collectors.toList()))
-        .forEach((partition, group) -> group.forEach(row -> write(table, format, partition, row)));
+        .forEach((partition, group) ->
+            group.forEach(row -> write(table, format, partition, row, group)));
   }
 
-  private void write(Table table, RowFormat format, PartitionKey partition, Record row) {
+  private void write(
+      Table table, RowFormat format, PartitionKey partition, Record row, List<Record> sample) {
     OpenFile file = open;
     if (file == null
         || file.schemaId() != format.schema().schemaId()
@@ -52,7 +54,7 @@ public final class DataFileSequence implements AutoCloseable {
       endFile();
       file =
           new OpenFile(
-              ParquetFiles.newWriter(table, format.schema(), format.spec(), partition),
+              ParquetFiles.newWriter(table, format.schema(), format.spec(), partition, sample),
               table,
               format.schema().schemaId(),
               format.spec().specId(),

@@ -79,10 +79,21 @@ public final class ParquetFiles {
   /** The partition is no part of the file's path, because its values are users' text. */
   public static DataWriter<Record> newWriter(
       Table table, Schema schema, PartitionSpec spec, @Nullable StructLike partition) {
+    return newWriter(table, schema, spec, partition, List.of());
+  }
+
+  /** As above, with encodings that suit rows like these. */
+  static DataWriter<Record> newWriter(
+      Table table,
+      Schema schema,
+      PartitionSpec spec,
+      @Nullable StructLike partition,
+      List<Record> sample) {
     return WithoutHadoopDefaults.build(() ->
         Parquet.writeData(newFiles(table, FileFormat.PARQUET).newOutputFile())
             // A catalog may have refused or dropped these properties.
             .setAll(TABLE_PROPERTIES)
+            .setAll(DictionaryChoice.propertiesFor(schema, sample))
             .forTable(table)
             .schema(schema)
             .withSpec(spec)
