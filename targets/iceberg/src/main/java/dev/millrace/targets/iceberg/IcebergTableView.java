@@ -23,7 +23,6 @@ import dev.millrace.targets.iceberg.commit.RowHasher;
 import dev.millrace.targets.iceberg.commit.RowIndex;
 import dev.millrace.targets.iceberg.commit.ValueTable;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
-import dev.millrace.targets.iceberg.table.Mismatches;
 import dev.millrace.targets.iceberg.table.ParquetFiles;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
@@ -193,7 +192,7 @@ final class IcebergTableView implements TableView {
   public List<String> missingValues(Namespace namespace, RawValue document) {
     return format(namespace)
         .map(it -> it.values().of(fields(namespace, document).cells()).mismatches())
-        .map(Mismatches::parse)
+        .map(FieldValues::fieldNames)
         .orElse(List.of());
   }
 

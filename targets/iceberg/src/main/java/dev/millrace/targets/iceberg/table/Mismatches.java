@@ -1,9 +1,8 @@
 package dev.millrace.targets.iceberg.table;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
 import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.table.StoredCells;
 import dev.millrace.targets.iceberg.storage.Unchecked;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -14,7 +13,6 @@ import java.util.TreeMap;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.Record;
-import org.apache.iceberg.util.JsonUtil;
 import org.roaringbitmap.RoaringBitmap;
 
 /** Reads the column {@code _mismatches} of one table: the fields whose values its columns lack. */
@@ -27,18 +25,8 @@ public final class Mismatches {
 
   /** The fields that a row lists; none if another program has damaged the list. */
   public static List<String> of(Record row) {
-    Object json = row.getField(TableShape.MISMATCHES);
-    return json == null ? List.of() : parse(json.toString());
-  }
-
-  public static List<String> parse(String json) {
-    try {
-      List<String> fields = new ArrayList<>();
-      JsonUtil.mapper().readTree(json).forEach(it -> fields.add(it.asText()));
-      return fields;
-    } catch (JsonProcessingException e) {
-      return List.of();
-    }
+    return StoredCells.fieldNamesIfValid(
+        Objects.toString(row.getField(TableShape.MISMATCHES), null));
   }
 
   /** Counts the rows of the current snapshot that list each field. */
