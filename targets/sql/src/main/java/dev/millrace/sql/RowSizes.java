@@ -39,30 +39,35 @@ final class RowSizes {
    * @param text a SQL expression whose length is counted in addition to that of {@code columns}
    */
   void add(String table, String key, String text, List<FieldColumn> columns) throws SQLException {
-    // One expression for all columns would be too deep for SQLite.
-    List<String> sums = new ArrayList<>();
-    sums.add("count(*) * " + (ROW_BYTES + CELL_BYTES * columns.size()));
-    sums.add(length(text));
+    List<String> lengths = new ArrayList<>();
+    lengths.add(String.valueOf(ROW_BYTES + CELL_BYTES * columns.size()));
+    lengths.add(length(text));
     columns.stream()
         .filter(it -> it.type() == ColumnType.TEXT || it.type().isBytes())
-        .forEach(it -> sums.add(length(dialect.columnValues().selected(it))));
+        .forEach(it -> lengths.add(length(dialect.columnValues().selected(it))));
     ManyIds.select(
         connection,
-        "SELECT %s, %s FROM %s WHERE %s IN"
-            .formatted(key, String.join(", ", sums), dialect.quoted(table), key),
+        "SELECT %s, sum(%s) FROM %s WHERE %s IN"
+            .formatted(key, total(lengths), dialect.quoted(table), key),
         keys,
         "GROUP BY " + key,
-        row -> {
-          long size = 0;
-          for (int i = 0; i < sums.size(); i++) {
-            size += row.getLong(i + 2);
-          }
-          bytes.merge(row.getString(1), size, Long::sum);
-        });
+        row -> bytes.merge(row.getString(1), row.getLong(2), Long::sum));
   }
 
   private static String length(String value) {
-    return "sum(octet_length(%s))".formatted(value);
+    return "CAST(coalesce(octet_length(%s), 0) AS BIGINT)".formatted(value);
+  }
+
+  /** Adds the terms as a balanced tree, because SQLite limits the depth of an expression. */
+  private static String total(List<String> terms) {
+    int half = terms.size() / 2;
+    return half == 0
+        ? terms.getFirst()
+        : "("
+            + total(terms.subList(0, half))
+            + " + "
+            + total(terms.subList(half, terms.size()))
+            + ")";
   }
 
   /** Returns the size for each key that has a row in one of the tables. */

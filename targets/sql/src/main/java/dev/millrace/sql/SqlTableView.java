@@ -58,6 +58,7 @@ public final class SqlTableView implements TableView {
   private final SqlDeadLetterStore deadLetters;
   private final String pipeline;
   private final CellReader cells;
+  private final JsonBuffer rowJson = new JsonBuffer();
   private final Supplier<Optional<TableView>> another;
 
   /**
@@ -396,12 +397,16 @@ public final class SqlTableView implements TableView {
       return document;
     }
     List<FieldColumn> fields = table.fields().get();
-    JsonBuffer json = new JsonBuffer(2 * document.length).raw(document);
-    table.values().show(StoredCells.row(database.dialect(), fields, row, FIRST_FIELD), json);
-    for (int i = 0; i < items.size(); i++) {
-      table.children().get(i).show(items.get(i).getOrDefault(row.getString(1), List.of()), json);
+    try {
+      JsonBuffer json = rowJson.raw(document);
+      table.values().show(StoredCells.row(database.dialect(), fields, row, FIRST_FIELD), json);
+      for (int i = 0; i < items.size(); i++) {
+        table.children().get(i).show(items.get(i).getOrDefault(row.getString(1), List.of()), json);
+      }
+      return json.toByteArray();
+    } finally {
+      rowJson.clear();
     }
-    return json.toByteArray();
   }
 
   @Override

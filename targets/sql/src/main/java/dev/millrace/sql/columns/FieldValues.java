@@ -3,6 +3,7 @@ package dev.millrace.sql.columns;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.FlattenedObject;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -208,6 +209,8 @@ public final class FieldValues {
 
   private static void show(ColumnType type, Object value, JsonBuffer out) {
     switch (value) {
+      case Utf8Text text -> out.quoted(text.bytes(), 0, text.bytes().length);
+      case Long number -> out.number(number);
       case Number number -> out.ascii(number.toString());
       case byte[] bytes when type == ColumnType.JSON -> out.raw(bytes);
       case byte[] bytes -> out.quoted(Base64.getEncoder().encodeToString(bytes));

@@ -4,6 +4,7 @@ import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.Utf8Text;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
@@ -79,12 +80,17 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
 
   @Override
   public @Nullable Object read(ResultSet row, int at, ColumnType type) throws SQLException {
+    if (type == ColumnType.TEXT) {
+      // The server sends UTF-8 whatever the database's encoding is.
+      byte[] text = row.getBytes(at);
+      return text == null ? null : Utf8Text.of(text);
+    }
     return type.isBytes() ? row.getBytes(at) : row.getString(at);
   }
 
   @Override
   public Object original(ColumnType type, Object stored) {
-    return stored;
+    return stored instanceof Utf8Text ? stored.toString() : stored;
   }
 
   @Override
