@@ -208,9 +208,9 @@ public final class DebeziumConfig {
   }
 
   /**
-   * Narrows the selection of the include and exclude lists to the collections that
-   * {@code cursor.pipeline} names. Returns empty if it names none, or if name patterns cannot
-   * express the result.
+   * Narrows the selection of the include and exclude lists to the collections that {@code
+   * cursor.pipeline} names. Returns empty if it names none, or if name patterns cannot express the
+   * result.
    */
   private static Optional<Scope> matched(Scope listed, EventMatch match) {
     List<String> names = match.collections().stream().map(name -> "*." + name).toList();

@@ -31,8 +31,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The pipeline's state in the target: its term, its checkpoint, the session that may write, and the
  * drops, renames and sweeps to run after the last transaction. A sweep deletes the documents that a
- * new snapshot did not write. With {@code checkpoint: sink}, it is also the document of the
- * {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
+ * new snapshot did not write. With {@code checkpoint: sink}, it is also the document of the {@link
+ * dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
  */
 public final class StateDocument {
   public static final String CUT_OVER = "MR-MONGODB-CUT-OVER";

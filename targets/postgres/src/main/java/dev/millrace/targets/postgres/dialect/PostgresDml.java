@@ -54,8 +54,8 @@ record PostgresDml(PostgresDialect dialect) implements SqlDml {
   }
 
   /**
-   * Quotes the text as an escape string ({@code E'...'}), whose meaning does not depend on
-   * {@code standard_conforming_strings}.
+   * Quotes the text as an escape string ({@code E'...'}), whose meaning does not depend on {@code
+   * standard_conforming_strings}.
    */
   @Override
   public String literal(String text) {

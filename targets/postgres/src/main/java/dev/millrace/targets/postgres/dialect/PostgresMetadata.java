@@ -19,9 +19,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /** Reads PostgreSQL's catalog. */
 record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
   /**
-   * The SQL expression for the OID of a schema, whose name is a parameter. With a join on
-   * {@code pg_namespace} instead, the server plans longer, and looks at the tables with the wanted
-   * name in all schemas.
+   * The SQL expression for the OID of a schema, whose name is a parameter. With a join on {@code
+   * pg_namespace} instead, the server plans longer, and looks at the tables with the wanted name in
+   * all schemas.
    */
   private static final String SCHEMA = "to_regnamespace(quote_ident(?))";
 

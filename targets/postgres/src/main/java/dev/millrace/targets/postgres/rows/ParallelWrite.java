@@ -115,8 +115,8 @@ final class ParallelWrite {
   }
 
   /**
-   * Waits for the outcomes of this many side transactions. It needs no timeout, because a
-   * {@code SilenceGuard} aborts each side connection whose server stops answering.
+   * Waits for the outcomes of this many side transactions. It needs no timeout, because a {@code
+   * SilenceGuard} aborts each side connection whose server stops answering.
    */
   private void await(int transactions) throws SQLException {
     boolean isMainOpen = true;
