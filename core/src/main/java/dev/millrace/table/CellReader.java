@@ -43,6 +43,9 @@ public final class CellReader {
   /** The root of each collection's tree of fields. */
   private final Map<Namespace, FieldNode> documents = new HashMap<>();
 
+  /** Collections with equal rules share a root, and so the cached fields below it. */
+  private final Map<FieldRules, FieldNode> roots = new HashMap<>();
+
   private final FieldNode[] nodes = new FieldNode[NODES];
   private final JsonBuffer buffer = new JsonBuffer();
 
@@ -76,7 +79,8 @@ public final class CellReader {
   }
 
   private FieldNode document(Namespace namespace) {
-    return documents.computeIfAbsent(namespace, it -> new FieldNode(rules.of(it)));
+    return documents.computeIfAbsent(
+        namespace, it -> roots.computeIfAbsent(rules.of(it), FieldNode::new));
   }
 
   /**
