@@ -13,7 +13,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** Runs the pipelines of a command that a target provides. */
+/**
+ * Runs a subcommand that a target's module adds to the program. Its options make a configuration,
+ * which then runs as with {@code millrace run}.
+ */
 @Command
 public final class TargetCommand implements Callable<Integer> {
   private final PipelineCommand command;
@@ -25,7 +28,7 @@ public final class TargetCommand implements Callable<Integer> {
     this.console = console;
   }
 
-  /** The command with its own name, help and options, and those that every command has. */
+  /** Builds the subcommand from its name, help and options, and adds the logging options. */
   public static CommandLine of(PipelineCommand command, Console console) {
     CommandSpec own = CommandSpec.forAnnotatedObject(command);
     CommandSpec spec = CommandSpec.forAnnotatedObject(new TargetCommand(command, console));

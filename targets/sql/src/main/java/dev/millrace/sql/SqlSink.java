@@ -301,7 +301,9 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   }
 
   /**
-   * @param next runs after the commit, so its errors must not repeat the transaction
+   * Runs the transaction on the writing thread, with retries.
+   *
+   * @param next runs once after the commit; if it throws, the transaction is not repeated
    */
   private <T> Future<T> submit(Supplier<T> transaction, Consumer<T> next) {
     try {

@@ -6,7 +6,8 @@ import dev.millrace.table.ColumnType;
  * The column that stores one field of the documents.
  *
  * @param name the column's name; a substitute if the wanted name is taken or not allowed
- * @param isMap whether it holds whole objects that the settings would flatten
+ * @param isMap whether the field has objects whose keys are data, such as user ids. They are stored
+ *     whole as JSON, although {@code flatten} would give each key a column
  */
 public record FieldColumn(String field, String name, ColumnType type, boolean isMap) {
   public FieldColumn(String field, String name, ColumnType type) {

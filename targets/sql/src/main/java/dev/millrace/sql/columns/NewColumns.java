@@ -76,8 +76,8 @@ public final class NewColumns {
   }
 
   /**
-   * Whether a column's name agrees with the rules. A substitute name agrees even if the plain name
-   * has become free, unless {@code rename} asks for that name.
+   * Whether the column has the name that the settings give its field. That name with a suffix that
+   * avoided a collision also counts, unless the setting {@code rename} lists the field.
    */
   public boolean isAsConfigured(FieldColumn column) {
     boolean isTextId = column.field().equals(FieldRules.ID_AS_TEXT);

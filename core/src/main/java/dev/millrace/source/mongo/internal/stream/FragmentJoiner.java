@@ -34,8 +34,8 @@ final class FragmentJoiner {
   }
 
   /**
-   * Returns the prefix that the tokens of all fragments of an event share. The fragment number at
-   * the end takes one byte for the first fragment, and two for the others.
+   * Returns the prefix that the tokens of all fragments of an event share. The rest, from the
+   * fragment number on, takes two bytes for the first fragment, and three for the others.
    */
   static String withoutNumber(String token, BsonDocument splitEvent) {
     int bytes = splitEvent.getNumber("fragment").intValue() == 1 ? 2 : 3;
