@@ -161,7 +161,7 @@ paths:
     post:
       summary: Takes a new snapshot of collections
       security: [{token: []}]
-      requestBody: {content: {application/json: {schema: {type: object, properties: {collections: {type: array, items: {type: string}, description: "none means all"}}}}}}
+      requestBody: {content: {application/json: {schema: {type: object, properties: {collections: {type: array, items: {type: string}, description: "none means all"}, keep_rows: {type: boolean, description: "does not delete the rows that the settings keep"}}}}}}
       responses:
         "200": {$ref: "#/components/responses/done"}
         "202": {$ref: "#/components/responses/accepted"}
