@@ -149,6 +149,11 @@ final class SqliteFile implements Database {
     connection.setAutoCommit(false);
     execute("ROLLBACK");
     execute("PRAGMA wal_autocheckpoint=" + CHECKPOINT_PAGES);
+    // Otherwise the file's free space would keep deleted documents, and the clear values of a field
+    // that became private.
+    execute("PRAGMA secure_delete=ON");
+    // Overwriting a dropped table makes the log as large as the table. Shrink it afterwards.
+    execute("PRAGMA journal_size_limit=" + 2 * CHECKPOINT_PAGES * PAGE_BYTES);
     // A rename must not rewrite users' views, or fail because of them.
     execute("PRAGMA legacy_alter_table=ON");
   }

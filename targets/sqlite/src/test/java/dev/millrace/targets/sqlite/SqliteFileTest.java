@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.ResultSet;
@@ -75,6 +76,22 @@ class SqliteFileTest {
   @Test
   void syncsEveryCommit() {
     assertThat(number("PRAGMA synchronous")).isEqualTo(2);
+  }
+
+  @Test
+  void overwritesReplacedValuesInTheFile() {
+    // The second value takes several pages, which become free.
+    execute(
+        "INSERT INTO t VALUES ('ada@example.com, in a short text')",
+        "INSERT INTO t VALUES (replace(hex(zeroblob(10000)), '0', 'ada@example.com'))");
+
+    execute("UPDATE t SET x = '***'");
+    file.close();
+
+    assertThat(folder.resolve("file.db"))
+        .content(StandardCharsets.ISO_8859_1)
+        .contains("***")
+        .doesNotContain("ada@example.com");
   }
 
   @Test
