@@ -75,7 +75,7 @@ public final class Checks {
     }
   }
 
-  /** Checks that the HTTP port is free, or used by an instance with this configuration. */
+  /** Checks that the HTTP port is free, or used by an instance with the same pipelines. */
   public Finding http() {
     HttpConfig http = config.http();
     try {
@@ -92,7 +92,8 @@ public final class Checks {
     try {
       return RunningInstance.of(http).pipelines().filter(this::hasSamePipelines).isPresent()
           ? Finding.ok(
-              "Millrace is already running with this configuration, on port " + http.port())
+              "Millrace is already running pipelines with these names and sources, on port "
+                  + http.port())
           : Finding.fault(inUse.failure());
     } catch (MillraceException unverified) {
       String both =

@@ -198,7 +198,7 @@ class CheckCommandTest {
     try (RunningProgram running = RunningProgram.start(((ConfigResult.Valid) read).config())) {
       assertThat(running.url()).contains(String.valueOf(port));
       assertThat(check(sink, "").out())
-          .contains("already running with this configuration", "ready to run");
+          .contains("already running pipelines with these names", "ready to run");
     }
   }
 
