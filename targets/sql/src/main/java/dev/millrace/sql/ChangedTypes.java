@@ -127,7 +127,7 @@ final class ChangedTypes {
       TableError errorKind = dialect.errors().classify(e);
       if (errorKind != TableError.TABLE
           && errorKind != TableError.UNKNOWN
-          && !errorKind.isOfDocument()) {
+          && !errorKind.isCausedByDocument()) {
         throw e;
       }
       throw Failure.fatal(

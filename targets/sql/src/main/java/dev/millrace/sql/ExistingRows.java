@@ -44,11 +44,11 @@ public final class ExistingRows {
                           .filled(dialect.metadata().tableNames(connection)),
                       "do not start the pipeline before you choose");
             });
-    return found.map(text -> Finding.warning(dialect.code(AdoptedTables.OVER), text));
+    return found.map(text -> Finding.warning(dialect.code(AdoptedTables.OVERWRITE_CODE), text));
   }
 
   /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
-  public static Map<Namespace, String> foreign(
+  public static Map<Namespace, String> tablesFilledByOthers(
       Database database,
       TableOptions config,
       String pipeline,
@@ -65,7 +65,7 @@ public final class ExistingRows {
           for (CopyState other : all.values()) {
             owned.removeIf(it -> ClusterTime.isAfter(other.since(it), own.since(it)));
           }
-          return inventory(database, connection, config).foreign(collections, owned);
+          return inventory(database, connection, config).tablesFilledByOthers(collections, owned);
         });
   }
 

@@ -101,7 +101,7 @@ final class MissingParts {
    * Whether one of these tables has a postponed column that Millrace will add or fill later,
    * without any action by a user.
    */
-  boolean areOnTheirWay(Connection connection, List<String> tables) throws SQLException {
+  boolean awaitsPostponedColumns(Connection connection, List<String> tables) throws SQLException {
     for (String table : tables) {
       if (lateFields(connection, table).values().stream().anyMatch(it -> !it.needsPerson())) {
         return true;

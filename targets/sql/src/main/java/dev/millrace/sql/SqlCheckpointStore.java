@@ -120,7 +120,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
           state.create(connection);
           Optional<Stored> before = state.read(connection);
           Term term = before.map(Stored::term).orElse(Term.NONE).next();
-          state.raise(connection, term);
+          state.setTerm(connection, term);
           state.setOwner(connection, term, Optional.of(owner));
           return new Begun(term, before.flatMap(Stored::checkpoint));
         });
@@ -145,7 +145,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
                 "reading the resume position from",
                 connection -> state.readHead(connection, false)));
     String name = database().name();
-    if (isNews(seen, checkpoint, name)
+    if (needsSaving(seen, checkpoint, name)
         && write(
             "saving the resume position to",
             connection -> saveIfNewer(connection, checkpoint, name))) {
@@ -157,7 +157,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   private boolean saveIfNewer(Connection connection, Checkpoint checkpoint, String database)
       throws SQLException {
     Optional<Stored> locked = state.readHead(connection, true);
-    if (!isNews(locked, checkpoint, database)) {
+    if (!needsSaving(locked, checkpoint, database)) {
       return false;
     }
     Optional<Checkpoint> base =
@@ -166,7 +166,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
     return true;
   }
 
-  private boolean isNews(Optional<Stored> stored, Checkpoint checkpoint, String database) {
+  private boolean needsSaving(Optional<Stored> stored, Checkpoint checkpoint, String database) {
     Term term = checkpoint.term();
     Stored row =
         stored

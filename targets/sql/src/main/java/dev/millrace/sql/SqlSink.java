@@ -123,11 +123,11 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     database.prepare();
-    Optional<Checkpoint> holding =
+    Optional<Checkpoint> resumeFrom =
         database.write(
             "taking over the pipeline in", connection -> fence(connection, term, stored));
     suspended.committed();
-    return holding;
+    return resumeFrom;
   }
 
   private Optional<Checkpoint> fence(Connection connection, Term term, Optional<Checkpoint> stored)
@@ -145,7 +145,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   /** Returns the warnings about columns since the start. Do not call while a batch is in flight. */
   List<Finding> columnWarnings() {
-    return fenced().columnWarnings();
+    return requireCatalog().columnWarnings();
   }
 
   /**
@@ -155,7 +155,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   List<Finding> rowSecurityFindings(Set<Namespace> replicated) {
     return database.read(
         "reading the policies of tables in",
-        connection -> fenced().rowSecurity().findings(database, replicated));
+        connection -> requireCatalog().rowSecurity().findings(database, replicated));
   }
 
   @Override
@@ -182,7 +182,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
    */
   @Override
   public boolean copiesBeside(Namespace namespace) {
-    Catalog tables = fenced();
+    Catalog tables = requireCatalog();
     return !read(
         "reading the columns of a table in",
         connection -> tables.inventory().isUnversioned(namespace));
@@ -190,7 +190,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   @Override
   public Set<Namespace> copiesFirst(Set<Namespace> collections) {
-    Catalog tables = fenced();
+    Catalog tables = requireCatalog();
     return read(
         "reading the columns of tables in",
         connection -> tables.inventory().unversioned(collections));
@@ -201,13 +201,13 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     if (!database.dialect().constraints().enforcesForeignKeys()) {
       return Map.of();
     }
-    ForeignKeyCatalog keys = fenced().foreignKeys();
+    ForeignKeyCatalog keys = requireCatalog().foreignKeys();
     return read("reading the foreign keys in", connection -> keys.read(collections).parents());
   }
 
   @Override
   public Set<Namespace> collections() {
-    Catalog tables = fenced();
+    Catalog tables = requireCatalog();
     return read("listing the tables in", connection -> tables.known().keySet());
   }
 
@@ -278,7 +278,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
 
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     Parts parts =
-        new Parts(database, fenced(), rowSteps, deadLetters, commits, suspended, recovery);
+        new Parts(database, requireCatalog(), rowSteps, deadLetters, commits, suspended, recovery);
     Future<Checkpoint> done =
         submit(
             new BatchWrite(parts, state, batches, steps, through)::write,
@@ -291,7 +291,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
     return await(submit(() -> database.read(doing, work)));
   }
 
-  private Catalog fenced() {
+  private Catalog requireCatalog() {
     return catalog.orElseThrow(
         () -> new IllegalStateException("the pipeline was not taken over before the first write"));
   }

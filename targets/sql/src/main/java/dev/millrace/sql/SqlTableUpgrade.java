@@ -192,7 +192,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
         table,
         rows,
         bytes / Math.max(1, sample.size()) * rows,
-        typed.upgrading(namespace, table, RowCells.of(sample)));
+        typed.upgradeSql(namespace, table, RowCells.of(sample)));
   }
 
   /** Returns the SQL condition for rows whose field columns are not filled yet. */
@@ -264,7 +264,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
       try {
         return database.write(doing, work);
       } catch (MillraceException e) {
-        if (attempt == ATTEMPTS || !ExclusiveStatements.isOfTableInUse(dialect(), e)) {
+        if (attempt == ATTEMPTS || !ExclusiveStatements.isCausedByLock(dialect(), e)) {
           throw e;
         }
         if (attempt == 1) {

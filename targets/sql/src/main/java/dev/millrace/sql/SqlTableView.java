@@ -191,7 +191,11 @@ public final class SqlTableView implements TableView {
           if (table != null && table.fields().isPresent()) {
             counts.putAll(
                 StoredCells.countMismatches(
-                    connection, database.dialect(), table.name(), "id", alive(table)));
+                    connection,
+                    database.dialect(),
+                    table.name(),
+                    "id",
+                    notDeletedCondition(table)));
             for (ChildTableView child : table.children()) {
               StoredCells.countMismatches(
                       connection, database.dialect(), child.table(), ChildTables.PARENT, "TRUE")
@@ -237,8 +241,8 @@ public final class SqlTableView implements TableView {
     List<String> pages = new ArrayList<>();
     String alive =
         table.columns().marking()
-            ? ranges(connection, table).forPage(alive(table), after, most)
-            : alive(table);
+            ? ranges(connection, table).forPage(notDeletedCondition(table), after, most)
+            : notDeletedCondition(table);
     pages.add(page(quoted(table), "id", alive, after, most));
     for (ChildTableView child : table.children()) {
       // Include the parent ids of child rows, to find child rows whose parent row is missing.
@@ -278,7 +282,7 @@ public final class SqlTableView implements TableView {
   }
 
   private long count(Connection connection, Found table, long most) throws SQLException {
-    return ranges(connection, table).count(alive(table), most);
+    return ranges(connection, table).count(notDeletedCondition(table), most);
   }
 
   private KeyRanges ranges(Connection connection, Found table) {
@@ -298,7 +302,9 @@ public final class SqlTableView implements TableView {
   private Set<String> existing(Connection connection, Found table, Collection<String> keys)
       throws SQLException {
     List<String> queries = new ArrayList<>();
-    queries.add("SELECT id FROM %s WHERE %s AND id IN".formatted(quoted(table), alive(table)));
+    queries.add(
+        "SELECT id FROM %s WHERE %s AND id IN"
+            .formatted(quoted(table), notDeletedCondition(table)));
     for (ChildTableView child : table.children()) {
       queries.add(
           "SELECT DISTINCT %1$s FROM %2$s WHERE %1$s IN"
@@ -358,7 +364,7 @@ public final class SqlTableView implements TableView {
                 table.columns().versioned() ? "version" : "NULL",
                 StoredCells.selected(database.dialect(), table.fields()),
                 quoted(table),
-                alive(table),
+                notDeletedCondition(table),
                 String.join(", ", Collections.nCopies(keys.size(), "?")));
     List<Map<String, List<ChildTableView.Element>>> items = new ArrayList<>();
     for (ChildTableView child : table.children()) {
@@ -428,7 +434,7 @@ public final class SqlTableView implements TableView {
     return table != null
         && table
             .missing()
-            .areOnTheirWay(
+            .awaitsPostponedColumns(
                 connection,
                 Stream.concat(
                         Stream.of(table.name()),
@@ -479,7 +485,7 @@ public final class SqlTableView implements TableView {
     return database.dialect().quoted(table.name());
   }
 
-  private static String alive(Found table) {
+  private static String notDeletedCondition(Found table) {
     return table.columns().marking() ? "deleted_at IS NULL" : "id IS NOT NULL";
   }
 

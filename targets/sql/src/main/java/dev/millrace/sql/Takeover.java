@@ -93,23 +93,23 @@ final class Takeover {
       throw state.fencingError(term, before.get().term());
     }
     Optional<Checkpoint> inTarget = before.flatMap(Stored::checkpoint);
-    Optional<Checkpoint> holding = DataMark.holding(inTarget, stored, database.name());
-    holding.ifPresent(suspended::retryIfTrial);
+    Optional<Checkpoint> resumeFrom = DataMark.holding(inTarget, stored, database.name());
+    resumeFrom.ifPresent(suspended::retryIfTrial);
     batches.startAfter(inTarget);
-    state.raise(connection, term);
+    state.setTerm(connection, term);
     if (layout.hasColumns()) {
       state.setLayout(connection, layout);
     }
     warnOfLayout(layout);
     Set<Namespace> droppedByUser = reviewTables(connection, opened, inTarget);
     return new Result(
-        holding.map(it -> without(droppedByUser, it).marked(batches.mark())), layout, opened);
+        resumeFrom.map(it -> without(droppedByUser, it).marked(batches.mark())), layout, opened);
   }
 
   /** Returns the collections whose tables a user has dropped. */
   private Set<Namespace> reviewTables(
       Connection connection, Catalog opened, Optional<Checkpoint> inTarget) throws SQLException {
-    TableInventory.Findings found = opened.inventory().take();
+    TableInventory.Findings found = opened.inventory().findUnversionedAndDropped();
     warnOfUnversioned(found.unversioned());
     if (inTarget.isEmpty()) {
       warnOfExistingRows(opened);
@@ -162,7 +162,10 @@ final class Takeover {
             "stop the pipeline now and choose")
         .ifPresent(rows ->
             LOG.warn(
-                "{}: {}: {}", database.dialect().code(AdoptedTables.OVER), database.name(), rows));
+                "{}: {}: {}",
+                database.dialect().code(AdoptedTables.OVERWRITE_CODE),
+                database.name(),
+                rows));
   }
 
   /**

@@ -103,7 +103,7 @@ public record PostgresTarget(
   public Map<Namespace, String> foreignRows(
       String pipeline, Set<Namespace> collections, Set<Namespace> recorded) {
     try (PostgresDatabase database = PostgresDatabase.open(this, pipeline)) {
-      return ExistingRows.foreign(database, tables, pipeline, collections, recorded);
+      return ExistingRows.tablesFilledByOthers(database, tables, pipeline, collections, recorded);
     }
   }
 

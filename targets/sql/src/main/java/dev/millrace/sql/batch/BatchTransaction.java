@@ -53,7 +53,7 @@ public final class BatchTransaction {
   private final List<CommitPoint> points = new ArrayList<>();
 
   private boolean hasReadKeys;
-  private boolean isChecking;
+  private boolean isInFinalChecks;
 
   /** The sink's components that a transaction uses. */
   public record Parts(
@@ -108,7 +108,7 @@ public final class BatchTransaction {
 
   /** Classifies an error. It is {@link TableError#DATABASE} if no collection was being written. */
   TableError classify(Exception failure) {
-    return jobs.isWriting() || isChecking ? classifyTableError(failure) : TableError.DATABASE;
+    return jobs.isWriting() || isInFinalChecks ? classifyTableError(failure) : TableError.DATABASE;
   }
 
   /** Classifies an error that may have come from the statements of a collection. */
@@ -138,7 +138,7 @@ public final class BatchTransaction {
     settle();
     tables.sweeps().endBatch(through.copy());
     for (Namespace damaged : cascades.damaged()) {
-      keys().reachedByDeletes(damaged).forEach(child -> restore(child, damaged));
+      keys().reachedByDeletes(damaged).forEach(child -> requestSnapshotOfChild(child, damaged));
     }
     for (CommitPoint point : points) {
       parts.commits().write(connection, point, parts.deadLetters().recount(connection));
@@ -151,7 +151,7 @@ public final class BatchTransaction {
     }
     // Check deferred constraints now. An error at COMMIT would not start the search for the
     // rejected document.
-    isChecking = true;
+    isInFinalChecks = true;
     Queries.enqueue(connection, dialect().constraints().checkSql());
     tables.rowSecurity().verify();
   }
@@ -380,10 +380,10 @@ public final class BatchTransaction {
   private void restoreAfterCascades(Namespace emptied, ForeignKeys keys) {
     keys.reachedByDeletes(emptied).stream()
         .filter(it -> !it.equals(emptied))
-        .forEach(it -> restore(it, emptied));
+        .forEach(it -> requestSnapshotOfChild(it, emptied));
   }
 
-  private void restore(Namespace child, Namespace parent) {
+  private void requestSnapshotOfChild(Namespace child, Namespace parent) {
     if (!through.copy().active() || through.copy().collections().containsKey(child)) {
       tables
           .incomplete()

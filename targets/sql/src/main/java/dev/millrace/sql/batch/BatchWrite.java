@@ -44,7 +44,7 @@ public final class BatchWrite {
   private final Catalog tables;
   private final Map<Namespace, String> toSuspend = new HashMap<>();
   private Savepoints savepoints = Savepoints.NONE;
-  private boolean isFirst = true;
+  private boolean isFirstAttempt = true;
   private TableError errorKind = TableError.DATABASE;
 
   /**
@@ -69,7 +69,7 @@ public final class BatchWrite {
   /** Commits the batch. If one table may have caused an error, repeats it with savepoints. */
   public Checkpoint write() {
     refuseIncomplete();
-    if (suspended.isAnyTriedBy(steps)) {
+    if (suspended.mayWriteToFormerlySuspended(steps)) {
       savepoints = Savepoints.PER_TABLE;
     }
     while (true) {
@@ -81,7 +81,7 @@ public final class BatchWrite {
         toSuspend.putAll(e.reasons());
       } catch (MillraceException e) {
         try {
-          if (savepoints == Savepoints.PER_TABLE || !errorKind.mayBeOfTable()) {
+          if (savepoints == Savepoints.PER_TABLE || !errorKind.mayAffectOnlyOneTable()) {
             throw e;
           }
           noteAlteredTables();
@@ -89,7 +89,7 @@ public final class BatchWrite {
           rolledBack();
         }
       } finally {
-        isFirst = false;
+        isFirstAttempt = false;
       }
       savepoints = Savepoints.PER_TABLE;
     }
@@ -130,7 +130,7 @@ public final class BatchWrite {
         savepoints == Savepoints.NONE && queue.canHold() && !(database instanceof TrialDatabase);
     // Only the first attempt queues the checkpoint's update together with the rows. Later attempts
     // run it separately, so that an error of that update is not blamed on a collection's table.
-    boolean holdsState = isHeld && isFirst;
+    boolean holdsState = isHeld && isFirstAttempt;
     if (!holdsState) {
       state.save(connection, link, database.name());
     }

@@ -174,8 +174,8 @@ final class CollectionJobs {
       return false;
     }
     Queries.execute(connection, "SAVEPOINT " + SAVEPOINT);
-    Runnable undoNotes = parts.tables().undoing(names);
-    Runnable undoWaiting = waiting.undoing();
+    Runnable undoNotes = parts.tables().prepareUndo(names);
+    Runnable undoWaiting = waiting.prepareUndo();
     try {
       queue.hold(() -> {
         together(some);
@@ -184,7 +184,7 @@ final class CollectionJobs {
       });
       return true;
     } catch (SQLException | MillraceException e) {
-      if (!classifyTableError(e).mayBeOfTable()) {
+      if (!classifyTableError(e).mayAffectOnlyOneTable()) {
         throw e;
       }
       Queries.execute(
@@ -236,7 +236,7 @@ final class CollectionJobs {
       parts.tables().rowSecurity().verify();
       Queries.execute(connection, "RELEASE SAVEPOINT " + SAVEPOINT);
     } catch (SQLException e) {
-      if (!classifyTableError(e).mayBeOfTable()) {
+      if (!classifyTableError(e).mayAffectOnlyOneTable()) {
         throw e;
       }
       boolean isBlamed = parts.recovery().blames(names.iterator().next(), e);
@@ -246,7 +246,7 @@ final class CollectionJobs {
         suspend(names, reason(e, names));
       }
     } catch (MillraceException e) {
-      if (!classifyTableError(e).mayBeOfTable()) {
+      if (!classifyTableError(e).mayAffectOnlyOneTable()) {
         throw e;
       }
       undo(names, e);

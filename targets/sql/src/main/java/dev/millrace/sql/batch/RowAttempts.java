@@ -54,7 +54,7 @@ final class RowAttempts {
   /** Inspects each error, and throws it to end the search if no row has caused it. */
   @FunctionalInterface
   interface ErrorCheck {
-    void throwUnlessOfRows(SQLException error, int groups) throws SQLException;
+    void throwUnlessCausedByRows(SQLException error, int groups) throws SQLException;
   }
 
   RowAttempts(
@@ -123,7 +123,7 @@ final class RowAttempts {
         size.passed(some.size());
         maxRows = 2 * some.size();
         at += some.size();
-      } else if (mayFewerPass(error.get(), some.size())) {
+      } else if (shouldTryFewerRows(error.get(), some.size())) {
         maxRows = some.size() / 2;
       } else {
         reject(rows, error.get());
@@ -137,8 +137,8 @@ final class RowAttempts {
     return groups.subList(at, Math.min(groups.size(), at + Math.min(maxRows, size.maxRows())));
   }
 
-  private boolean mayFewerPass(SQLException error, int groups) throws SQLException {
-    errorCheck.throwUnlessOfRows(error, groups);
+  private boolean shouldTryFewerRows(SQLException error, int groups) throws SQLException {
+    errorCheck.throwUnlessCausedByRows(error, groups);
     TableError kind = dialect.errors().classify(error);
     if (groups > 1 && kind == TableError.TIME_LIMIT) {
       size.exceeded(groups);
@@ -167,7 +167,7 @@ final class RowAttempts {
         // End the dry run here, because later rows may refer to the ones that it cannot try.
         break;
       }
-      writes.add(() -> table.writeWithoutRelatedRows(outdating(table, group)));
+      writes.add(() -> table.writeWithoutRelatedRows(clearRefreshedVersions(table, group)));
     }
     Map<Integer, SQLException> errors = new HashMap<>();
     boolean checksDeferred = !hasRelatedRows;
@@ -180,7 +180,7 @@ final class RowAttempts {
     List<List<RowChange>> passing = new ArrayList<>();
     for (int i = 0; i < groups.size(); i++) {
       SQLException error = errors.get(i);
-      if (error != null && dialect.errors().classify(error).isOfDocument()) {
+      if (error != null && dialect.errors().classify(error).isCausedByDocument()) {
         reject(groups.get(i), error);
       } else {
         passing.add(groups.get(i));
@@ -191,7 +191,7 @@ final class RowAttempts {
 
   private Optional<SQLException> attempt(List<RowChange> rows, Task statements)
       throws SQLException {
-    Runnable undoCounts = tables.mismatches().undoing();
+    Runnable undoCounts = tables.mismatches().prepareUndo();
     try {
       queue.hold(() -> {
         Queries.enqueue(connection, dialect.constraints().deferSql());
@@ -202,7 +202,7 @@ final class RowAttempts {
       });
       return Optional.empty();
     } catch (SQLException e) {
-      if (!dialect.errors().classify(e).mayBeOfTable()) {
+      if (!dialect.errors().classify(e).mayAffectOnlyOneTable()) {
         throw e;
       }
       rollBack(rows, e);
@@ -218,7 +218,7 @@ final class RowAttempts {
       if (!dialect.errors().isSavepointMissing(e)) {
         throw e;
       }
-      errorCheck.throwUnlessOfRows(cause, rows.size());
+      errorCheck.throwUnlessCausedByRows(cause, rows.size());
       throw new BatchTransaction.RolledBackByTable(RowChange.byCollection(rows).keySet(), cause, e);
     }
   }
@@ -237,7 +237,7 @@ final class RowAttempts {
       List<RowChange> rows = collections.next();
       Table table = tables.table(rows.getFirst().collection());
       table.write(
-          outdating(table, rows),
+          clearRefreshedVersions(table, rows),
           write -> {
             ownRows.add(write);
             put(collections, ownRows);
@@ -253,7 +253,7 @@ final class RowAttempts {
    * Clears the stored versions of the rows that are refreshed (read again from the source), so that
    * the write replaces them even if they were newer. Returns all rows by their ids.
    */
-  private static Map<String, Row> outdating(Table table, List<RowChange> changes)
+  private static Map<String, Row> clearRefreshedVersions(Table table, List<RowChange> changes)
       throws SQLException {
     table.outdate(RowChange.ids(changes.stream().filter(RowChange::isRenewed).toList()));
     Map<String, Row> rows = new LinkedHashMap<>();

@@ -45,7 +45,7 @@ final class RowConflicts {
   private final RowReferences references;
 
   /** The unwritten rows, each with its last error. A delete that was not tried yet has none. */
-  private final Map<RowChange, Optional<SQLException>> left;
+  private final Map<RowChange, Optional<SQLException>> unwritten;
 
   RowConflicts(
       Dialect dialect,
@@ -59,7 +59,7 @@ final class RowConflicts {
     // Read the foreign keys again: through a new one, a delete could cascade unnoticed.
     this.keys = tables.foreignKeys().read();
     this.references = new RowReferences(dialect, connection, tables, keys);
-    this.left = new LinkedHashMap<>(rows);
+    this.unwritten = new LinkedHashMap<>(rows);
   }
 
   /** Returns the rows that stay rejected. */
@@ -71,7 +71,7 @@ final class RowConflicts {
       retry(row -> true);
     }
     Map<RowChange, SQLException> rejected = new LinkedHashMap<>();
-    left.forEach((row, error) -> rejected.put(row, error.orElseThrow()));
+    unwritten.forEach((row, error) -> rejected.put(row, error.orElseThrow()));
     return rejected;
   }
 
@@ -80,16 +80,16 @@ final class RowConflicts {
   }
 
   private List<RowChange> select(Predicate<RowChange> which) {
-    return left.keySet().stream().filter(which).toList();
+    return unwritten.keySet().stream().filter(which).toList();
   }
 
   private void retry(Predicate<RowChange> which) throws SQLException {
     for (int round = 0; round < MAX_ROUNDS; round++) {
-      int before = left.size();
+      int before = unwritten.size();
       List<RowChange> rows = select(which);
       record(rows, attempts().write(references.inOrder(rows)));
       writeSourceTransactions(select(which));
-      if (left.size() == before) {
+      if (unwritten.size() == before) {
         return;
       }
     }
@@ -115,12 +115,12 @@ final class RowConflicts {
     transactions.stream()
         .flatMap(List::stream)
         .filter(it -> !rejected.containsKey(it))
-        .forEach(left::remove);
+        .forEach(unwritten::remove);
   }
 
   private void record(List<RowChange> tried, Map<RowChange, SQLException> rejected) {
-    tried.forEach(left::remove);
-    rejected.forEach((row, error) -> left.put(row, Optional.of(error)));
+    tried.forEach(unwritten::remove);
+    rejected.forEach((row, error) -> unwritten.put(row, Optional.of(error)));
   }
 
   private RowAttempts attempts() {
@@ -144,7 +144,7 @@ final class RowConflicts {
       List<RowChange> rows = Stream.concat(holders.stream(), others.stream()).toList();
       List<List<RowChange>> groups = references.inOrder(rows);
       Queries.execute(connection, SAVEPOINT);
-      Runnable undoCounts = tables.mismatches().undoing();
+      Runnable undoCounts = tables.mismatches().prepareUndo();
       for (List<RowChange> some : RowChange.byCollection(holders).values()) {
         if (!attempts().succeeds(some, () -> freeUniqueValues(some))) {
           some.forEach(holders::remove);
@@ -168,7 +168,7 @@ final class RowConflicts {
    */
   private Set<RowChange> holdersOfUniqueValues() throws SQLException {
     Set<RowChange> holders = new LinkedHashSet<>();
-    for (List<RowChange> rows : RowChange.byCollection(left.keySet()).values()) {
+    for (List<RowChange> rows : RowChange.byCollection(unwritten.keySet()).values()) {
       if (rows.size() < 2 || rows.stream().noneMatch(this::isDuplicate)) {
         continue;
       }
@@ -194,7 +194,8 @@ final class RowConflicts {
   }
 
   private boolean isDuplicate(RowChange row) {
-    return left.getOrDefault(row, Optional.empty())
+    return unwritten
+        .getOrDefault(row, Optional.empty())
         .filter(error -> dialect.errors().classify(error) == TableError.DUPLICATE)
         .isPresent();
   }

@@ -86,7 +86,7 @@ record RowReferences(Dialect dialect, Connection connection, Catalog tables, For
       List<String> value =
           row.isDelete()
               ? stored.getOrDefault(row.id(), List.of())
-              : columns.stream().flatMap(column -> written(table.shape(), row, column)).toList();
+              : columns.stream().flatMap(column -> newValue(table.shape(), row, column)).toList();
       if (value.size() == columns.size()) {
         values.put(row, value);
       }
@@ -94,7 +94,7 @@ record RowReferences(Dialect dialect, Connection connection, Catalog tables, For
     return values;
   }
 
-  private static Stream<String> written(TableShape shape, RowChange row, String column) {
+  private static Stream<String> newValue(TableShape shape, RowChange row, String column) {
     if (column.equals("id")) {
       return Stream.of(row.id());
     }

@@ -146,7 +146,7 @@ public final class RowSteps {
     savepointWritesLeft.computeIfPresent(name, (any, left) -> left > 1 ? left - 1 : null);
     RowAttempts.ErrorCheck errorCheck =
         (error, count) -> {
-          throwUnlessOfRows(name, error, count);
+          throwUnlessCausedByRows(name, error, count);
           savepointWritesLeft.put(name, WRITES_WITH_SAVEPOINTS);
           if (dialect.errors().classify(error) == TableError.TIME_LIMIT) {
             statementSizes.put(name, size);
@@ -155,12 +155,13 @@ public final class RowSteps {
     Map<RowChange, SQLException> rejected =
         new RowAttempts(dialect, connection, tables, size, errorCheck)
             .write(changes.stream().map(List::of).toList());
-    throwIfOfWholeTable(changes, rejected);
+    throwIfCausedByTable(changes, rejected);
     return rejected;
   }
 
-  private void throwUnlessOfRows(Namespace name, SQLException error, int rows) throws SQLException {
-    boolean isOfRows =
+  private void throwUnlessCausedByRows(Namespace name, SQLException error, int rows)
+      throws SQLException {
+    boolean isCausedByRows =
         switch (dialect.errors().classify(error)) {
           case DOCUMENT, DUPLICATE -> true;
           case TIME_LIMIT -> rows > 1;
@@ -170,7 +171,7 @@ public final class RowSteps {
           case UNKNOWN -> rejections.policy() != MisfitPolicy.STOP && recovery.blames(name, error);
           case LOCK, TABLE, PASSING, DATABASE -> false;
         };
-    if (!isOfRows) {
+    if (!isCausedByRows) {
       throw error;
     }
   }
@@ -180,7 +181,7 @@ public final class RowSteps {
    * table is blamed instead of its rows. Ignores the errors of refreshed rows (documents that were
    * read again), so a dead letter whose retry fails stays a dead letter.
    */
-  private void throwIfOfWholeTable(List<RowChange> rows, Map<RowChange, SQLException> rejected)
+  private void throwIfCausedByTable(List<RowChange> rows, Map<RowChange, SQLException> rejected)
       throws SQLException {
     if (rows.stream().anyMatch(it -> it.row() instanceof Row.Put && !rejected.containsKey(it))) {
       return;

@@ -57,7 +57,7 @@ final class WaitingRows {
   }
 
   /** Call it at a savepoint, and run the result after a rollback to it. */
-  Runnable undoing() {
+  Runnable prepareUndo() {
     Map<RowChange, Optional<SQLException>> earlier = new LinkedHashMap<>(rows);
     return () -> rows = earlier;
   }

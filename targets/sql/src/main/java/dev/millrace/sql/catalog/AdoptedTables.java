@@ -23,7 +23,7 @@ public final class AdoptedTables {
   private static final Logger LOG = LoggerFactory.getLogger(AdoptedTables.class);
 
   /** The code suffix of the warning that Millrace will delete rows of another writer. */
-  public static final String OVER = "OVER";
+  public static final String OVERWRITE_CODE = "OVER";
 
   /** The name suffix of the table that keeps the rows which Millrace did not write. */
   private static final String BACKUP_SUFFIX = "_before_millrace";
@@ -56,7 +56,7 @@ public final class AdoptedTables {
     privateRows.takenOver(name);
     LOG.warn(
         "{}: {}: table {} contains rows that Millrace did not write. A snapshot of collection {} {} every row whose document does not exist in MongoDB, and save it in table {}. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
-        dialect.code(OVER),
+        dialect.code(OVERWRITE_CODE),
         database,
         name,
         namespace,
@@ -75,7 +75,7 @@ public final class AdoptedTables {
   /** Copies the matching rows to a backup table, unless soft deletes keep them anyway. */
   void save(TableShape table, String condition) throws SQLException {
     KeyRanges ranges = new KeyRanges(connection, dialect, table.name());
-    if (!table.softDeletes() && ranges.isAny(condition)) {
+    if (!table.softDeletes() && ranges.hasRowWhere(condition)) {
       String copy = names.unused(table.name() + BACKUP_SUFFIX);
       dialect.ddl().createPrivateCopy(connection, table.name(), copy, "1 = 0");
       ranges.execute(
@@ -83,7 +83,7 @@ public final class AdoptedTables {
               .formatted(dialect.quoted(copy), dialect.quoted(table.name()), condition));
       LOG.warn(
           "{}: {}: Millrace deletes rows of table {} whose documents do not exist in MongoDB. Because they have no `version` of Millrace, another program may need them: they are saved in table {}",
-          dialect.code(OVER),
+          dialect.code(OVERWRITE_CODE),
           database,
           table.name(),
           copy);
@@ -104,7 +104,7 @@ public final class AdoptedTables {
   }
 
   /** Call it at a savepoint, and run the result after a rollback to it. */
-  Runnable undoing() {
+  Runnable prepareUndo() {
     Map<Namespace, String> wereEmptied = Map.copyOf(emptied);
     return () -> {
       emptied.putAll(wereEmptied);

@@ -242,7 +242,7 @@ public final class Catalog {
     List<RelatedRows> related =
         typed.isPresent() ? typed.get().related(namespace, shape) : List.of();
     for (RelatedRows each : related) {
-      each.lacks().ifPresent(reason -> incomplete.put(namespace, reason));
+      each.snapshotReason().ifPresent(reason -> incomplete.put(namespace, reason));
     }
     if (!keepsPrivateNotes) {
       privateRows.opened(
@@ -275,7 +275,7 @@ public final class Catalog {
     close(namespace);
     boolean isUnused =
         shape.columns().versioned()
-            && !rows(name, shape.columns()).isAny(TableRows.ALL)
+            && !rows(name, shape.columns()).hasRowWhere(TableRows.ALL)
             && definitions.attachments(name).isEmpty();
     typed.get().add(table.columns(), plan, isUnused);
     return table(namespace);
@@ -375,11 +375,11 @@ public final class Catalog {
    * Call it at a savepoint, and run the result after a rollback to that savepoint. It closes these
    * collections' tables, and restores what the catalog knew at the savepoint.
    */
-  public Runnable undoing(Set<Namespace> names) {
+  public Runnable prepareUndo(Set<Namespace> names) {
     Map<Namespace, String> wereIncomplete = new LinkedHashMap<>(incomplete);
     Set<Namespace> wereRecreated = Set.copyOf(recreated);
-    Runnable undoMismatches = mismatches().undoing();
-    Runnable undoAdopted = adopted.undoing();
+    Runnable undoMismatches = mismatches().prepareUndo();
+    Runnable undoAdopted = adopted.prepareUndo();
     return () -> {
       forget(names);
       incomplete.putAll(wereIncomplete);

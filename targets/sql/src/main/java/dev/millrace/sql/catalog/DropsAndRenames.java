@@ -81,14 +81,15 @@ public final class DropsAndRenames {
     drop(namespace, version, oneByOne, false);
   }
 
-  private void drop(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
+  private void drop(
+      Namespace namespace, String version, RowsOneByOne oneByOne, boolean isReplacedByRename)
       throws SQLException {
     forgetNotes(namespace);
     if (config.keepOnDrop()) {
       return;
     }
     if (!config.softDeletes()) {
-      remove(namespace, version, oneByOne, isRefill);
+      remove(namespace, version, oneByOne, isReplacedByRename);
     } else if (tables.nameOf(namespace).isPresent()) {
       tables.sweeps().removeAll(tables.table(namespace), namespace, version, oneByOne);
     }
@@ -109,7 +110,8 @@ public final class DropsAndRenames {
    * Drops the table. Empties it instead if it is in use, or if users have attached something to it,
    * such as a view. A later collection of the same name then reuses the table.
    */
-  private void remove(Namespace namespace, String version, RowsOneByOne oneByOne, boolean isRefill)
+  private void remove(
+      Namespace namespace, String version, RowsOneByOne oneByOne, boolean isReplacedByRename)
       throws SQLException {
     tables.close(namespace);
     Optional<String> name = tables.nameOf(namespace);
@@ -118,12 +120,14 @@ public final class DropsAndRenames {
     }
     dropRelated(namespace, name.get(), version);
     List<String> attached = new ArrayList<>(definitions.attachments(name.get()));
-    if (isRefill && hasOlderNames(namespace, name.get()) && tables.hasOwnColumns(namespace)) {
+    if (isReplacedByRename
+        && hasOlderNames(namespace, name.get())
+        && tables.hasOwnColumns(namespace)) {
       attached.add("its names, which queries use");
     }
     if (attached.isEmpty()) {
       Optional<Refusal> refusal =
-          isRefill
+          isReplacedByRename
               ? postponed.exclusive().attempt(name.get(), postponed.dropSql(name.get()))
               : postponed.dropNowOrLater(name.get());
       if (refusal.isEmpty()) {
@@ -159,7 +163,7 @@ public final class DropsAndRenames {
 
   private boolean hasRows(String table) throws SQLException {
     return dialect.metadata().exists(connection, table)
-        && TableRows.isAny(connection, dialect.quoted(table), "TRUE");
+        && TableRows.hasRowWhere(connection, dialect.quoted(table), "TRUE");
   }
 
   /** Removes the records of a table that was dropped. */
@@ -218,7 +222,7 @@ public final class DropsAndRenames {
   public void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
       throws SQLException {
     drop(to, version, oneByOne, true);
-    arrive(from, to, version, oneByOne, () -> {});
+    transferCollection(from, to, version, oneByOne, () -> {});
   }
 
   /**
@@ -242,7 +246,7 @@ public final class DropsAndRenames {
     if (!isSweptLater) {
       dropRelated(to, name.get(), step.version());
     }
-    arrive(
+    transferCollection(
         step.from(),
         to,
         step.version(),
@@ -264,7 +268,7 @@ public final class DropsAndRenames {
         });
   }
 
-  private void arrive(
+  private void transferCollection(
       Namespace from, Namespace to, String version, RowsOneByOne oneByOne, Task afterCopy)
       throws SQLException {
     tables.sweeps().cancel(from);
@@ -279,21 +283,23 @@ public final class DropsAndRenames {
     }
     tables.close(from);
     if (typed.isEmpty()) {
-      bringRows(arriving.get(), from, to, version, oneByOne, afterCopy);
+      renameOrCopyTable(arriving.get(), from, to, version, oneByOne, afterCopy);
       return;
     }
     tables.close(to);
     typed
         .get()
         .withoutHistory(
-            to, () -> bringRows(arriving.get(), from, to, version, oneByOne, afterCopy));
+            to, () -> renameOrCopyTable(arriving.get(), from, to, version, oneByOne, afterCopy));
     tables.close(to);
     if (typed.get().hasHistory(to)) {
-      typed.get().arrived(definitions.shape(tables.nameOf(to).orElseThrow()), version);
+      typed
+          .get()
+          .recordRenameInHistory(definitions.shape(tables.nameOf(to).orElseThrow()), version);
     }
   }
 
-  private void bringRows(
+  private void renameOrCopyTable(
       String name,
       Namespace from,
       Namespace to,
@@ -367,7 +373,7 @@ public final class DropsAndRenames {
     if (!dialect.metadata().exists(connection, next)
         && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
         && definitions.attachments(name).isEmpty()
-        && renames(name, next, from, version)) {
+        && tryRenameTable(name, next, from, version)) {
       if (typed.isPresent()) {
         typed.get().rename(name, next);
       }
@@ -381,7 +387,7 @@ public final class DropsAndRenames {
     return false;
   }
 
-  private boolean renames(String name, String next, Namespace from, String version)
+  private boolean tryRenameTable(String name, String next, Namespace from, String version)
       throws SQLException {
     dropRelated(from, name, version);
     Optional<Refusal> refusal =

@@ -71,7 +71,7 @@ public final class PostponedWork {
     this.tables = tables;
     this.postponed = tables.parts().postponed();
     this.documents = new DocumentCells(tables.parts().config(), layout);
-    follow(postponed.tables());
+    syncTasksWith(postponed.tables());
     publish();
   }
 
@@ -87,7 +87,8 @@ public final class PostponedWork {
   /** Takes the steps that are due, after the batch with this checkpoint is committed. */
   public void afterBatch(Checkpoint stored) {
     if (postponed.mayHaveChanged()) {
-      follow(database.read("reading postponed changes from", connection -> postponed.tables()));
+      syncTasksWith(
+          database.read("reading postponed changes from", connection -> postponed.tables()));
     }
     long began = System.nanoTime();
     if (isReached(restsUntilNanos)) {
@@ -102,7 +103,7 @@ public final class PostponedWork {
     publish();
   }
 
-  private void follow(Map<String, Refusal> stored) {
+  private void syncTasksWith(Map<String, Refusal> stored) {
     tasks.keySet().retainAll(stored.keySet());
     stored.forEach(
         (name, why) -> tasks.computeIfAbsent(name, any -> new Task(name, why)).stored = why);
@@ -116,7 +117,8 @@ public final class PostponedWork {
 
   private PostponedTable.Outcome step(Task task, Checkpoint stored) {
     try {
-      PostponedTable.Outcome outcome = fenced(stored, connection -> task.table.step(stored.copy()));
+      PostponedTable.Outcome outcome =
+          writeUnlessFenced(stored, connection -> task.table.step(stored.copy()));
       task.table.committed();
       return outcome;
     } catch (MillraceException e) {
@@ -129,7 +131,7 @@ public final class PostponedWork {
     }
   }
 
-  private <T> T fenced(Checkpoint stored, Database.Work<T> work) {
+  private <T> T writeUnlessFenced(Checkpoint stored, Database.Work<T> work) {
     return database.write(
         "completing a change of a table in",
         connection -> {
@@ -169,7 +171,7 @@ public final class PostponedWork {
     }
     if (!why.equals(task.stored)) {
       task.stored =
-          fenced(
+          writeUnlessFenced(
               stored,
               connection -> {
                 postponed.setReason(task.name, why);

@@ -38,7 +38,7 @@ public final class RowSecurity {
   private final boolean isTyped;
   private final TableOptions config;
   private final Set<Access> unverified = new HashSet<>();
-  private final Set<Access> ofSnapshots = new HashSet<>();
+  private final Set<Access> unverifiedSnapshotRemovals = new HashSet<>();
 
   RowSecurity(CatalogParts parts) {
     this.dialect = parts.dialect();
@@ -70,7 +70,7 @@ public final class RowSecurity {
    * checks the policies for that removal.
    */
   public void noteRemoval(Namespace collection) throws SQLException {
-    noteRemoval(collection, ofSnapshots);
+    noteRemoval(collection, unverifiedSnapshotRemovals);
   }
 
   private void noteRemoval(Namespace collection, Set<Access> accesses) throws SQLException {
@@ -120,8 +120,8 @@ public final class RowSecurity {
    * document, or the snapshot would have failed to write them.
    */
   private void verifySnapshots() throws SQLException {
-    List<Access> accesses = List.copyOf(ofSnapshots);
-    ofSnapshots.clear();
+    List<Access> accesses = List.copyOf(unverifiedSnapshotRemovals);
+    unverifiedSnapshotRemovals.clear();
     if (accesses.isEmpty() || dialect.constraints().hiddenRows(connection, accesses).isEmpty()) {
       return;
     }
@@ -138,7 +138,7 @@ public final class RowSecurity {
   }
 
   void rolledBack() {
-    ofSnapshots.clear();
+    unverifiedSnapshotRemovals.clear();
     unverified.clear();
   }
 

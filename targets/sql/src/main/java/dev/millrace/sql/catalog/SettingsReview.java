@@ -132,7 +132,7 @@ public final class SettingsReview {
       try {
         tables.table(namespace);
       } catch (MillraceException e) {
-        if (!ExclusiveStatements.isOfTableInUse(dialect, e)) {
+        if (!ExclusiveStatements.isCausedByLock(dialect, e)) {
           throw e;
         }
         tables.parts().warnings().add(Finding.warning(e.failure().code(), e.failure().message()));

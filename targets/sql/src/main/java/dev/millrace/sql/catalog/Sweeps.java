@@ -64,7 +64,7 @@ public final class Sweeps {
       tables.adopted().saveAll(namespace, table.shape());
       removeAll(table, namespace, step.version(), oneByOne);
     }
-    if (table.isVersioned() && rows(table).isAny(TableRows.ALL)) {
+    if (table.isVersioned() && rows(table).hasRowWhere(TableRows.ALL)) {
       unchanged.begin(namespace);
     } else {
       unchanged.discard(namespace);
@@ -109,7 +109,7 @@ public final class Sweeps {
         table.snapshotBeganOrEnded();
       }
       case UNKNOWN -> {
-        if (table.isVersioned() && rows(table).ranges().isAny(olderThan(step.version()))) {
+        if (table.isVersioned() && rows(table).ranges().hasRowWhere(olderThan(step.version()))) {
           repeatSnapshot(namespace, "table millrace_sweeps has no record of its snapshot");
         } else {
           sweep(table, step, Optional.empty(), oneByOne);
@@ -158,12 +158,13 @@ public final class Sweeps {
               "length(coalesce(version, '')) <> %d AND %s".formatted(version.length(), unseen));
       remove(table, unseen, namespace, version, oneByOne);
     }
-    boolean hasOlderRows = step.keepsRows() && rows(table).ranges().isAny(unseen);
+    boolean hasOlderRows = step.keepsRows() && rows(table).ranges().hasRowWhere(unseen);
     if (hasOlderRows) {
-      if (privateRows.kept(namespace, name, earlier) && noted.isPresent() && table.isVersioned()) {
-        // kept() has warned of clear values of private fields, and asked the user to delete the
-        // rows with old versions. Give the unchanged rows their new versions, so that the user does
-        // not delete them too.
+      if (privateRows.warnOfKeptClearValues(namespace, name, earlier)
+          && noted.isPresent()
+          && table.isVersioned()) {
+        // The warning asks the user to delete the rows with old versions. Give the unchanged rows
+        // their new versions, so that the user does not delete them too.
         rows(table)
             .ranges()
             .execute(

@@ -44,7 +44,7 @@ public final class TableInventory {
    */
   public record Findings(List<Namespace> unversioned, Set<Namespace> droppedByUser) {}
 
-  public Findings take() throws SQLException {
+  public Findings findUnversionedAndDropped() throws SQLException {
     Set<String> doubtful = new HashSet<>(names.tables());
     if (!doubtful.isEmpty()) {
       doubtful.removeAll(versioned());
@@ -110,8 +110,8 @@ public final class TableInventory {
    *     skipped
    * @return for each collection found, the word "table" and the table's name, for messages
    */
-  public Map<Namespace, String> foreign(Set<Namespace> collections, Set<Namespace> recorded)
-      throws SQLException {
+  public Map<Namespace, String> tablesFilledByOthers(
+      Set<Namespace> collections, Set<Namespace> recorded) throws SQLException {
     Map<Namespace, String> known = names.exists() ? names.known() : Map.of();
     Map<Namespace, String> found = new HashMap<>();
     StatementQueue.of(connection)
@@ -146,6 +146,6 @@ public final class TableInventory {
   boolean hasRows(String table) throws SQLException {
     Optional<OptionalColumns> columns = dialect.metadata().optionalColumns(connection, table);
     return columns.isPresent()
-        && new TableRows(connection, dialect, table, columns.get()).isAny(TableRows.ALL);
+        && new TableRows(connection, dialect, table, columns.get()).hasRowWhere(TableRows.ALL);
   }
 }

@@ -99,7 +99,7 @@ public final class ExclusiveStatements {
   }
 
   /** Whether work has failed only because another session has a lock. */
-  public static boolean isOfTableInUse(Dialect dialect, MillraceException failure) {
+  public static boolean isCausedByLock(Dialect dialect, MillraceException failure) {
     return failure.getCause() instanceof SQLException e
         && dialect.errors().classify(e) == TableError.LOCK;
   }
@@ -116,7 +116,7 @@ public final class ExclusiveStatements {
       run(statements, skipsWait ? NO_WAIT : wait);
     } catch (SQLException e) {
       TableError kind = dialect.errors().classify(e);
-      if (!kind.mayBeOfTable()) {
+      if (!kind.mayAffectOnlyOneTable()) {
         throw e;
       }
       if (kind == TableError.LOCK && !skipsWait) {

@@ -113,7 +113,7 @@ public final class KeyRanges {
   }
 
   /** Whether any row matches the condition. */
-  public boolean isAny(String condition) throws SQLException {
+  public boolean hasRowWhere(String condition) throws SQLException {
     return nextWith(new Walk(), condition).isPresent();
   }
 

@@ -26,7 +26,7 @@ public enum TableError {
   DATABASE;
 
   /** Whether other tables may still accept writes. */
-  public boolean mayBeOfTable() {
+  public boolean mayAffectOnlyOneTable() {
     return this != PASSING && this != DATABASE;
   }
 
@@ -47,7 +47,7 @@ public enum TableError {
     };
   }
 
-  public boolean isOfDocument() {
+  public boolean isCausedByDocument() {
     return this == DOCUMENT || this == DUPLICATE;
   }
 }

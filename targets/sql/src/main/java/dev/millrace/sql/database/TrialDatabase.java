@@ -67,15 +67,15 @@ public final class TrialDatabase implements Database {
 
   @Override
   public <T> T write(String doing, Work<T> work) {
-    return inside(doing, work, "RELEASE SAVEPOINT millrace_trial");
+    return underSavepoint(doing, work, "RELEASE SAVEPOINT millrace_trial");
   }
 
   @Override
   public <T> T read(String doing, Work<T> work) {
-    return inside(doing, work, "ROLLBACK TO SAVEPOINT millrace_trial");
+    return underSavepoint(doing, work, "ROLLBACK TO SAVEPOINT millrace_trial");
   }
 
-  private <T> T inside(String doing, Work<T> work, String end) {
+  private <T> T underSavepoint(String doing, Work<T> work, String end) {
     try {
       Queries.execute(connection, "SAVEPOINT millrace_trial");
       try {

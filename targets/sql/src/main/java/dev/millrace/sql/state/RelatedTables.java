@@ -64,7 +64,7 @@ public final class RelatedTables {
   }
 
   /** Whether this table has a child table or a history. */
-  boolean areAnyOf(String table) throws SQLException {
+  boolean existFor(String table) throws SQLException {
     return dialect.metadata().exists(connection, NAME)
         && Queries.any(
             connection,

@@ -215,7 +215,7 @@ public final class StateTable {
   }
 
   /** Stores this term without comparing it with the stored one. */
-  public void raise(Connection connection, Term term) throws SQLException {
+  public void setTerm(Connection connection, Term term) throws SQLException {
     try (PreparedStatement upsert =
         prepare(
             connection,

@@ -114,11 +114,11 @@ public final class SuspendedTables extends Suspensions {
   /**
    * Whether these steps may write to a table that was suspended earlier, and so need savepoints.
    */
-  public boolean isAnyTriedBy(List<TableStep> steps) {
-    return !everSuspended.isEmpty() && steps.stream().anyMatch(this::isTried);
+  public boolean mayWriteToFormerlySuspended(List<TableStep> steps) {
+    return !everSuspended.isEmpty() && steps.stream().anyMatch(this::mayWriteToFormerlySuspended);
   }
 
-  private boolean isTried(TableStep step) {
+  private boolean mayWriteToFormerlySuspended(TableStep step) {
     return switch (step) {
       case TableStep.Rows rows ->
           rows.byNamespace().keySet().stream()

@@ -136,7 +136,7 @@ public final class TableNames {
 
   /** Reserves the name of a dropped or renamed table for its former collection. */
   public void reserve(Namespace namespace, String table) throws SQLException {
-    if (!PrivateFields.isTemporary(namespace) || related.areAnyOf(table)) {
+    if (!PrivateFields.isTemporary(namespace) || related.existFor(table)) {
       former.add(namespace, configured(namespace), table);
     }
   }
@@ -196,7 +196,7 @@ public final class TableNames {
       return historyWithoutOwner(name).isPresent() && isWantedByAnotherDatabase(namespace, name);
     }
     return !owner.equals(namespace)
-        && (!owner.database().equals(namespace.database()) || related.areAnyOf(name));
+        && (!owner.database().equals(namespace.database()) || related.existFor(name));
   }
 
   private boolean isWantedByAnotherDatabase(Namespace namespace, String name) throws SQLException {
@@ -211,7 +211,7 @@ public final class TableNames {
    * the table without recording its collection.
    */
   public Optional<String> historyWithoutOwner(String name) throws SQLException {
-    if (!related.areAnyOf(name) || former.ownerOf(name).isPresent()) {
+    if (!related.existFor(name) || former.ownerOf(name).isPresent()) {
       return Optional.empty();
     }
     Optional<String> history =

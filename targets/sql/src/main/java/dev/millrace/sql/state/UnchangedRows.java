@@ -116,7 +116,7 @@ public final class UnchangedRows {
   }
 
   /** Whether a snapshot of the collection is between {@link #begin} and its sweep. */
-  public boolean areNoted(Namespace collection) throws SQLException {
+  public boolean isSweepDue(Namespace collection) throws SQLException {
     return sweptVersion(collection).filter(String::isEmpty).isPresent();
   }
 

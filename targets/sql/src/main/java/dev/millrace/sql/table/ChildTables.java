@@ -57,7 +57,7 @@ public final class ChildTables implements RelatedRows {
   private final ColumnPlanner planner;
   private final ColumnReview review;
   private final List<Child> children = new ArrayList<>();
-  private @Nullable String lacking;
+  private @Nullable String snapshotReason;
 
   /** Creates the child tables that do not exist yet. */
   ChildTables(
@@ -89,7 +89,8 @@ public final class ChildTables implements RelatedRows {
     if (known.isPresent() && dialect.metadata().exists(connection, known.get().name())) {
       if (!known.get().isCurrent()) {
         related.setCurrent(known.get(), true);
-        lacking = "its child table %s was not updated for a time".formatted(known.get().name());
+        snapshotReason =
+            "its child table %s was not updated for a time".formatted(known.get().name());
       }
       return known.get().name();
     }
@@ -100,8 +101,8 @@ public final class ChildTables implements RelatedRows {
     String name = names.unused(wantedName(parent.name(), path, rules));
     createTable(name, List.of());
     related.add(parent.name(), path, name);
-    if (new TableRows(connection, dialect, parent).isAny(TableRows.ALL)) {
-      lacking = "its child table %s is new".formatted(name);
+    if (new TableRows(connection, dialect, parent).hasRowWhere(TableRows.ALL)) {
+      snapshotReason = "its child table %s is new".formatted(name);
     }
     return name;
   }
@@ -159,8 +160,8 @@ public final class ChildTables implements RelatedRows {
   }
 
   @Override
-  public Optional<String> lacks() {
-    return Optional.ofNullable(lacking);
+  public Optional<String> snapshotReason() {
+    return Optional.ofNullable(snapshotReason);
   }
 
   @Override
@@ -348,7 +349,7 @@ public final class ChildTables implements RelatedRows {
       List<FieldColumn> added =
           new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
       if (table.isEmpty()
-          && !TableRows.isAny(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
+          && !TableRows.hasRowWhere(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.metadata().attachments(connection, name, OWN).isEmpty()
           && review.late().dropUnused(name)) {
         createTable(name, added);

@@ -228,10 +228,10 @@ public final class ColumnReview {
                 .map(it -> sourceTypes.getOrDefault(it.field(), it.type()))
                 .anyMatch(type -> type.accepts(ColumnType.TEXT))
             || new KeyRanges(connection, dialect, from.name())
-                .isAny(TableShape.MISMATCHES + " IS NOT NULL"))) {
+                .hasRowWhere(TableShape.MISMATCHES + " IS NOT NULL"))) {
       lacking = converted;
     }
-    if (!lacking.isEmpty() && TableRows.isAny(connection, source, TableRows.ALL)) {
+    if (!lacking.isEmpty() && TableRows.hasRowWhere(connection, source, TableRows.ALL)) {
       warnings.unfilled(
           to,
           "its rows come from a table with other columns (%s)"

@@ -139,7 +139,7 @@ public final class HistoryTable implements RelatedRows {
   }
 
   /** Returns the SQL condition for a row that is not marked as deleted. */
-  private String alive() {
+  private String notDeletedCondition() {
     return source.columns().marking() ? "held.deleted_at IS NULL" : "held.id IS NOT NULL";
   }
 
@@ -153,14 +153,14 @@ public final class HistoryTable implements RelatedRows {
    * document or is marked as deleted. The caller can append conditions on {@code past.id}, the
    * history row's id.
    */
-  private String ending(String time, String lookup) {
+  private String endChangedStatesSql(String time, String lookup) {
     return """
     UPDATE %s AS past SET valid_to = (SELECT %s FROM %s AS held WHERE held.id = past.id)
     WHERE past.valid_to IS NULL AND EXISTS (
       SELECT 1 FROM %s AS held WHERE held.id = past.id
       AND NOT (%s AND CAST(held.document AS TEXT) = CAST(past.document AS TEXT)) %s)\
     """
-        .formatted(quoted(), end(time), table(), table(), alive(), lookup);
+        .formatted(quoted(), end(time), table(), table(), notDeletedCondition(), lookup);
   }
 
   /**
@@ -168,7 +168,7 @@ public final class HistoryTable implements RelatedRows {
    * same document, as by a snapshot that fills new columns. Conditions on {@code past.id} can
    * follow.
    */
-  private String refreshing() {
+  private String refreshColumnsSql() {
     return """
     UPDATE %s AS past SET (%s) = (SELECT %s FROM %s AS held WHERE held.id = past.id)
     WHERE past.valid_to IS NULL AND EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND NOT %s)\
@@ -190,7 +190,7 @@ public final class HistoryTable implements RelatedRows {
    * Returns SQL that begins a state for each row without a current one, if Millrace wrote the row.
    * The caller can append conditions on {@code held.id}, the id in the collection's table.
    */
-  private String beginning(String time, String lookup) {
+  private String beginStatesSql(String time, String lookup) {
     String lastEnd =
         "(SELECT max(past.valid_to) FROM %s AS past WHERE past.id = held.id)".formatted(quoted());
     return """
@@ -204,7 +204,7 @@ public final class HistoryTable implements RelatedRows {
             String.join(", ", sourceColumns),
             dialect.dml().laterOf(time, lastEnd),
             table(),
-            alive(),
+            notDeletedCondition(),
             quoted(),
             lookup);
   }
@@ -214,9 +214,9 @@ public final class HistoryTable implements RelatedRows {
    *
    * @param time a SQL expression for the time of the change
    */
-  private String endingGone(String time, String lookup) {
+  private String endDeletedStatesSql(String time, String lookup) {
     return "UPDATE %s AS past SET valid_to = %s WHERE past.valid_to IS NULL AND NOT EXISTS (SELECT 1 FROM %s AS held WHERE held.id = past.id AND %s %s)"
-        .formatted(quoted(), end(time), table(), alive(), lookup);
+        .formatted(quoted(), end(time), table(), notDeletedCondition(), lookup);
   }
 
   /**
@@ -227,8 +227,8 @@ public final class HistoryTable implements RelatedRows {
       return;
     }
     fields.allWritten();
-    if (!TableRows.isAny(connection, table(), TableRows.ALL)
-        && !TableRows.isAny(connection, quoted(), TableRows.ALL)) {
+    if (!TableRows.hasRowWhere(connection, table(), TableRows.ALL)
+        && !TableRows.hasRowWhere(connection, quoted(), TableRows.ALL)) {
       return;
     }
     String lastChange = "(SELECT max(changed_at) FROM %s)".formatted(table());
@@ -237,18 +237,20 @@ public final class HistoryTable implements RelatedRows {
     // pipeline is not repeated as a batch is.
     StatementQueue.of(connection)
         .alone(() -> {
-          ranges(name).execute(endingGone(lastChange, ROW_BY_ROW));
-          ranges(name).execute(ending(CHANGED, ROW_BY_ROW));
-          ranges(source.name()).execute(beginning(CHANGED, ROW_BY_ROW));
+          ranges(name).execute(endDeletedStatesSql(lastChange, ROW_BY_ROW));
+          ranges(name).execute(endChangedStatesSql(CHANGED, ROW_BY_ROW));
+          ranges(source.name()).execute(beginStatesSql(CHANGED, ROW_BY_ROW));
         });
   }
 
   @Override
   public void written(Map<String, Row> rows) throws SQLException {
     fields.written(rows);
-    ManyIds.update(connection, ending(CHANGED, ANY_JOIN) + " AND past.id IN", rows.keySet());
-    ManyIds.update(connection, refreshing() + " AND past.id IN", rows.keySet());
-    ManyIds.update(connection, beginning(CHANGED, ANY_JOIN) + " AND held.id IN", rows.keySet());
+    ManyIds.update(
+        connection, endChangedStatesSql(CHANGED, ANY_JOIN) + " AND past.id IN", rows.keySet());
+    ManyIds.update(connection, refreshColumnsSql() + " AND past.id IN", rows.keySet());
+    ManyIds.update(
+        connection, beginStatesSql(CHANGED, ANY_JOIN) + " AND held.id IN", rows.keySet());
     Map<String, List<String>> goneByTime = new HashMap<>();
     rows.forEach((id, row) -> {
       if (row instanceof Row.Gone) {
@@ -260,7 +262,7 @@ public final class HistoryTable implements RelatedRows {
     for (Map.Entry<String, List<String>> gone : goneByTime.entrySet()) {
       ManyIds.update(
           connection,
-          endingGone(dialect.columnValues().time(), ANY_JOIN) + " AND past.id IN",
+          endDeletedStatesSql(dialect.columnValues().time(), ANY_JOIN) + " AND past.id IN",
           gone.getValue(),
           gone.getKey());
     }
@@ -268,7 +270,7 @@ public final class HistoryTable implements RelatedRows {
 
   @Override
   public void removed(String version) throws SQLException {
-    atTime(name, endingGone(dialect.columnValues().time(), ROW_BY_ROW), version);
+    atTime(name, endDeletedStatesSql(dialect.columnValues().time(), ROW_BY_ROW), version);
   }
 
   @Override
@@ -277,8 +279,8 @@ public final class HistoryTable implements RelatedRows {
     removed(version);
     // The states begin at the rename, because the rows had another collection's name before.
     String arrival = dialect.dml().laterOf(CHANGED, dialect.columnValues().time());
-    atTime(name, ending(arrival, ROW_BY_ROW), version);
-    atTime(source.name(), beginning(arrival, ROW_BY_ROW), version);
+    atTime(name, endChangedStatesSql(arrival, ROW_BY_ROW), version);
+    atTime(source.name(), beginStatesSql(arrival, ROW_BY_ROW), version);
   }
 
   /** Ends all current states, and keeps the history table. */

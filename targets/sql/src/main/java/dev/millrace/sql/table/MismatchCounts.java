@@ -58,7 +58,7 @@ public final class MismatchCounts {
   }
 
   /** Call it at a savepoint, and run the result after a rollback to it. */
-  public Runnable undoing() {
+  public Runnable prepareUndo() {
     List<Pending> earlier = List.copyOf(pending);
     return () -> pending = new ArrayList<>(earlier);
   }

@@ -47,7 +47,7 @@ public final class PrivateColumns {
   /** Records that these new columns have no clear values of the fields that are private now. */
   void added(TableColumns table, List<FieldColumn> columns) throws SQLException {
     for (FieldColumn column : columns) {
-      List<String> hidden = hiddenIn(table.path(""), column);
+      List<String> hidden = privatePathsOf(table.path(""), column);
       if (!hidden.isEmpty()) {
         catalog.setPrivatePaths(table.name(), column.field(), hidden);
       }
@@ -57,12 +57,13 @@ public final class PrivateColumns {
   /** The fields of a collection's table that became private after their columns were chosen. */
   public Set<String> newlyPrivate(String table) throws SQLException {
     return catalog.entries(table).stream()
-        .filter(it -> !it.privatePaths().orElse(List.of()).containsAll(hiddenIn("", it.column())))
+        .filter(
+            it -> !it.privatePaths().orElse(List.of()).containsAll(privatePathsOf("", it.column())))
         .map(it -> it.column().field())
         .collect(Collectors.toSet());
   }
 
-  private List<String> hiddenIn(String prefix, FieldColumn column) {
+  private List<String> privatePathsOf(String prefix, FieldColumn column) {
     boolean isWholeElement = !prefix.isEmpty() && column.field().equals(Item.VALUE);
     String path =
         isWholeElement ? prefix.substring(0, prefix.length() - 1) : prefix + column.field();
@@ -74,7 +75,7 @@ public final class PrivateColumns {
     boolean hasDeletedRows =
         !paths.isEmpty()
             && table.columns().marking()
-            && new KeyRanges(connection, dialect, table.name()).isAny(DELETED);
+            && new KeyRanges(connection, dialect, table.name()).hasRowWhere(DELETED);
     clean(table.name(), "", hasDeletedRows ? Optional.of(DELETED) : Optional.empty(), warnings);
     if (hasDeletedRows) {
       warnings.privateValuesInDeletedRows(table.name());
@@ -103,7 +104,7 @@ public final class PrivateColumns {
     List<FieldColumn> unknown = new ArrayList<>();
     for (ColumnEntry entry : catalog.entries(table)) {
       FieldColumn column = entry.column();
-      List<String> hidden = hiddenIn(prefix, column);
+      List<String> hidden = privatePathsOf(prefix, column);
       if (present.contains(column.name())
           && !entry.privatePaths().orElse(List.of()).containsAll(hidden)) {
         // It is unknown whether the column has clear values or hashes. Emptying it could destroy
@@ -120,15 +121,15 @@ public final class PrivateColumns {
     }
     if (!clear.isEmpty()) {
       new KeyRanges(connection, dialect, table, prefix.isEmpty() ? "id" : ChildTables.PARENT)
-          .execute(emptying(table, clear, oldRows.orElseThrow()));
+          .execute(setNullSql(table, clear, oldRows.orElseThrow()));
     }
     if (!unknown.isEmpty()) {
       warnings.privateValuesUnknown(
-          table, unknown, emptying(table, unknown, oldRows.orElseThrow()));
+          table, unknown, setNullSql(table, unknown, oldRows.orElseThrow()));
     }
   }
 
-  private String emptying(String table, List<FieldColumn> columns, String condition) {
+  private String setNullSql(String table, List<FieldColumn> columns, String condition) {
     String assignments =
         columns.stream()
             .map(it -> dialect.quotedColumn(it.name()) + " = NULL")

@@ -60,7 +60,8 @@ public final class PrivateRows {
   }
 
   /** Warns, and returns true, if the rows that a snapshot has kept can have clear values. */
-  public boolean kept(Namespace namespace, String table, String condition) throws SQLException {
+  public boolean warnOfKeptClearValues(Namespace namespace, String table, String condition)
+      throws SQLException {
     if (notes.of(table).orElse(Note.NONE).paths().containsAll(source.privatePaths(namespace))) {
       return false;
     }
@@ -218,9 +219,9 @@ public final class PrivateRows {
     Queries.execute(connection, "SAVEPOINT millrace_private");
     boolean found = true;
     try {
-      found = new KeyRanges(connection, dialect, table).isAny(condition);
+      found = new KeyRanges(connection, dialect, table).hasRowWhere(condition);
     } catch (SQLException e) {
-      if (!dialect.errors().classify(e).mayBeOfTable()) {
+      if (!dialect.errors().classify(e).mayAffectOnlyOneTable()) {
         throw e;
       }
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
  */
 public interface RelatedRows extends AutoCloseable {
   /** Returns why the related rows need a new snapshot; empty if they are complete. */
-  default Optional<String> lacks() {
+  default Optional<String> snapshotReason() {
     return Optional.empty();
   }
 

@@ -84,7 +84,7 @@ final class SnapshotComparison {
 
   private boolean isActive() throws SQLException {
     if (isActive == null) {
-      isActive = notes.areNoted(collection);
+      isActive = notes.isSweepDue(collection);
     }
     return isActive;
   }

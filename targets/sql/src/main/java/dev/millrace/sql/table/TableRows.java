@@ -98,7 +98,7 @@ public final class TableRows {
           .forEachWith(
               condition,
               range ->
-                  each(
+                  forEachPage(
                       NO_DOCUMENT,
                       range + " AND " + condition,
                       rows(namespace, oneByOne),
@@ -107,15 +107,15 @@ public final class TableRows {
     }
   }
 
-  public boolean isAny(String condition) throws SQLException {
-    return isAny(connection, dialect.quoted(name), condition);
+  public boolean hasRowWhere(String condition) throws SQLException {
+    return hasRowWhere(connection, dialect.quoted(name), condition);
   }
 
   /**
    * Whether a table has a row for which a condition holds. A search without an index needs {@link
-   * KeyRanges#isAny}.
+   * KeyRanges#hasRowWhere}.
    */
-  public static boolean isAny(Connection connection, String table, String condition)
+  public static boolean hasRowWhere(Connection connection, String table, String condition)
       throws SQLException {
     return Queries.any(connection, "SELECT 1 FROM %s WHERE %s LIMIT 1".formatted(table, condition));
   }
@@ -126,13 +126,13 @@ public final class TableRows {
    */
   public void copy(Namespace namespace, TableShape to, RowsOneByOne oneByOne) throws SQLException {
     boolean mayDuplicate =
-        !to.columns().hasUniqueId() && isAny(connection, dialect.quoted(to.name()), ALL);
+        !to.columns().hasUniqueId() && hasRowWhere(connection, dialect.quoted(to.name()), ALL);
     if (mayDuplicate
         || !hasSameTypes(to)
         || !isAccepted(
-            ranges -> ranges.forEach(range -> Queries.enqueue(connection, copying(to, range))))) {
+            ranges -> ranges.forEach(range -> Queries.enqueue(connection, copySql(to, range))))) {
       boolean marks = to.columns().marking();
-      each(
+      forEachPage(
           "CAST(document AS TEXT)",
           ALL,
           // Flag all rows as refreshed, so that they replace even stored rows with newer versions,
@@ -169,7 +169,7 @@ public final class TableRows {
     return stored;
   }
 
-  private String copying(TableShape to, String range) {
+  private String copySql(TableShape to, String range) {
     StringBuilder names = new StringBuilder("id, document");
     StringBuilder values = new StringBuilder("id, ").append(document(to));
     StringBuilder sets = new StringBuilder("document = excluded.document");
@@ -251,7 +251,7 @@ public final class TableRows {
       statements.run();
     } catch (SQLException e) {
       TableError errorKind = dialect.errors().classify(e);
-      if (!errorKind.isOfDocument() && errorKind != TableError.TIME_LIMIT) {
+      if (!errorKind.isCausedByDocument() && errorKind != TableError.TIME_LIMIT) {
         throw e;
       }
       accepted = false;
@@ -270,7 +270,7 @@ public final class TableRows {
     return rows -> oneByOne.write(new TableStep.Rows(Map.of(namespace, rows), Map.of(), false));
   }
 
-  private void each(String document, String condition, Rows written, RowConverter converter)
+  private void forEachPage(String document, String condition, Rows written, RowConverter converter)
       throws SQLException {
     String last = null;
     do {

@@ -215,7 +215,7 @@ public final class TypedTables {
   public ColumnPlan plan(TableColumns table, List<List<Cell>> rows) throws SQLException {
     boolean isNew =
         table.isEmpty()
-            && !TableRows.isAny(
+            && !TableRows.hasRowWhere(
                 connection, dialect.quoted(table.name()), TableShape.CHANGED_AT + " IS NOT NULL");
     return planner.plan(table, rows, isNew);
   }
@@ -324,7 +324,7 @@ public final class TypedTables {
   /**
    * Returns the statements that add columns for these rows to a table with only whole documents.
    */
-  public List<String> upgrading(Namespace namespace, String table, List<List<Cell>> rows)
+  public List<String> upgradeSql(Namespace namespace, String table, List<List<Cell>> rows)
       throws SQLException {
     Map<String, ColumnType> fields =
         planner.plan(TableColumns.none(namespace, table, rules(namespace)), rows, true).fields();
@@ -400,7 +400,7 @@ public final class TypedTables {
   }
 
   /** Records the table's rows in its history, as valid from the time of a rename. */
-  public void arrived(TableShape shape, String version) throws SQLException {
+  public void recordRenameInHistory(TableShape shape, String version) throws SQLException {
     new HistoryTable(connection, dialect, shape, names, late).replaced(version);
   }
 

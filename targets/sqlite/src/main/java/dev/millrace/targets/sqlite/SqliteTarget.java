@@ -99,7 +99,7 @@ public record SqliteTarget(Path file, TableOptions tables)
       return Map.of();
     }
     try (SqliteFile database = SqliteFile.openToRead(file)) {
-      return ExistingRows.foreign(database, tables, pipeline, collections, recorded);
+      return ExistingRows.tablesFilledByOthers(database, tables, pipeline, collections, recorded);
     }
   }
 

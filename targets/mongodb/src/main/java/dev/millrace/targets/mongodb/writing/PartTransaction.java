@@ -92,7 +92,7 @@ public final class PartTransaction {
   }
 
   public void write() {
-    while (!isWritten()) {
+    while (!tryToWrite()) {
       documents.search();
     }
     components.deadLetters().committed();
@@ -108,7 +108,7 @@ public final class PartTransaction {
     return plan.steps();
   }
 
-  private boolean isWritten() {
+  private boolean tryToWrite() {
     try {
       plan();
       components.target().inTransaction("writing to", this::write);
@@ -136,7 +136,7 @@ public final class PartTransaction {
         attempt(Set.of(name), () -> plan.uuidsAfter().put(name, Optional.of(uuidOf(name))));
       }
     }
-    step = part.step().filter(this::isPlanned);
+    step = part.step().filter(this::tryToPlan);
     changed = components.written().changedEntries(plan.uuidsAfter());
   }
 
@@ -150,26 +150,26 @@ public final class PartTransaction {
     return components.collections().of(name).uuid();
   }
 
-  private boolean isPlanned(CollectionStep it) {
+  private boolean tryToPlan(CollectionStep it) {
     return switch (it) {
-      case CollectionStep.Drop drop -> isPlanned(it, Set.of(drop.namespace()));
+      case CollectionStep.Drop drop -> tryToPlan(it, Set.of(drop.namespace()));
       case CollectionStep.DropDatabase drop -> {
         for (Namespace name : components.written().ofDatabase(drop.database())) {
-          isPlanned(new CollectionStep.Drop(name), Set.of(name));
+          tryToPlan(new CollectionStep.Drop(name), Set.of(name));
         }
         yield true;
       }
-      case CollectionStep.Rename rename -> isPlanned(it, Set.of(rename.from(), rename.to()));
+      case CollectionStep.Rename rename -> tryToPlan(it, Set.of(rename.from(), rename.to()));
       case CollectionStep.Reset reset ->
           !toSuspend.containsKey(reset.namespace())
               && components.suspended().isRepairedBySnapshot(reset.namespace(), reset.since())
-              && isPlanned(it, Set.of(reset.namespace()));
+              && tryToPlan(it, Set.of(reset.namespace()));
       case CollectionStep.Sweep sweep ->
-          !isLeftOut(sweep.namespace()) && isPlanned(it, Set.of(sweep.namespace()));
+          !isLeftOut(sweep.namespace()) && tryToPlan(it, Set.of(sweep.namespace()));
     };
   }
 
-  private boolean isPlanned(CollectionStep it, Set<Namespace> names) {
+  private boolean tryToPlan(CollectionStep it, Set<Namespace> names) {
     return attempt(names, () -> components.steps().plan(it, plan, last.copy().active()));
   }
 

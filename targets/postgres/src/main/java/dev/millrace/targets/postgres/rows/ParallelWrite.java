@@ -163,7 +163,7 @@ final class ParallelWrite {
     private @Nullable RowColumns share;
     private Outcome outcome = Outcome.NOT_COMMITTED;
     private boolean hasStateLock;
-    private boolean seesBatch;
+    private boolean isMainTransactionOpen;
 
     SideTransaction(SideConnection side) {
       this.side = side;
@@ -192,7 +192,7 @@ final class ParallelWrite {
 
     private boolean writeShare(Connection connection) throws SQLException {
       lock(connection);
-      share = hasStateLock && seesBatch ? untaken.poll() : null;
+      share = hasStateLock && isMainTransactionOpen ? untaken.poll() : null;
       if (share != null) {
         writer.write(connection, share);
         outcome = Outcome.UNKNOWN;
@@ -223,7 +223,7 @@ final class ParallelWrite {
             pipeline);
         queue.addQuery(
             "SELECT NOT pg_try_advisory_xact_lock_shared(?::bigint)",
-            row -> seesBatch = row.getBoolean(1),
+            row -> isMainTransactionOpen = row.getBoolean(1),
             Long.toString(token));
       });
     }

@@ -73,7 +73,7 @@ public final class PartitionedTables {
     boolean fits =
         dialect.columnValues().definition(found).split(" ", 2)[0].equalsIgnoreCase(declared);
     String hasValue = Identifiers.quote(column) + " IS NOT NULL";
-    return fits && !new KeyRanges(connection, dialect, table).isAny(hasValue)
+    return fits && !new KeyRanges(connection, dialect, table).hasRowWhere(hasValue)
         ? Optional.of(found)
         : Optional.empty();
   }

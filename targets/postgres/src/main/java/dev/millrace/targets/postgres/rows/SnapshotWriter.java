@@ -55,7 +55,7 @@ final class SnapshotWriter {
   void write(RowColumns rows) throws SQLException {
     StatementQueue queue = StatementQueue.of(main);
     int fewest = queue.isShared() ? MIN_ROWS_AMONG_TABLES : MIN_ROWS;
-    boolean isBulk = !PipelinedStatements.isRecording(main) && hasManyOfSnapshot(rows, fewest);
+    boolean isBulk = !PipelinedStatements.isRecording(main) && hasEnoughSnapshotRows(rows, fewest);
     switch (isBulk ? way() : Way.UPSERTS) {
       case UPSERTS -> upsert.write(main, rows);
       case COPY -> queue.alone(() -> copyOrUpsert(main, rows));
@@ -63,7 +63,7 @@ final class SnapshotWriter {
     }
   }
 
-  private static boolean hasManyOfSnapshot(RowColumns rows, int fewest) {
+  private static boolean hasEnoughSnapshotRows(RowColumns rows, int fewest) {
     RowColumns read = rows.where(row -> RowVersion.isOfSnapshot(rows.versions.get(row)));
     return read.ids.size() >= fewest || read.bytes() >= MIN_BYTES;
   }
@@ -114,7 +114,7 @@ final class SnapshotWriter {
     if (!early.ids.isEmpty()) {
       new ParallelWrite(main, dialect, shape, sides(), this::copyOrUpsert).write(early);
     }
-    if (hasManyOfSnapshot(rest, MIN_ROWS)) {
+    if (hasEnoughSnapshotRows(rest, MIN_ROWS)) {
       copyOrUpsert(main, rest);
     } else if (!rest.ids.isEmpty()) {
       upsert.write(main, rest);
