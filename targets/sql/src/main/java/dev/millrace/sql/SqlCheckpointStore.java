@@ -233,7 +233,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
         });
   }
 
-  /** Does not wait for a login that is under way. */
+  /** Not synchronized, so that it does not wait for a thread that is still connecting. */
   @Override
   public void close() {
     closed = true;

@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  * error, and no query can tell it from a row that does not exist. So the policies must allow all
  * rows.
  *
- * <p>It collects what a transaction does, and asks with one query for all tables.
+ * <p>This class records which tables a transaction updates or deletes from, and checks all their
+ * policies with one query.
  */
 public final class RowSecurity {
   private static final Logger LOG = LoggerFactory.getLogger(RowSecurity.class);

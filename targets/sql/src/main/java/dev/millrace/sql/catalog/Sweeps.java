@@ -139,7 +139,8 @@ public final class Sweeps {
   }
 
   /**
-   * @param noted an expression for the version at which a row was found unchanged
+   * @param noted a SQL expression for the version at which the snapshot found a row unchanged;
+   *     empty if the snapshot has skipped no rows
    */
   private void sweep(
       Table table, TableStep.Sweep step, Optional<String> noted, RowsOneByOne oneByOne)

@@ -71,7 +71,8 @@ public interface SqlConstraints {
    * Tries writes one after the other in one round trip, and undoes them all.
    *
    * @param checksDeferred whether deferred constraints must hold after each write
-   * @return errors by the index of their write. The other writes may fail too
+   * @return errors by the index of their write. A write that is not listed can still fail when it
+   *     runs for real
    */
   default Map<Integer, SQLException> dryRun(
       Connection connection, List<Task> writes, boolean checksDeferred) throws SQLException {

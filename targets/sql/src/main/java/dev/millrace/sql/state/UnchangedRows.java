@@ -101,7 +101,7 @@ public final class UnchangedRows {
     return "collection_key = " + key(collection);
   }
 
-  /** Lets the snapshot that begins leave unchanged rows alone. */
+  /** Records the start of a snapshot that may skip unchanged rows. */
   public void begin(Namespace collection) throws SQLException {
     // A user may have dropped the tables.
     create();

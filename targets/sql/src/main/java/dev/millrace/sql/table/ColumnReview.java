@@ -200,8 +200,8 @@ public final class ColumnReview {
   }
 
   /**
-   * Requests a snapshot if rows that were copied between these tables can lack values. A copy
-   * brings only the values that the first table has in columns.
+   * Requests a snapshot if rows that were copied between these tables can lack values. Only the
+   * columns of {@code from} are copied; no values are read from the documents.
    */
   public void copied(TableColumns from, TableColumns to) throws SQLException {
     late.copied(from, to);

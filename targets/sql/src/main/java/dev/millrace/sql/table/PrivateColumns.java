@@ -22,7 +22,8 @@ import java.util.stream.Collectors;
 /**
  * Empties the columns of fields that became private, in the rows that no snapshot writes again:
  * soft-deleted rows, and rows of child tables that are switched off. {@code millrace_columns}
- * records which fields a column already hides, so later snapshots do not erase their hashes.
+ * records for each column the private fields of which it has no clear values. So a later snapshot
+ * does not empty a column that holds only their hashes.
  *
  * <p>Every method works inside the open transaction.
  */

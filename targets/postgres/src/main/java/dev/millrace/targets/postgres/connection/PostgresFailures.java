@@ -65,7 +65,7 @@ public final class PostgresFailures {
       case "23505" -> TableError.DUPLICATE;
       case "57014" -> TableError.TIME_LIMIT;
       case LOCK_NOT_AVAILABLE -> TableError.LOCK;
-      // A prepared statement that the session behind a pooler already has.
+      // A pooler's session already has a prepared statement of this name.
       case "42P05" -> TableError.DATABASE;
       // Probably a full lock table. Reconnect, because the next connection writes fewer tables at
       // once.
@@ -81,7 +81,7 @@ public final class PostgresFailures {
             // Dependent objects, a missing schema, a missing table or column, or a missing
             // privilege.
             case "2B", "3F", "42" -> TableError.TABLE;
-            // A conflict with another transaction, resources, a snapshot that is too old.
+            // A conflict with another transaction, a lack of resources, or "snapshot too old".
             case "40", "53", "72" -> TableError.PASSING;
             case "08", "25", "26", "28", "3D", "57", "58", "F0" -> TableError.DATABASE;
             default -> TableError.UNKNOWN;
