@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.model.Change;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.iceberg.storage.Unchecked;
@@ -15,10 +16,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.iceberg.MetadataColumns;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.data.IcebergGenerics;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -60,6 +64,32 @@ class MaintenanceTest extends LakeFixture {
     commit(delete(1));
     assertThat(lake.table("orders").snapshots()).hasSize(1);
     assertThat(lake.rows("orders")).hasSize(37);
+  }
+
+  @Test
+  void catchesUpOnColumnReviewsAfterABacklog() {
+    // One table more than a turn of maintenance reviews during a backlog.
+    List<Namespace> collections =
+        IntStream.range(0, 26).mapToObj(it -> new Namespace("shop", "c" + it)).toList();
+    start("");
+    for (Namespace collection : collections) {
+      write(
+          Stream.of("{_id: 1, n: 1}", "{_id: 2, n: 2}", "{_id: 3, n: 'text'}")
+              .map(it -> source.replace(collection, BsonDocument.parse(it)))
+              .toArray(Change[]::new));
+    }
+    commit();
+
+    // After a restart, only a review finds the missing values. A full commit means a backlog.
+    start("commit_size: 1KiB");
+    commit(put(collections.getFirst(), 4, "x".repeat(1024)));
+    assertThat(sink.sink().missingValues()).hasSize(25);
+
+    lake.advance(Duration.ofMinutes(1));
+    commit();
+    assertThat(sink.sink().missingValues())
+        .containsOnlyKeys(collections)
+        .allSatisfy((collection, missing) -> assertThat(missing).isEqualTo(Map.of("n", 1L)));
   }
 
   @Test
