@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
     footer = {"", "Example:", "  ./millrace explain POSITION-FOREIGN"})
 final class ExplainCommand implements Callable<Integer> {
   private static final int WIDTH = 80;
-  private static final int LABELS = 20;
+  private static final int LABEL_WIDTH = 20;
 
   private final Console console;
 
@@ -62,9 +62,9 @@ final class ExplainCommand implements Callable<Integer> {
   private void explain(Code found) {
     console.out().println(found.name());
     console.out().println();
-    print("What happened", LABELS, found.meaning());
-    print("What Millrace does", LABELS, found.reaction().sentence());
-    print("What to do", LABELS, found.action());
+    print("What happened", LABEL_WIDTH, found.meaning());
+    print("What Millrace does", LABEL_WIDTH, found.reaction().sentence());
+    print("What to do", LABEL_WIDTH, found.action());
   }
 
   private void list(CodeSection section) {

@@ -6,7 +6,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 /** Writes the completion script for fish, which picocli lacks. */
 final class FishCompletion {
-  private static final String TYPED =
+  private static final String MATCH_COMMAND_FUNCTION =
       """
       function __millrace_typed
           string match -qr -- "^$argv[1]\\$" (string join ' ' -- millrace (commandline -opc)[2..])
@@ -16,7 +16,7 @@ final class FishCompletion {
   private FishCompletion() {}
 
   static String script(CommandSpec program) {
-    StringBuilder script = new StringBuilder(TYPED);
+    StringBuilder script = new StringBuilder(MATCH_COMMAND_FUNCTION);
     append(program, script);
     return script.toString();
   }
@@ -33,7 +33,7 @@ final class FishCompletion {
         }
         script
             .append(option.arity().min() > 0 ? " -r" : "")
-            .append(described(option.description()));
+            .append(descriptionOption(option.description()));
       }
     }
     for (CommandLine below : command.subcommands().values()) {
@@ -42,7 +42,7 @@ final class FishCompletion {
           .append(start)
           .append(" -f -a ")
           .append(spec.name())
-          .append(described(spec.usageMessage().description()));
+          .append(descriptionOption(spec.usageMessage().description()));
       append(spec, script);
     }
   }
@@ -50,7 +50,7 @@ final class FishCompletion {
   /**
    * Returns fish's {@code -d} option with the first sentence of a description, and a line break.
    */
-  private static String described(String... description) {
+  private static String descriptionOption(String... description) {
     String sentence = String.join(" ", description).replaceFirst("\\.( .*)?$", "");
     return " -d '" + sentence.replace("\\", "\\\\").replace("'", "\\'") + "'\n";
   }

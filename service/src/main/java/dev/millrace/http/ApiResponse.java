@@ -36,11 +36,11 @@ record ApiResponse(int status, String code, String message) {
         "accepted, but not saved yet: `millrace status` shows when it takes effect; if Millrace stops before that, repeat the request");
   }
 
-  static ApiResponse notReadYet() {
+  static ApiResponse targetHasNotAnswered() {
     return new ApiResponse(ACCEPTED, "", "the target has not answered yet: repeat the request");
   }
 
-  static ApiResponse noRequest() {
+  static ApiResponse unknownRequest() {
     return new ApiResponse(
         NOT_FOUND,
         RequestBody.CODE,

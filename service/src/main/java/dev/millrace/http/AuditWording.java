@@ -22,7 +22,8 @@ record AuditWording(AuditView audit, Instant now) {
   /** Describes one collection, such as "equal to the source, checked 12 minutes ago". */
   String of(AuditView.Collection collection) {
     String checked =
-        lacking(collection) + collection.checked().map(it -> ", checked " + ago(it)).orElse("");
+        missingValuesSuffix(collection)
+            + collection.checked().map(it -> ", checked " + ago(it)).orElse("");
     return switch (collection.verdict()) {
       case DECISION, DIFFERENT -> differ(collection.differing()) + checked;
       case FAILED -> "cannot be compared";
@@ -64,7 +65,7 @@ record AuditWording(AuditView audit, Instant now) {
     return parts.isEmpty() ? "no collection to compare yet" : String.join("; ", parts);
   }
 
-  private static String lacking(AuditView.Collection collection) {
+  private static String missingValuesSuffix(AuditView.Collection collection) {
     return collection.missingValues().isEmpty()
         ? ""
         : collection.missingValues().entrySet().stream()

@@ -114,11 +114,11 @@ final class ChangeRoutes {
         context,
         pipeline -> {
           CopyRequest asked = request.apply(context, pipeline);
-          return pipeline.request(asked).thenApply(v -> applied(asked, pipeline));
+          return pipeline.request(asked).thenApply(v -> successMessage(asked, pipeline));
         });
   }
 
-  private static String applied(CopyRequest request, PipelineHandle pipeline) {
+  private static String successMessage(CopyRequest request, PipelineHandle pipeline) {
     String applied = "request applied and saved; `millrace status` shows the progress";
     KeptRows kept = pipeline.config().keptRows();
     return request instanceof CopyRequest.Again again && !again.keepsRows() && kept.any()

@@ -44,10 +44,10 @@ final class DeadLetterRoutes implements AutoCloseable {
 
   void addTo(RoutesConfig routes) {
     String all = "/api/pipelines/{name}/deadletters";
-    routes.get(all, context -> on(context, this::list));
-    routes.get(all + "/document", context -> on(context, this::document));
-    routes.post(all + "/replay", context -> on(context, this::replay));
-    routes.post(all + "/discard", context -> on(context, this::discard));
+    routes.get(all, context -> onPipeline(context, this::list));
+    routes.get(all + "/document", context -> onPipeline(context, this::document));
+    routes.post(all + "/replay", context -> onPipeline(context, this::replay));
+    routes.post(all + "/discard", context -> onPipeline(context, this::discard));
   }
 
   private CompletableFuture<Object> list(Context context, PipelineHandle pipeline) {
@@ -142,7 +142,7 @@ final class DeadLetterRoutes implements AutoCloseable {
         threads);
   }
 
-  private void on(
+  private void onPipeline(
       Context context, BiFunction<Context, PipelineHandle, CompletableFuture<Object>> work) {
     String name = context.pathParam("name");
     Optional<PipelineHandle> pipeline = PipelineHandle.named(pipelines, name);

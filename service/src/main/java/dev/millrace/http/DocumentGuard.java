@@ -20,7 +20,7 @@ record DocumentGuard(Supplier<Optional<Secret>> currentToken, boolean onLoopback
   Optional<ApiResponse> refusal(Context context) {
     Optional<Secret> token = currentToken.get();
     if (token.isPresent()) {
-      return WriteGuard.withoutToken(context, token.get());
+      return WriteGuard.refusalIfLacksToken(context, token.get());
     }
     // Check the Host header: a web site can point its own name to 127.0.0.1, and so read the port
     // through the user's browser.

@@ -36,11 +36,11 @@ final class PageFiles {
     routes.get("/", context -> send(context, "page.html"));
     routes.get("/page.js", context -> send(context, "page.js"));
     routes.get("/page.css", context -> send(context, "page.css"));
-    routes.get("/page/{file}", PageFiles::part);
+    routes.get("/page/{file}", PageFiles::sendRequestedFile);
     routes.get("/api/openapi.yaml", context -> send(context, "openapi.yaml"));
   }
 
-  private static void part(Context context) throws IOException {
+  private static void sendRequestedFile(Context context) throws IOException {
     String name = context.pathParam("file");
     if (CHARTS.containsKey(name)) {
       send(context, chartFolder() + CHARTS.get(name));

@@ -39,12 +39,12 @@ final class PageRoutes implements AutoCloseable {
 
   void addTo(RoutesConfig routes) {
     String one = "/api/pipelines/{name}/";
-    routes.get(one + "collections", context -> on(context, this::collections));
-    routes.get(one + "figures", context -> on(context, this::figures));
-    routes.get(one + "verify", context -> on(context, this::verification));
+    routes.get(one + "collections", context -> onPipeline(context, this::collections));
+    routes.get(one + "figures", context -> onPipeline(context, this::chartData));
+    routes.get(one + "verify", context -> onPipeline(context, this::verification));
   }
 
-  private void on(Context context, BiConsumer<Context, PipelineHandle> answer) {
+  private void onPipeline(Context context, BiConsumer<Context, PipelineHandle> answer) {
     String name = context.pathParam("name");
     PipelineHandle.named(pipelines, name)
         .ifPresentOrElse(
@@ -56,7 +56,7 @@ final class PageRoutes implements AutoCloseable {
     Json.answer(context, verifications.status(pipeline.config()).view());
   }
 
-  private void figures(Context context, PipelineHandle pipeline) {
+  private void chartData(Context context, PipelineHandle pipeline) {
     Object view = charts.view(pipeline, text(context, "span", "hour"), Instant.now());
     if (view == null) {
       refuse(context, "span: expected minutes, hour or day");

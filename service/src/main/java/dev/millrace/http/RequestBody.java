@@ -155,7 +155,10 @@ final class RequestBody {
     try {
       BsonDocument document = BsonDocument.parse(element.asString(""));
       BsonValue id = document.get("_id");
-      if (element.isString() && id != null && document.size() == 1 && fits(id, MAX_LEVELS)) {
+      if (element.isString()
+          && id != null
+          && document.size() == 1
+          && isWithinDepth(id, MAX_LEVELS)) {
         return id;
       }
     } catch (RuntimeException | StackOverflowError e) {
@@ -167,12 +170,12 @@ final class RequestBody {
             .formatted(key, element));
   }
 
-  private static boolean fits(BsonValue value, int levels) {
+  private static boolean isWithinDepth(BsonValue value, int levels) {
     Collection<BsonValue> inner =
         value.isDocument()
             ? value.asDocument().values()
             : value.isArray() ? value.asArray() : List.of();
-    return levels > 0 && inner.stream().allMatch(each -> fits(each, levels - 1));
+    return levels > 0 && inner.stream().allMatch(each -> isWithinDepth(each, levels - 1));
   }
 
   /**

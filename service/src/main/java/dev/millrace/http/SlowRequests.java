@@ -54,7 +54,7 @@ final class SlowRequests {
     find(id)
         .ifPresentOrElse(
             work -> context.future(() -> waitFor(context, id, work)),
-            () -> Json.answer(context, ApiResponse.noRequest()));
+            () -> Json.answer(context, ApiResponse.unknownRequest()));
   }
 
   private CompletableFuture<Void> waitFor(
@@ -76,7 +76,7 @@ final class SlowRequests {
     if (!context.method().equals(HandlerType.POST)) {
       // Do not keep the result of a GET. Anyone can send these without a token, and could push the
       // results of POST requests out of the limited store.
-      Json.answer(context, ApiResponse.notReadYet());
+      Json.answer(context, ApiResponse.targetHasNotAnswered());
       return;
     }
     keep(id, work);

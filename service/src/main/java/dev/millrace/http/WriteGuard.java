@@ -29,7 +29,7 @@ final class WriteGuard {
     }
     Optional<Secret> token = control.token().get();
     if (token.isPresent()) {
-      return withoutToken(context, token.get());
+      return refusalIfLacksToken(context, token.get());
     }
     Optional<GeneratedToken> generated = generatedFor(context, control);
     if (generated.filter(it -> hasToken(context, it.token())).isPresent()) {
@@ -59,7 +59,7 @@ final class WriteGuard {
   }
 
   /** Returns an error response if the request lacks this token. */
-  static Optional<ApiResponse> withoutToken(Context context, Secret token) {
+  static Optional<ApiResponse> refusalIfLacksToken(Context context, Secret token) {
     if (hasToken(context, token)) {
       return Optional.empty();
     }

@@ -24,7 +24,7 @@ final class RotatingRosterStore implements RosterStore {
   private final Registry registry;
   private final Supplier<List<PipelineConfig>> pipelines;
   private final Function<Secret, RosterStore> opener;
-  private Secret ofPipelines;
+  private Secret uriOfPipelines;
   private Secret openedWith;
   private RosterStore store;
   private boolean closed;
@@ -37,16 +37,16 @@ final class RotatingRosterStore implements RosterStore {
     this.registry = registry;
     this.pipelines = pipelines;
     this.opener = opener;
-    this.ofPipelines = registry.uriIn(pipelines.get());
-    this.openedWith = ofPipelines;
+    this.uriOfPipelines = registry.uriIn(pipelines.get());
+    this.openedWith = uriOfPipelines;
     this.store = opener.apply(openedWith);
   }
 
   private synchronized RosterStore current() {
     Secret now = registry.uriIn(pipelines.get());
-    if (!now.equals(ofPipelines)) {
+    if (!now.equals(uriOfPipelines)) {
       use(now);
-      ofPipelines = now;
+      uriOfPipelines = now;
     }
     return store;
   }

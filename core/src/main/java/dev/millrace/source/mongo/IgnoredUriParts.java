@@ -10,11 +10,11 @@ import java.util.function.Predicate;
  * Finds the parts of a MongoDB connection string that the driver accepts and Millrace overrules.
  */
 public final class IgnoredUriParts {
-  private static final List<String> CONCERNS =
+  private static final List<String> READ_AND_WRITE_CONCERNS =
       List.of("readConcernLevel", "w", "wtimeoutMS", "wtimeout", "journal", "j", "safe");
 
   /** Options that need no warning, because they request what Millrace does anyway. */
-  private static final List<String> AGREEING = List.of("majority", "true");
+  private static final List<String> AGREEING_VALUES = List.of("majority", "true");
 
   private IgnoredUriParts() {}
 
@@ -49,8 +49,8 @@ public final class IgnoredUriParts {
               "`%s` chooses collections".formatted(collectionKey),
               "Move it there"));
     }
-    for (String option : CONCERNS) {
-      if (address.option(option).filter(it -> !AGREEING.contains(it)).isPresent()) {
+    for (String option : READ_AND_WRITE_CONCERNS) {
+      if (address.option(option).filter(it -> !AGREEING_VALUES.contains(it)).isPresent()) {
         ignored.add(
             address.ignoredOption(
                 option, "Millrace sets its own read and write concerns", "Remove it"));

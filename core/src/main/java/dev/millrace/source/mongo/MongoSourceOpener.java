@@ -60,7 +60,7 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-    return opened(() -> open(reach(newClient()), checkpoint, first, edits));
+    return translatingErrors(() -> open(reach(newClient()), checkpoint, first, edits));
   }
 
   @Override
@@ -73,9 +73,10 @@ public final class MongoSourceOpener implements SourceOpener {
 
       @Override
       public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-        Server server = opened(() -> await(reached));
+        Server server = translatingErrors(() -> await(reached));
         isTaken = true;
-        return opened(() -> MongoSourceOpener.this.open(server, checkpoint, first, edits));
+        return translatingErrors(
+            () -> MongoSourceOpener.this.open(server, checkpoint, first, edits));
       }
 
       @Override
@@ -91,7 +92,7 @@ public final class MongoSourceOpener implements SourceOpener {
   private record Server(MongoClient client, ServerFacts facts) {}
 
   private MongoClient newClient() {
-    return MongoClients.connect(options.uri(), MongoClients.SILENCE, streamTimes);
+    return MongoClients.connect(options.uri(), MongoClients.USUAL_READ_TIMEOUT, streamTimes);
   }
 
   private Server reach(MongoClient client) {
@@ -136,7 +137,7 @@ public final class MongoSourceOpener implements SourceOpener {
         Stream.concat(rules.ofExclusions().stream(), rules.ofSubsetRules().stream())
             .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
       }
-      new FilterCollations(client, edited).requireAll();
+      new FilterCollations(client, edited).checkAll();
       if (edited.requiresImages()) {
         edited = edited.leavingOut(PositionCollections.withoutImages(client, edited));
       }
@@ -173,10 +174,10 @@ public final class MongoSourceOpener implements SourceOpener {
 
   @Override
   public CopySource copying(CopyState.Edits edits) {
-    return opened(() -> new MongoSnapshotSource(options.edited(edits), snapshotTimes));
+    return translatingErrors(() -> new MongoSnapshotSource(options.edited(edits), snapshotTimes));
   }
 
-  private static <T> T opened(Supplier<T> maker) {
+  private static <T> T translatingErrors(Supplier<T> maker) {
     return MongoFailures.opened("the source", maker);
   }
 
@@ -189,7 +190,7 @@ public final class MongoSourceOpener implements SourceOpener {
       }
       case StartFrom.After after -> {
         refuseFuture(after.position().clusterTime(), context);
-        yield after(context, after.position());
+        yield openAfter(context, after.position());
       }
     };
   }
@@ -207,7 +208,7 @@ public final class MongoSourceOpener implements SourceOpener {
     MongoSource.Context context = opened.remembering(checkpoint.deployment());
     refuseFuture(checkpoint.position().clusterTime(), context);
     if (checkpoint.scope().equals(context.options().fingerprint())) {
-      return after(context, checkpoint.position());
+      return openAfter(context, checkpoint.position());
     }
     // The checkpoint's scope is a fingerprint of the followed collections and their rules. If it is
     // empty, those are unknown, so do not log that they have changed.
@@ -216,10 +217,10 @@ public final class MongoSourceOpener implements SourceOpener {
           "the collections, the filter, the projection or the private fields have changed since the resume position was stored; opening the change stream at its cluster time");
     }
     // MongoDB cannot resume from an event's token if the new scope excludes that event.
-    return byTime(context, checkpoint.position());
+    return openByTime(context, checkpoint.position());
   }
 
-  private static Source after(MongoSource.Context context, Position position) {
+  private static Source openAfter(MongoSource.Context context, Position position) {
     try {
       return new MongoSource(context, new From.After(position), null);
     } catch (MongoCommandException e) {
@@ -228,12 +229,12 @@ public final class MongoSourceOpener implements SourceOpener {
       }
       LOG.info(
           "MongoDB does not find the stored resume token in this change stream; opening it at the cluster time of the token");
-      return byTime(context, position);
+      return openByTime(context, position);
     }
   }
 
   /** Opens the stream at the position's cluster time, and skips the events up to the position. */
-  private static Source byTime(MongoSource.Context context, Position position) {
+  private static Source openByTime(MongoSource.Context context, Position position) {
     From time = new From.Time(new BsonTimestamp(position.clusterTime()));
     return new MongoSource(context, time, position);
   }

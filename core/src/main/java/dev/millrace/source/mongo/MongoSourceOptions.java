@@ -257,13 +257,15 @@ public record MongoSourceOptions(
   @Internal
   public String fingerprint() {
     SequencedMap<String, String> byPattern = new LinkedHashMap<>();
-    subset.rules().forEach(it -> byPattern.putIfAbsent(it.collections(), ofDocuments(it.subset())));
-    String ofDocuments = new DocumentFingerprints(ofDocuments(subset), byPattern).text();
-    return ofDocuments.isEmpty() ? ofEvents() : ofDocuments + " " + ofEvents();
+    subset
+        .rules()
+        .forEach(it -> byPattern.putIfAbsent(it.collections(), documentsFingerprint(it.subset())));
+    String ofDocuments = new DocumentFingerprints(documentsFingerprint(subset), byPattern).text();
+    return ofDocuments.isEmpty() ? eventsFingerprint() : ofDocuments + " " + eventsFingerprint();
   }
 
-  private String ofDocuments(Subset documents) {
-    return Stream.of(documents.fingerprint(), rules.fingerprint(), ofPrivateFields())
+  private String documentsFingerprint(Subset documents) {
+    return Stream.of(documents.fingerprint(), rules.fingerprint(), privateFieldsFingerprint())
         .filter(each -> !each.isEmpty())
         .collect(Collectors.joining("+"));
   }
@@ -272,7 +274,7 @@ public record MongoSourceOptions(
    * The fingerprint of the private fields. It depends on the hash key, because a new key changes
    * every hashed value.
    */
-  private String ofPrivateFields() {
+  private String privateFieldsFingerprint() {
     if (privateFields.isNone()) {
       return "";
     }
@@ -284,7 +286,7 @@ public record MongoSourceOptions(
     return new KeyedHash(privateFields.hashKey()).of(all).substring(0, FINGERPRINT_LENGTH);
   }
 
-  private String ofEvents() {
+  private String eventsFingerprint() {
     String ofCollections =
         operations.containsAll(EnumSet.allOf(Operation.class))
             ? scope.fingerprint()

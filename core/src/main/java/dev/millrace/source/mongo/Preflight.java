@@ -89,19 +89,19 @@ public final class Preflight {
       if (isAtlasFreeOrFlex) {
         findings.add(Finding.warning("MR-SOURCE-ATLAS-SHARED", ATLAS_LIMITS));
       }
-      connection(facts);
+      checkDirectConnection(facts);
       if (facts.isSharded()) {
-        shards(client, facts);
+        checkShards(client, facts);
       }
       new Privileges(client, options.scope(), checkpoint, isAtlasFreeOrFlex).check(findings);
       SecondaryCheck.of(options).ifPresent(findings::add);
-      database(client);
-      collections(client);
-      notReplicated(client);
-      unusedRules(new UnusedRules(client, options), namedByTarget);
+      checkDatabase(client);
+      checkCollections(client);
+      checkViewsAndTimeSeries(client);
+      checkUnusedRules(new UnusedRules(client, options), namedByTarget);
       findings.addAll(new FilterCollations(client, options).ofExpressions());
-      oplog(client, facts);
-      stream();
+      checkOplog(client, facts);
+      checkStream();
     } catch (MillraceException e) {
       findings.add(explained(e.failure()));
     } catch (MongoException e) {
@@ -110,7 +110,7 @@ public final class Preflight {
     return List.copyOf(findings);
   }
 
-  private void unusedRules(UnusedRules unused, Map<String, Set<String>> namedByTarget) {
+  private void checkUnusedRules(UnusedRules unused, Map<String, Set<String>> namedByTarget) {
     findings.addAll(unused.ofSourcePatterns());
     findings.addAll(unused.ofExclusions());
     findings.addAll(unused.ofSubsetRules());
@@ -125,7 +125,7 @@ public final class Preflight {
     return Finding.fault(Members.explain(options.uri(), failure));
   }
 
-  private void connection(ServerFacts facts) {
+  private void checkDirectConnection(ServerFacts facts) {
     ClusterConnectionMode mode =
         MongoClientSettings.builder()
             .applyConnectionString(ConnectionStrings.parse(options.uri()))
@@ -137,12 +137,13 @@ public final class Preflight {
     }
   }
 
-  private void shards(MongoClient client, ServerFacts facts) {
+  private void checkShards(MongoClient client, ServerFacts facts) {
     findings.add(
         Finding.ok(
             "while a shard or the config server is idle, a change can take 10 s or more, because mongos waits for each of them: to shorten that, start every mongod with --setParameter periodicNoopIntervalSecs=1"));
     if (facts.deployment().isEmpty() || !RemovedShards.areVisible(client)) {
-      findings.add(Finding.warning("MR-SOURCE-CLUSTER-UNKNOWN", RemovedShards.UNKNOWN));
+      findings.add(
+          Finding.warning("MR-SOURCE-CLUSTER-UNKNOWN", RemovedShards.MISSING_PRIVILEGE_WARNING));
     }
   }
 
@@ -163,7 +164,7 @@ public final class Preflight {
    * also be one that the application creates later. So its absence is an error only if a similar
    * name exists, or if other databases exist and the configuration names no collection.
    */
-  private void database(MongoClient client) {
+  private void checkDatabase(MongoClient client) {
     String wanted = options.scope().database();
     if (wanted == null) {
       return;
@@ -215,7 +216,7 @@ public final class Preflight {
                 && !positions.storesPositions(name));
   }
 
-  private void collections(MongoClient client) {
+  private void checkCollections(MongoClient client) {
     Scope scope = options.scope();
     if (scope.named().isEmpty() && options.preImage() == PreImage.OFF && !needsPostImages()) {
       return;
@@ -229,13 +230,13 @@ public final class Preflight {
       }
     }
     for (Namespace name : scope.named()) {
-      existing(name, known.get(name));
+      checkNamedCollection(name, known.get(name));
     }
     known.forEach((name, info) -> {
       if (scope.includes(name)
           && info.getString("type").getValue().equals("collection")
           && !positions.storesPositions(name)) {
-        images(name, info);
+        checkImages(name, info);
       }
     });
   }
@@ -244,7 +245,7 @@ public final class Preflight {
    * Warns that views and time series in the followed scope are not replicated. It skips those that
    * the configuration names explicitly, because another check reports them as errors.
    */
-  private void notReplicated(MongoClient client) {
+  private void checkViewsAndTimeSeries(MongoClient client) {
     Scope scope = options.scope();
     List<String> names = new ArrayList<>();
     try {
@@ -281,7 +282,7 @@ public final class Preflight {
     return client.listDatabaseNames().into(new ArrayList<>());
   }
 
-  private void existing(Namespace name, @Nullable BsonDocument info) {
+  private void checkNamedCollection(Namespace name, @Nullable BsonDocument info) {
     if (info == null) {
       findings.add(
           Finding.warning(
@@ -311,7 +312,7 @@ public final class Preflight {
         || options.fullDocument() == FullDocument.POST_IMAGE_WHEN_AVAILABLE;
   }
 
-  private void images(Namespace name, BsonDocument info) {
+  private void checkImages(Namespace name, BsonDocument info) {
     if (PositionCollections.storesImages(info)
         || (!needsPostImages() && options.preImage() == PreImage.OFF)) {
       return;
@@ -325,7 +326,7 @@ public final class Preflight {
             : Finding.warning("MR-SOURCE-IMAGES-OFF", message));
   }
 
-  private void oplog(MongoClient client, ServerFacts facts) {
+  private void checkOplog(MongoClient client, ServerFacts facts) {
     if (facts.isSharded()) {
       findings.add(
           Finding.warning(
@@ -365,7 +366,7 @@ public final class Preflight {
         : seconds < 7200 ? seconds / 60 + " minutes" : "%.1f hours".formatted(seconds / 3600.0);
   }
 
-  private void stream() {
+  private void checkStream() {
     try (Source source =
         new MongoSourceOpener(options)
             .open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {

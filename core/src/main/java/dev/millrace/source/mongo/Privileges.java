@@ -17,8 +17,8 @@ import org.bson.BsonValue;
 
 /** Compares the user's privileges, as the server lists them, with those that Millrace needs. */
 final class Privileges {
-  private static final Set<String> TO_FOLLOW = Set.of("find", "changeStream");
-  private static final Set<String> TO_SAVE = Set.of("find", "insert", "update");
+  private static final Set<String> STREAM_ACTIONS = Set.of("find", "changeStream");
+  private static final Set<String> CHECKPOINT_ACTIONS = Set.of("find", "insert", "update");
 
   private final MongoClient client;
   private final Scope scope;
@@ -66,8 +66,9 @@ final class Privileges {
     List<BsonValue> privileges = auth.getArray("authenticatedUserPrivileges").getValues();
     List<String> missing = new ArrayList<>();
     String database = scope.database() == null ? "" : scope.database();
-    lacking(privileges, new Namespace(database, ""), TO_FOLLOW, missing);
-    checkpoint.ifPresent(namespace -> lacking(privileges, namespace, TO_SAVE, missing));
+    addMissingActions(privileges, new Namespace(database, ""), STREAM_ACTIONS, missing);
+    checkpoint.ifPresent(
+        namespace -> addMissingActions(privileges, namespace, CHECKPOINT_ACTIONS, missing));
     if (missing.isEmpty()) {
       findings.add(
           Finding.ok("user %s has all the privileges that Millrace requires".formatted(user)));
@@ -86,7 +87,7 @@ final class Privileges {
     }
   }
 
-  private static void lacking(
+  private static void addMissingActions(
       List<BsonValue> privileges, Namespace on, Set<String> wanted, List<String> missing) {
     Set<String> left = new HashSet<>(wanted);
     for (BsonValue privilege : privileges) {

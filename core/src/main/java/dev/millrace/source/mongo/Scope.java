@@ -77,12 +77,12 @@ public record Scope(
     List<String> left = wanted.stream().filter(name -> !without.contains(name)).toList();
     // Keep the list non-empty, because an empty list means all collections.
     List<String> next = left.isEmpty() ? wanted : left;
-    without.removeIf(name -> !next.isEmpty() && next.stream().noneMatch(p -> meets(p, name)));
+    without.removeIf(name -> !next.isEmpty() && next.stream().noneMatch(p -> mayOverlap(p, name)));
     return new Scope(database, next, own, without, excluded, excludesTemporary);
   }
 
   /** Whether a collection may match both names or patterns. Two patterns are assumed to overlap. */
-  private static boolean meets(String one, String other) {
+  private static boolean mayOverlap(String one, String other) {
     return NamePattern.matches(one, other)
         || NamePattern.matches(other, one)
         || (NamePattern.isPattern(one) && NamePattern.isPattern(other));

@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * Skips a check if the MongoDB user lacks the privilege for it.
  */
 final class UnusedRules {
-  private static final String READABLE =
+  private static final String EXPOSURE_WARNING =
       "fields that are meant to be private may reach the target readable, because ";
   private static final int SAMPLED_DOCUMENTS = 1_000;
 
@@ -59,7 +59,7 @@ final class UnusedRules {
                 "private.collections",
                 fields.stream().map(Field::collections).toList(),
                 this::matches)
-            .map(why -> Finding.warning("MR-PRIVATE-UNUSED", READABLE + why)));
+            .map(why -> Finding.warning("MR-PRIVATE-UNUSED", EXPOSURE_WARNING + why)));
   }
 
   /** Reports source patterns that match nothing. {@link Preflight} checks the plain names. */
@@ -177,7 +177,7 @@ final class UnusedRules {
             .map(field ->
                 Finding.warning(
                     "MR-PRIVATE-UNUSED",
-                    READABLE
+                    EXPOSURE_WARNING
                         + "no document in a sample has the private field %s: correct the path, unless the field is rare or new; letter case counts"
                             .formatted(field.path())))
             .distinct());

@@ -27,8 +27,8 @@ public final class OutOfMemoryExit {
       sentence(
           "Java has no more direct memory. Restart it with more, for example JAVA_OPTS=-XX:MaxDirectMemorySize=1g");
 
-  private static final String OF_THREADS = "native thread";
-  private static final String OF_DIRECT = "buffer memory";
+  private static final String THREADS_KEYWORD = "native thread";
+  private static final String DIRECT_KEYWORD = "buffer memory";
 
   private static volatile int exitCode = ExitCode.FAILED;
 
@@ -63,7 +63,9 @@ public final class OutOfMemoryExit {
     if (message == null) {
       return HEAP;
     }
-    return message.contains(OF_THREADS) ? THREADS : message.contains(OF_DIRECT) ? DIRECT : HEAP;
+    return message.contains(THREADS_KEYWORD)
+        ? THREADS
+        : message.contains(DIRECT_KEYWORD) ? DIRECT : HEAP;
   }
 
   /** Synchronized, so that only the first thread prints. */

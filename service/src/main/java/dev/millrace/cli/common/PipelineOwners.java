@@ -45,16 +45,16 @@ public final class PipelineOwners {
   }
 
   /** Whether the owner answers and has not stopped the pipeline. */
-  public boolean isMoving(Stored stored, String pipeline) {
-    return answersWithout(stored, pipeline, FINAL_STATES::contains);
+  public boolean isActive(Stored stored, String pipeline) {
+    return answersAndIsNotIn(stored, pipeline, FINAL_STATES::contains);
   }
 
   /** Whether the owner answers, and its pipeline is not starting, retrying, waiting or stopped. */
   public boolean isDelivering(Stored stored, String pipeline) {
-    return answersWithout(stored, pipeline, state -> !state.equals("running"));
+    return answersAndIsNotIn(stored, pipeline, state -> !state.equals("running"));
   }
 
-  private boolean answersWithout(Stored stored, String pipeline, Predicate<String> state) {
+  private boolean answersAndIsNotIn(Stored stored, String pipeline, Predicate<String> state) {
     return running(stored)
         .flatMap(owner -> RunningInstance.patient(owner.address(), http).pipelines())
         .filter(all ->

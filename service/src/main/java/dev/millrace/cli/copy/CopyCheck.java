@@ -68,7 +68,7 @@ final class CopyCheck {
     source.stored().ifPresent(this::refuseIfRunning);
     Optional<Checkpoint> checkpoint = source.stored().flatMap(Stored::checkpoint);
     checkpoint.ifPresent(this::refuseOtherDocuments);
-    checkpoint.ifPresent(this::refuseArchive);
+    checkpoint.ifPresent(this::refuseDeletingKeptRows);
     Map<Namespace, Entry.Copyable> collections = collections();
     refuseErrors(checks.sink(pipeline, source));
 
@@ -146,7 +146,7 @@ final class CopyCheck {
   }
 
   private void refuseIfRunning(Stored stored) {
-    if (new PipelineOwners(config.http()).isMoving(stored, pipeline.name())) {
+    if (new PipelineOwners(config.http()).isActive(stored, pipeline.name())) {
       throw new CommandFailure(
           ExitCode.RUNNING,
           "MR-RUNNING",
@@ -170,7 +170,7 @@ final class CopyCheck {
     }
   }
 
-  private void refuseArchive(Checkpoint stored) {
+  private void refuseDeletingKeptRows(Checkpoint stored) {
     if (!pipeline.keptRows().names().containsAll(stored.copy().keptBy())
         || omitsRemovals(stored.scope())) {
       throw refusal(

@@ -140,7 +140,7 @@ final class CutoverSteps implements AutoCloseable {
    */
   private Checkpoint end() {
     print("1/6 Checking that writes have stopped");
-    Checkpoint quiet = requireNoWrites(watch());
+    Checkpoint quiet = requireNoWrites(watchForWrites());
     print("2/6 Waiting for the last change");
     try (LastChanges last =
         new LastChanges(wiring, pipeline, store(), cutover, writes(), this::detail)) {
@@ -154,7 +154,7 @@ final class CutoverSteps implements AutoCloseable {
     print("4/6 Comparing documents");
     List<String> differences = differences(documents().once(choices.compareAll()));
     // Report writes before differences, because they may be the cause.
-    Checkpoint last = requireNoWrites(since(quiet));
+    Checkpoint last = requireNoWrites(writesSince(quiet));
     requireNoProblems(differences, CutoverCodes.INCOMPLETE, "the target differs from the source");
     print("5/6 Ending the pipeline");
     cutover.end(last);
@@ -183,13 +183,13 @@ final class CutoverSteps implements AutoCloseable {
       case Cutover.Stage.Ended ended -> {
         print("The pipeline has ended in an earlier cut-over, which is not complete.");
         if (!choices.ignoreLateWrites()
-            && since(ended.last()) instanceof SourceWrites.Result.Some(String what)) {
+            && writesSince(ended.last()) instanceof SourceWrites.Result.Some(String what)) {
           problems.add("the source was written to after the pipeline ended: " + what);
         }
       }
       case Cutover.Stage.Replicating replicating -> {
         print("Checking that writes have stopped");
-        if (watch() instanceof SourceWrites.Result.Some(String what)) {
+        if (watchForWrites() instanceof SourceWrites.Result.Some(String what)) {
           problems.add("writes have not stopped: " + what);
         } else {
           new LastChanges(wiring, pipeline, store(), cutover, writes(), this::detail)
@@ -223,19 +223,19 @@ final class CutoverSteps implements AutoCloseable {
     print("Nothing prevents the cut-over. This dry run has changed none of your collections.");
   }
 
-  private SourceWrites.Result watch() {
+  private SourceWrites.Result watchForWrites() {
     Map<Namespace, Long> before = cutover.countUnstreamed();
     SourceWrites.Result result = writes().during(choices.quiet(), checkpoint());
     Map<Namespace, Long> after = new TreeMap<>(cutover.countUnstreamed());
     after.entrySet().removeAll(before.entrySet());
-    return orChanged(result, after.keySet());
+    return orCountChanges(result, after.keySet());
   }
 
-  private SourceWrites.Result since(Checkpoint position) {
-    return orChanged(writes().since(position), cutover.changedSincePrepared());
+  private SourceWrites.Result writesSince(Checkpoint position) {
+    return orCountChanges(writes().since(position), cutover.changedSincePrepared());
   }
 
-  private static SourceWrites.Result orChanged(
+  private static SourceWrites.Result orCountChanges(
       SourceWrites.Result result, Set<Namespace> unstreamed) {
     return unstreamed.isEmpty()
         ? result
@@ -253,7 +253,7 @@ final class CutoverSteps implements AutoCloseable {
 
   private void requireNoLateWrites(Checkpoint last) {
     if (!choices.ignoreLateWrites()
-        && since(last) instanceof SourceWrites.Result.Some(String what)) {
+        && writesSince(last) instanceof SourceWrites.Result.Some(String what)) {
       throw failure(
           CutoverCodes.LATE_WRITES,
           "the target may lack writes that the source got after the pipeline ended",

@@ -62,7 +62,7 @@ final class LastChanges implements AutoCloseable {
     while (true) {
       Stored stored = store.read().orElseThrow(CutoverSteps::neverRan);
       if (localPipeline == null
-          && !new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name())) {
+          && !new PipelineOwners(wiring.http()).isActive(stored, pipeline.name())) {
         start();
         continue;
       }

@@ -113,7 +113,7 @@ final class SourceWrites {
                   source,
                   from.at(source.opened()),
                   harmless.or(it -> ClusterTime.isAfter(it.event().clusterTime(), end)),
-                  passed(end)))
+                  isPast(end)))
           .orElseGet(() -> untilPresent(source, from, Duration.ZERO, harmless));
     }
   }
@@ -135,7 +135,7 @@ final class SourceWrites {
     }
     // Check open transactions first and the stream second, so that none commits unnoticed.
     Optional<Result> open = lastingTransaction().map(Result.Some::new);
-    Result rest = read(source, through, harmless, passed(clock.now()));
+    Result rest = read(source, through, harmless, isPast(clock.now()));
     return rest instanceof Result.None ? open.orElse(rest) : rest;
   }
 
@@ -150,7 +150,7 @@ final class SourceWrites {
     return open.values().stream().findFirst();
   }
 
-  private static Predicate<Batch> passed(long time) {
+  private static Predicate<Batch> isPast(long time) {
     return batch -> ClusterTime.isAfter(batch.frontier(), time);
   }
 

@@ -57,12 +57,12 @@ record StopForecast(
       lines.add("This leaves out the collections that could not be compared yet.");
     }
     if (documents.result().stored()) {
-      lines.add(growth() + " Repeat the dry run just before the stop.");
+      lines.add(describeGrowthPerHour() + " Repeat the dry run just before the stop.");
     }
     return lines;
   }
 
-  private String growth() {
+  private String describeGrowthPerHour() {
     long perHour =
         documents.result().changed()
             * Duration.ofHours(1).toSeconds()

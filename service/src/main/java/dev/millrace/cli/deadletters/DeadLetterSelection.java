@@ -28,11 +28,11 @@ final class DeadLetterSelection {
       })
   @Nullable String id;
 
-  boolean isAny() {
+  boolean hasCollectionOrId() {
     return collection != null || id != null;
   }
 
-  DeadLetterFilter of(PipelineConfig pipeline) {
+  DeadLetterFilter toFilter(PipelineConfig pipeline) {
     return DeadLetterFilter.of(
             pipeline.source().database(), Optional.ofNullable(collection), Optional.ofNullable(id))
         .orElseThrow(() ->
@@ -50,7 +50,7 @@ final class DeadLetterSelection {
     if (id != null) {
       body.put("id", id);
     }
-    if (!isAny()) {
+    if (!hasCollectionOrId()) {
       body.put("all", true);
     }
     return body;
@@ -61,7 +61,7 @@ final class DeadLetterSelection {
    * accident.
    */
   void requireSelectionOrAll(boolean all) {
-    if (all == isAny()) {
+    if (all == hasCollectionOrId()) {
       throw CommandFailure.usage(
           all
               ? "use either --all, or --collection and --id, not both"
@@ -70,7 +70,7 @@ final class DeadLetterSelection {
   }
 
   /** The error for a selection that matches no dead letter. */
-  CommandFailure none(PipelineConfig pipeline) {
+  CommandFailure noMatchError(PipelineConfig pipeline) {
     StringBuilder which = new StringBuilder();
     if (id != null) {
       which.append(" with id ").append(id);

@@ -61,11 +61,11 @@ final class DeadLettersDiscard implements Callable<Integer> {
     selection.requireSelectionOrAll(all);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
-    DeadLetterFilter filter = selection.of(pipeline);
+    DeadLetterFilter filter = selection.toFilter(pipeline);
     try (DeadLetterStore store = new Wiring(config).letters(pipeline)) {
       long count = store.count(filter);
       if (count == 0 && !all) {
-        throw selection.none(pipeline);
+        throw selection.noMatchError(pipeline);
       }
       boolean mayBeLastCopy = count > 0 && pipeline.keptRows().any();
       if (mayBeLastCopy) {

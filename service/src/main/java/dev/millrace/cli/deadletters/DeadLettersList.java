@@ -76,7 +76,7 @@ final class DeadLettersList implements Callable<Integer> {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (DeadLetterStore store = new Wiring(config).letters(pipeline)) {
-      print(store, selection.of(pipeline));
+      print(store, selection.toFilter(pipeline));
     }
     return ExitCode.OK;
   }

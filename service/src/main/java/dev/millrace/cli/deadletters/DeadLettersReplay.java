@@ -92,7 +92,7 @@ final class DeadLettersReplay implements Callable<Integer> {
       body.put("after", next.asString());
     }
     if (tally.replayed == 0 && !all) {
-      throw selection.none(pipeline);
+      throw selection.noMatchError(pipeline);
     }
     int exitCode = tally.printSummary();
     if (exitCode != ExitCode.OK && pipeline.keptRows().any()) {

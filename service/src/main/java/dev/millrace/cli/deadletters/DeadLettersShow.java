@@ -65,9 +65,10 @@ final class DeadLettersShow implements Callable<Integer> {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (DeadLetterStore store = new Wiring(config).letters(pipeline)) {
-      List<DeadLetter> letters = store.page(selection.of(pipeline), Optional.empty(), MAX_SHOWN);
+      List<DeadLetter> letters =
+          store.page(selection.toFilter(pipeline), Optional.empty(), MAX_SHOWN);
       if (letters.isEmpty()) {
-        throw selection.none(pipeline);
+        throw selection.noMatchError(pipeline);
       }
       for (DeadLetter letter : letters) {
         print(store.find(letter.address()).orElse(letter));

@@ -247,7 +247,7 @@ public final class DemoCommand implements Callable<Integer> {
         targets.names(type -> type.address().isPresent()));
     try (OrderlyEnd end = OrderlyEnd.open();
         DemoServers servers = servers(target)) {
-      if (onlyWaits()) {
+      if (startsOnlyServers()) {
         return printAddressesAndWait(servers);
       }
       return run(servers, end);
@@ -256,7 +256,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private boolean onlyWaits() {
+  private boolean startsOnlyServers() {
     return serversOnly || standalone || uninitiated;
   }
 
@@ -326,7 +326,7 @@ public final class DemoCommand implements Callable<Integer> {
             mongo,
             shardCount(),
             stepDowns(),
-            !awkward && !onlyWaits()),
+            !awkward && !startsOnlyServers()),
         console.err()::println);
   }
 

@@ -63,7 +63,7 @@ final class LoginRotation implements AutoCloseable {
   }
 
   /** Re-reads the files if the error can mean a refused login. Returns whether a login changed. */
-  boolean failed(String code) {
+  boolean rotateAfterError(String code) {
     boolean changed = false;
     for (Server server : RefusedLogins.suspects(code)) {
       PipelineConfig old = pipeline.inUse();
@@ -77,7 +77,7 @@ final class LoginRotation implements AutoCloseable {
     try {
       return opener.apply(pipeline.inUse());
     } catch (MillraceException e) {
-      if (RefusedLogins.isRefusal(e.failure().code()) && failed(e.failure().code())) {
+      if (RefusedLogins.isRefusal(e.failure().code()) && rotateAfterError(e.failure().code())) {
         return opener.apply(pipeline.inUse());
       }
       throw e;
@@ -94,7 +94,7 @@ final class LoginRotation implements AutoCloseable {
     for (Server server : Server.values()) {
       PipelineConfig old = pipeline.inUse();
       read(old, server)
-          .filter(next -> isRefusedBy(server) || answersOnly(next, old, server))
+          .filter(next -> isRefusedBy(server) || acceptsOnlyNewLogin(next, old, server))
           .ifPresent(next -> use(old, next, server));
     }
   }
@@ -105,7 +105,7 @@ final class LoginRotation implements AutoCloseable {
         .anyMatch(code -> RefusedLogins.suspects(code).contains(server));
   }
 
-  private boolean answersOnly(PipelineConfig next, PipelineConfig old, Server server) {
+  private boolean acceptsOnlyNewLogin(PipelineConfig next, PipelineConfig old, Server server) {
     if (pipeline.answers(old, server)) {
       return false;
     }

@@ -131,7 +131,7 @@ final class Pipelines implements Reloader.PipelineControl {
     }
     String name = config.name();
     limiter(config).change(config.source().scanLimit());
-    leaveBudget(name);
+    releaseMemoryShare(name);
     MemoryShare share = budget.join(HeapSize.demandOf(config));
     shares.put(name, share);
     Optional<Supervisor> before = find(name);
@@ -145,7 +145,7 @@ final class Pipelines implements Reloader.PipelineControl {
                 before
                     .map(one -> one.successor(plan))
                     .orElseGet(() -> new Supervisor(plan, leadership, owner)),
-            this::announce);
+            this::publishConfigs);
     wired.put(name, pipeline);
     Supervisor next = pipeline.supervisor();
     PipelineHandle handle = pipeline.handle();
@@ -167,7 +167,9 @@ final class Pipelines implements Reloader.PipelineControl {
     boolean leads =
         leadership.cluster().map(it -> it.role() == ClusterView.Role.LEADER).orElse(true);
     return leads
-        ? next.begun().thenCompose(state -> settled(next, state, isAboutToWrite, FIRST_WRITE_WAITS))
+        ? next.begun()
+            .thenCompose(
+                state -> stateAfterFirstWrite(next, state, isAboutToWrite, FIRST_WRITE_WAITS))
         : CompletableFuture.completedFuture(next.state());
   }
 
@@ -175,7 +177,7 @@ final class Pipelines implements Reloader.PipelineControl {
    * Waits briefly for a started pipeline to fail, because some targets report errors only at the
    * first write. Waits longer while the first rows of a snapshot are being read.
    */
-  private static CompletableFuture<PipelineState> settled(
+  private static CompletableFuture<PipelineState> stateAfterFirstWrite(
       Supervisor one, PipelineState state, BooleanSupplier isAboutToWrite, int waits) {
     if (waits == 0 || !(state instanceof PipelineState.Running)) {
       return CompletableFuture.completedFuture(state);
@@ -184,7 +186,8 @@ final class Pipelines implements Reloader.PipelineControl {
         .copy()
         .completeOnTimeout(state, FIRST_WRITE_SECONDS, TimeUnit.SECONDS)
         .thenCompose(next ->
-            settled(one, next, isAboutToWrite, isAboutToWrite.getAsBoolean() ? waits - 1 : 0));
+            stateAfterFirstWrite(
+                one, next, isAboutToWrite, isAboutToWrite.getAsBoolean() ? waits - 1 : 0));
   }
 
   private static boolean mayHaveRows(CopyView snapshot) {
@@ -212,10 +215,10 @@ final class Pipelines implements Reloader.PipelineControl {
     limiters.remove(name);
     supervisors.removeIf(one -> one.name().equals(name));
     handles.removeIf(one -> one.name().equals(name));
-    leaveBudget(name);
+    releaseMemoryShare(name);
   }
 
-  private void leaveBudget(String name) {
+  private void releaseMemoryShare(String name) {
     MemoryShare share = shares.remove(name);
     if (share != null) {
       share.close();
@@ -228,10 +231,10 @@ final class Pipelines implements Reloader.PipelineControl {
     change.complete(null);
     change = new CompletableFuture<>();
     HeapSize.warnIfTooSmall(configs());
-    announce();
+    publishConfigs();
   }
 
-  private synchronized void announce() {
+  private synchronized void publishConfigs() {
     if (!closed) {
       whenChanged.accept(configs());
     }
@@ -277,7 +280,7 @@ final class Pipelines implements Reloader.PipelineControl {
    * Completes when {@link #isOver} should be checked again: all pipelines have ended, or a reload
    * changes them.
    */
-  synchronized CompletableFuture<?> next() {
+  synchronized CompletableFuture<?> nextEndOrReload() {
     if (changing || !configs().stream().allMatch(WiredPipeline::canEnd)) {
       return change;
     }

@@ -164,7 +164,7 @@ final class Reloader implements Reload {
             && RefusedLogins.isOfFile(retrying.failure().code(), config)) {
           throw new MillraceException(retrying.failure(), null);
         }
-        return "pipeline " + name + " was restarted" + unlessRunning(now);
+        return "pipeline " + name + " was restarted" + stateSuffix(now);
       });
     });
   }
@@ -212,7 +212,7 @@ final class Reloader implements Reload {
       String name = pipeline.name();
       if (!changed.contains(pipeline)) {
         String what = applyLimit(pipeline) ? " uses the changed scan_limit" : " has no changes";
-        results.add(withoutEdits(name).thenApply(v -> name + what));
+        results.add(undoCollectionEdits(name).thenApply(v -> name + what));
       } else if (!started.containsKey(name)) {
         results.add(CompletableFuture.failedFuture(stillStopping(name)));
       } else {
@@ -222,9 +222,9 @@ final class Reloader implements Reload {
                 .get(name)
                 .thenCompose(state ->
                     (state instanceof PipelineState.Running
-                            ? withoutEdits(name)
+                            ? undoCollectionEdits(name)
                             : CompletableFuture.<Void>completedFuture(null))
-                        .thenApply(v -> name + what + unlessRunning(state))));
+                        .thenApply(v -> name + what + stateSuffix(state))));
       }
     }
     removed.stream()
@@ -253,13 +253,13 @@ final class Reloader implements Reload {
   }
 
   /** Undoes {@code collections add} and {@code remove}, so that the file applies again. */
-  private CompletableFuture<Void> withoutEdits(String name) {
+  private CompletableFuture<Void> undoCollectionEdits(String name) {
     return control.isEdited(name)
         ? control.request(name, new CopyRequest.Reload())
         : CompletableFuture.completedFuture(null);
   }
 
-  private static String unlessRunning(PipelineState state) {
+  private static String stateSuffix(PipelineState state) {
     return state instanceof PipelineState.Running || state.detail().isEmpty()
         ? ""
         : " and is %s (%s)".formatted(state.name(), state.detail());

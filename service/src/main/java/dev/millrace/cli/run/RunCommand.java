@@ -35,7 +35,7 @@ import picocli.CommandLine.Mixin;
       ExitCode.HELP_SIGNAL
     })
 public final class RunCommand implements Callable<Integer> {
-  private static final List<String> VARIABLES_BEFORE =
+  private static final List<String> FOOTER_START =
       List.of(
           "",
           "If a pipeline fails, the process keeps running. `millrace status`, the log and the web page show the error, and /health/ready returns 503. Logs go to stderr.",
@@ -48,7 +48,7 @@ public final class RunCommand implements Callable<Integer> {
           "  MONGO_COMMIT_POINTS  true: publish a message whenever all collections are consistent. Default: false.",
           "  MONGO_RESUME_TOKENS_COLLECTION  Collection that stores the resume position. Default: cs_resume_tokens.");
 
-  private static final List<String> VARIABLES_AFTER =
+  private static final List<String> FOOTER_END =
       List.of(
           "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
           "  HTTP_TOKEN  Bearer token for HTTP requests that change something. Also used with a file that has no http.token. Default: a random one, in a file that only this user can read.",
@@ -84,11 +84,11 @@ public final class RunCommand implements Callable<Integer> {
   /** Builds the command. Its help also lists the environment variables of the default target. */
   public static CommandLine line(Console console) {
     CommandLine line = new CommandLine(new RunCommand(console));
-    List<String> footer = new ArrayList<>(VARIABLES_BEFORE);
+    List<String> footer = new ArrayList<>(FOOTER_START);
     Optional<VariablesProfile> profile =
         ConfigReader.profiles().stream().filter(VariablesProfile::isDefault).findFirst();
     profile.ifPresent(it -> it.help().forEach(variable -> footer.add("  " + variable)));
-    footer.addAll(VARIABLES_AFTER);
+    footer.addAll(FOOTER_END);
     profile.ifPresent(it -> {
       footer.add("Example without a file, for one instance:");
       it.example().forEach(typed -> footer.add("  " + typed));

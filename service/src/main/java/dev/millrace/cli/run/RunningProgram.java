@@ -195,7 +195,7 @@ public final class RunningProgram implements AutoCloseable {
    */
   public boolean await() {
     while (!closed.isDone() && !pipelines.isOver()) {
-      CompletableFuture.anyOf(closed, pipelines.next()).join();
+      CompletableFuture.anyOf(closed, pipelines.nextEndOrReload()).join();
     }
     return pipelines.supervisors().stream()
         .noneMatch(supervisor -> supervisor.state() instanceof PipelineState.Stopped);

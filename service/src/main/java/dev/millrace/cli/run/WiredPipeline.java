@@ -80,7 +80,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
    * the password before the server does. A one-time job fails instead of waiting for that.
    */
   private boolean isRotation(Failure failure) {
-    return rotation.failed(failure.code())
+    return rotation.rotateAfterError(failure.code())
         || (!canEnd(config) && RefusedLogins.isOfFile(failure.code(), config));
   }
 

@@ -32,7 +32,7 @@ final class SnapshotStatus {
     List<String> lines = new ArrayList<>();
     JsonNode copy = pipeline.path("copy");
     if (copy.path("active").asBoolean(false)) {
-      lines.addAll(commit(copy));
+      lines.addAll(commitPointLines(copy));
     }
     long left = copy.path("history_left_seconds").asLong(-1);
     if (left >= 0) {
@@ -77,7 +77,7 @@ final class SnapshotStatus {
     return Wording.rows(one.path("copied").asLong(0), estimated);
   }
 
-  private static List<String> commit(JsonNode copy) {
+  private static List<String> commitPointLines(JsonNode copy) {
     List<String> lines = new ArrayList<>();
     JsonNode commit = copy.path("commit");
     String time = commit.path("time").asString("");

@@ -61,7 +61,7 @@ public final class StatusCommand implements Callable<Integer> {
         answer.stream().flatMap(all -> all.values().stream()).filter(this::isSelected).toList();
     if (answer.isEmpty() || (live.isEmpty() && pipelineOption.pipeline() != null)) {
       if (!json) {
-        console.out().println(whyStored(instance, answer.isPresent()) + ". Stored state:");
+        console.out().println(whyNoLiveStatus(instance, answer.isPresent()) + ". Stored state:");
       }
       printStored(config, selected);
       return ExitCode.FAILED;
@@ -115,7 +115,7 @@ public final class StatusCommand implements Callable<Integer> {
     return node.isNumber() ? node.asString() + " s" : "-";
   }
 
-  private static String whyStored(RunningInstance instance, boolean answers) {
+  private static String whyNoLiveStatus(RunningInstance instance, boolean answers) {
     if (answers) {
       return "The instance at %s does not have this pipeline".formatted(instance.address());
     }

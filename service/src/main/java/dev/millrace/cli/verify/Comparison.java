@@ -50,7 +50,7 @@ public final class Comparison implements AutoCloseable {
             wiring,
             pipeline,
             limiter,
-            stored -> new PipelineOwners(wiring.http()).isMoving(stored, pipeline.name()));
+            stored -> new PipelineOwners(wiring.http()).isActive(stored, pipeline.name()));
     try {
 
       return new Comparison(

@@ -23,10 +23,10 @@ import tools.jackson.databind.JsonNode;
 final class RepairRequest {
   private static final int ACCEPTED = 202;
   private static final int NOT_FOUND = 404;
-  private static final int MOST_IDS = 500;
+  private static final int MAX_IDS = 500;
 
   /** Well below the size limit of an HTTP request to the instance. */
-  private static final int MOST_CHARACTERS = 256 << 10;
+  private static final int MAX_CHARACTERS = 256 << 10;
 
   private static final JsonWriterSettings CANONICAL =
       JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
@@ -116,8 +116,8 @@ final class RepairRequest {
       String id = new BsonDocument("_id", row.getValue().id()).toJson(CANONICAL);
       if (batches.isEmpty()
           || !batches.getLast().namespace().equals(namespace)
-          || batches.getLast().ids().size() >= MOST_IDS
-          || characters + id.length() > MOST_CHARACTERS) {
+          || batches.getLast().ids().size() >= MAX_IDS
+          || characters + id.length() > MAX_CHARACTERS) {
         batches.add(new Batch(namespace, new ArrayList<>()));
         characters = 0;
       }

@@ -44,7 +44,7 @@ import picocli.CommandLine.Parameters;
 public final class VerifyCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
-  @Mixin private PipelineOption which = new PipelineOption.One();
+  @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
 
   @Parameters(
       paramLabel = "PIPELINE",
@@ -106,7 +106,7 @@ public final class VerifyCommand implements Callable<Integer> {
         VerifyReport report = new VerifyReport(one.name(), found, begun);
         report.examples(console.err());
         if (repair) {
-          repaired(verification, report, request);
+          requestRepair(verification, report, request);
         }
         console.out().println(report.json());
         return report.exitCode();
@@ -117,19 +117,20 @@ public final class VerifyCommand implements Callable<Integer> {
   private @Nullable String pipelineName() {
     List<String> names = options.takeFileFrom(pipeline == null ? List.of() : List.of(pipeline));
     if (names.isEmpty()) {
-      return which.pipeline();
+      return pipelineOption.pipeline();
     }
-    if (which.pipeline() != null && !names.contains(which.pipeline())) {
+    if (pipelineOption.pipeline() != null && !names.contains(pipelineOption.pipeline())) {
       throw CommandFailure.usage(
           "give one pipeline, not two: found %s and --pipeline %s"
-              .formatted(pipeline, which.pipeline()));
+              .formatted(pipeline, pipelineOption.pipeline()));
     }
     return pipeline;
   }
 
-  private void repaired(Verification verification, VerifyReport report, RepairRequest renewal) {
+  private void requestRepair(
+      Verification verification, VerifyReport report, RepairRequest request) {
     try {
-      if (!renewal.ask(report.found().differing())) {
+      if (!request.ask(report.found().differing())) {
         console
             .err()
             .println("the instance is still repairing rows: run `millrace verify` again later");

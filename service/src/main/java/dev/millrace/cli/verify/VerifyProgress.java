@@ -20,7 +20,7 @@ public final class VerifyProgress implements Progress, AutoCloseable {
   private final String pipeline;
   private final PrintStream err;
   private final ProgressDisplay display;
-  private final Set<String> said = new HashSet<>();
+  private final Set<String> printedLines = new HashSet<>();
   private String shown = "";
   private long begun;
   private long nextNanos;
@@ -58,7 +58,7 @@ public final class VerifyProgress implements Progress, AutoCloseable {
   @Override
   public void say(String line) {
     display.close();
-    if (said.add(line)) {
+    if (printedLines.add(line)) {
       err.println(line);
     }
   }

@@ -16,8 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Presents the findings of a verification as text, JSON and exit code. */
 public final class VerifyReport {
-  private static final int MOST_EXAMPLES = 10;
-  private static final int SHOWN_KEY = 100;
+  private static final int MAX_EXAMPLES = 10;
+  private static final int MAX_KEY_LENGTH = 100;
 
   private final String pipeline;
   private final Findings found;
@@ -43,7 +43,7 @@ public final class VerifyReport {
     for (Difference how : Difference.values()) {
       found.differing().entrySet().stream()
           .filter(row -> row.getValue().how() == how)
-          .limit(MOST_EXAMPLES)
+          .limit(MAX_EXAMPLES)
           .forEach(row ->
               err.printf(
                   "%-9s %s %s%n",
@@ -86,7 +86,7 @@ public final class VerifyReport {
   }
 
   private static String abbreviated(String key) {
-    return key.length() <= SHOWN_KEY ? key : key.substring(0, SHOWN_KEY) + "…";
+    return key.length() <= MAX_KEY_LENGTH ? key : key.substring(0, MAX_KEY_LENGTH) + "…";
   }
 
   /** Returns the findings as one line of JSON. */

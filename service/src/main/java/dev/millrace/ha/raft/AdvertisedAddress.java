@@ -73,7 +73,7 @@ record AdvertisedAddress(String host, int port) {
         .orElse(0);
   }
 
-  String with(int listening) {
+  String hostAndPort(int listening) {
     return host + ":" + (port == 0 ? listening : port);
   }
 }

@@ -152,9 +152,9 @@ public final class RaftLeadership implements Leadership {
       if (!(e.failure() instanceof Failure.Transient)) {
         throw e;
       }
-      postpone(e);
+      noteStoreUnavailable(e);
     } catch (IOException e) {
-      postpone(e);
+      noteStoreUnavailable(e);
     }
     return true;
   }
@@ -163,7 +163,7 @@ public final class RaftLeadership implements Leadership {
    * Records that the database is unavailable, and warns once per outage. The leader keeps its role
    * while the database is unavailable.
    */
-  private void postpone(Exception e) {
+  private void noteStoreUnavailable(Exception e) {
     steadySince = null;
     if (!isStoreUnavailable) {
       LOG.warn("cluster {}: {}", config.name(), e.getMessage());
@@ -214,7 +214,7 @@ public final class RaftLeadership implements Leadership {
           RaftNode.start(folder, advertised.listenOn(), 0, config.tls(), this::onLeadershipChange);
     }
     node = next;
-    address = advertised.with(next.port());
+    address = advertised.hostAndPort(next.port());
     LOG.info(
         "cluster {}: this instance is {}, at {}, {}",
         config.name(),

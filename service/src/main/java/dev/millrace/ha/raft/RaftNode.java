@@ -184,8 +184,8 @@ final class RaftNode implements AutoCloseable {
   }
 
   private RaftServer startServer(int port) {
-    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, of(timeouts.shortest()));
-    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, of(timeouts.longest()));
+    RaftServerConfigKeys.Rpc.setTimeoutMin(properties, ratisDuration(timeouts.shortest()));
+    RaftServerConfigKeys.Rpc.setTimeoutMax(properties, ratisDuration(timeouts.longest()));
     RaftServerConfigKeys.Read.setLeaderLeaseTimeoutRatio(
         properties, RATIS_LEASE_RATIO / timeouts.factor());
     GrpcConfigKeys.Server.setHost(properties, host);
@@ -226,8 +226,9 @@ final class RaftNode implements AutoCloseable {
     RaftServerConfigKeys.Read.setLeaderLeaseEnabled(properties, true);
     // Ratis shuts down permanently after a JVM pause that exceeds this threshold. Make it
     // practically infinite, because a sleeping laptop exceeds the default.
-    RaftServerConfigKeys.setCloseThreshold(properties, of(Duration.ofDays(3_650)));
-    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, of(STEP_DOWN_WAIT));
+    RaftServerConfigKeys.setCloseThreshold(properties, ratisDuration(Duration.ofDays(3_650)));
+    RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(
+        properties, ratisDuration(STEP_DOWN_WAIT));
     RaftServerConfigKeys.Log.Appender.setRetryPolicy(properties, APPEND_RETRY_POLICY);
     // Do not let Ratis chain each log append to the previous one. One failure would then fail all
     // later appends, until the server restarts.
@@ -248,7 +249,7 @@ final class RaftNode implements AutoCloseable {
     return properties;
   }
 
-  private static TimeDuration of(Duration duration) {
+  private static TimeDuration ratisDuration(Duration duration) {
     return TimeDuration.valueOf(duration.toMillis(), TimeUnit.MILLISECONDS);
   }
 
@@ -425,7 +426,7 @@ final class RaftNode implements AutoCloseable {
   }
 
   private synchronized void won(RaftGroupId groupId) {
-    ElectedLead next = new ElectedLead(() -> confirmed(groupId), this::handOver, LEASE);
+    ElectedLead next = new ElectedLead(() -> confirmLeadership(groupId), this::handOver, LEASE);
     lead = next;
     listener.accept(Optional.of(next));
   }
@@ -440,7 +441,7 @@ final class RaftNode implements AutoCloseable {
   }
 
   /** Sends a linearizable read, to confirm that a majority still follows this leader. */
-  private CompletableFuture<?> confirmed(RaftGroupId groupId) {
+  private CompletableFuture<?> confirmLeadership(RaftGroupId groupId) {
     RaftClientRequest read =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)

@@ -80,8 +80,8 @@ class LoginRotationTest {
   void keepsTheLoginThroughAnOutageAndItsEnd() {
     accepts = any -> probed.size() > 3;
     rotation.checkLogins();
-    rotation.failed("MR-ICEBERG-UNAVAILABLE");
-    rotation.failed("MR-SOURCE-CREDENTIALS");
+    rotation.rotateAfterError("MR-ICEBERG-UNAVAILABLE");
+    rotation.rotateAfterError("MR-SOURCE-CREDENTIALS");
     rotation.checkLogins();
     assertThat(inUse).isSameAs(old);
   }

@@ -92,7 +92,7 @@ public final class ConcurrentRequests {
             failure.compareAndSet(null, e);
           }
         };
-    runOnThreads(Math.min(width(), items.size()), work);
+    runOnThreads(Math.min(concurrency(), items.size()), work);
     switch (failure.get()) {
       case RuntimeException e -> throw e;
       case Error e -> throw e;
@@ -116,7 +116,7 @@ public final class ConcurrentRequests {
     }
   }
 
-  private int width() {
+  private int concurrency() {
     return Math.clamp(
         roundTripNanos(client) / REQUEST_NANOS,
         Math.min(MIN_CONCURRENCY, maxConcurrency),

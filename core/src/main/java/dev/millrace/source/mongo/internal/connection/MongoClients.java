@@ -36,7 +36,7 @@ public final class MongoClients {
       ClientSessionOptions.builder().causallyConsistent(false).build();
 
   /** The usual read timeout. */
-  public static final Duration SILENCE = Duration.ofSeconds(30);
+  public static final Duration USUAL_READ_TIMEOUT = Duration.ofSeconds(30);
 
   /**
    * The longest wait for a client to close. It exceeds one poll of the change stream, which may
@@ -77,7 +77,7 @@ public final class MongoClients {
    * @throws IllegalArgumentException if the URI is invalid
    */
   public static MongoClient connect(String uri) {
-    return connect(uri, SILENCE);
+    return connect(uri, USUAL_READ_TIMEOUT);
   }
 
   /**
@@ -93,7 +93,7 @@ public final class MongoClients {
    */
   public static MongoClient forStreamOfShards(String uri, RequestTimes times) {
     return com.mongodb.client.MongoClients.create(
-        adapting(oneConnection(uri), times)
+        withAdaptiveTimeout(oneConnection(uri), times)
             .applyToConnectionPoolSettings(pool ->
                 pool.maxConnectionIdleTime(0, TimeUnit.SECONDS)
                     .maxConnectionLifeTime(0, TimeUnit.SECONDS))
@@ -106,30 +106,31 @@ public final class MongoClients {
   }
 
   private static MongoClientSettings.Builder oneConnection(String uri) {
-    return settings(uri, SILENCE).applyToConnectionPoolSettings(pool -> pool.minSize(0).maxSize(1));
+    return settings(uri, USUAL_READ_TIMEOUT)
+        .applyToConnectionPoolSettings(pool -> pool.minSize(0).maxSize(1));
   }
 
   /**
    * As {@link #connect(String)}, for slow commands.
    *
-   * @param silence the read timeout, unless the URI has one
+   * @param readTimeout the read timeout, unless the URI has one
    */
-  public static MongoClient connect(String uri, Duration silence) {
+  public static MongoClient connect(String uri, Duration readTimeout) {
     return com.mongodb.client.MongoClients.create(
-        settings(uri, silence)
-            .applyToConnectionPoolSettings(pool -> growsAndShrinks(pool, uri))
+        settings(uri, readTimeout)
+            .applyToConnectionPoolSettings(pool -> configureForBursts(pool, uri))
             .build());
   }
 
   /** As {@link #connect(String, Duration)}, with a longer timeout if recent requests were slow. */
-  public static MongoClient connect(String uri, Duration silence, RequestTimes times) {
+  public static MongoClient connect(String uri, Duration readTimeout, RequestTimes times) {
     return com.mongodb.client.MongoClients.create(
-        adapting(settings(uri, silence), times)
-            .applyToConnectionPoolSettings(pool -> growsAndShrinks(pool, uri))
+        withAdaptiveTimeout(settings(uri, readTimeout), times)
+            .applyToConnectionPoolSettings(pool -> configureForBursts(pool, uri))
             .build());
   }
 
-  private static MongoClientSettings.Builder adapting(
+  private static MongoClientSettings.Builder withAdaptiveTimeout(
       MongoClientSettings.Builder settings, RequestTimes times) {
     return settings
         .applyToConnectionPoolSettings(pool -> pool.addConnectionPoolListener(times))
@@ -145,7 +146,7 @@ public final class MongoClients {
   public static Duration readTimeout(String uri) {
     Integer socket = ConnectionStrings.parse(uri).getSocketTimeout();
     Integer millis = socket != null ? socket : timeoutMillis(uri);
-    return millis == null ? SILENCE : Duration.ofMillis(millis);
+    return millis == null ? USUAL_READ_TIMEOUT : Duration.ofMillis(millis);
   }
 
   /** Runs the last requests of a client. If the server is slow, they end in the background. */
@@ -161,7 +162,7 @@ public final class MongoClients {
    * Configures the pool for {@link ConcurrentRequests}. A new connection takes several round trips,
    * and by default the driver opens only two at a time and keeps all of them for ever.
    */
-  private static void growsAndShrinks(ConnectionPoolSettings.Builder pool, String uri) {
+  private static void configureForBursts(ConnectionPoolSettings.Builder pool, String uri) {
     if (!uri.matches("(?i).*[?&;]maxConnecting=.*")) {
       pool.maxConnecting(32);
     }
@@ -170,7 +171,7 @@ public final class MongoClients {
     }
   }
 
-  private static MongoClientSettings.Builder settings(String uri, Duration silence) {
+  private static MongoClientSettings.Builder settings(String uri, Duration readTimeout) {
     Integer limit = timeoutMillis(uri);
     ConnectionString connection = ConnectionStrings.parse(withoutTimeout(uri));
     reportWithoutEffect(connection);
@@ -199,7 +200,7 @@ public final class MongoClients {
       }
       // A frozen server neither responds nor closes the connection.
       if (connection.getSocketTimeout() == null) {
-        s.readTimeout(limit == null ? silence.toMillis() : limit, TimeUnit.MILLISECONDS);
+        s.readTimeout(limit == null ? readTimeout.toMillis() : limit, TimeUnit.MILLISECONDS);
       }
     });
     return settings;

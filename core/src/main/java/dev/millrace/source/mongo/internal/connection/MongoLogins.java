@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 
 /** Replaces the login of a connection string, so that all clients that use the string have it. */
 public final class MongoLogins {
-  private static final Pattern THROUGH_LOGIN = Pattern.compile("^([^:/]*://)(?:[^/?]*@)?");
+  private static final Pattern SCHEME_AND_LOGIN = Pattern.compile("^([^:/]*://)(?:[^/?]*@)?");
 
   private MongoLogins() {}
 
@@ -24,7 +24,7 @@ public final class MongoLogins {
   }
 
   private static String replaced(String uri, String login) {
-    Matcher start = THROUGH_LOGIN.matcher(uri);
+    Matcher start = SCHEME_AND_LOGIN.matcher(uri);
     return start.find() ? start.group(1) + login + uri.substring(start.end()) : uri;
   }
 

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class RemovedShards {
   private static final Logger LOG = LoggerFactory.getLogger(RemovedShards.class);
 
-  public static final String UNKNOWN =
+  public static final String MISSING_PRIVILEGE_WARNING =
       "the target can become wrong without an error, because the MongoDB user may not read the database config: Millrace then notices neither a URI of another cluster nor, before MongoDB 8.0, changes that are lost with a removed shard. Grant the role `clusterMonitor`";
 
   private RemovedShards() {}
@@ -70,7 +70,7 @@ public final class RemovedShards {
       }
     } catch (MongoCommandException notAllowed) {
       MongoFailures.throwIfWorthRetrying(notAllowed);
-      LOG.warn("MR-SOURCE-CLUSTER-UNKNOWN: {}", UNKNOWN);
+      LOG.warn("MR-SOURCE-CLUSTER-UNKNOWN: {}", MISSING_PRIVILEGE_WARNING);
     }
   }
 

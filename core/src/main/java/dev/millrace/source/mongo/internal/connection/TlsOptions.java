@@ -61,7 +61,7 @@ final class TlsOptions {
           .collect(Collectors.toMap(name -> name.toLowerCase(Locale.ROOT), name -> name));
 
   /** Maps option names of other drivers to the names that Millrace supports. */
-  private static final Map<String, String> OF_OTHERS =
+  private static final Map<String, String> NAMES_IN_OTHER_DRIVERS =
       Map.of(
           "ssl_ca_certs", AUTHORITIES,
           "sslca", AUTHORITIES,
@@ -179,7 +179,7 @@ final class TlsOptions {
   private void unknown(Option option) {
     problem(
         "the option `%s`, which Millrace does not know".formatted(option.name()),
-        Optional.ofNullable(OF_OTHERS.get(option.key()))
+        Optional.ofNullable(NAMES_IN_OTHER_DRIVERS.get(option.key()))
             .or(() -> Nearest.to(option.key(), KNOWN.keySet()).map(KNOWN::get))
             .map("`%s`"::formatted)
             .orElse("no such option: remove it"));

@@ -29,7 +29,7 @@ public record CollectionId(Namespace namespace, @Nullable UUID uuid) {
         ? !event.type().equals(CollectionEvent.CREATE)
         // The UUIDs differ, so compare the names: from MongoDB 8.3 on, movePrimary changes a
         // collection's UUID without an event.
-        : event.gives(namespace)
+        : event.assignsName(namespace)
             || (event.renamedTo() != null && event.namespace().equals(namespace));
   }
 

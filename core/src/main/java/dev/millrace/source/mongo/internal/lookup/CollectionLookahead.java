@@ -102,16 +102,16 @@ public final class CollectionLookahead implements AutoCloseable {
     BooleanSupplier isAnswered =
         () -> ClusterTime.isAfter(known.until, present) || answer.get().isPresent();
     while (!isAnswered.getAsBoolean()) {
-      readOn(database, known, isAnswered);
+      readFurtherEvents(database, known, isAnswered);
     }
     return answer.get();
   }
 
-  private void readOn(String name, Known known, BooleanSupplier isAnswered) {
+  private void readFurtherEvents(String name, Known known, BooleanSupplier isAnswered) {
     try (MongoClient own = cursorClients.get();
         ClientSession session = own.startSession(MongoClients.PLAIN_SESSION)) {
       MongoDatabase database = own.getDatabase(name);
-      long cursor = RawReply.run(database, session, opening(known.until)).cursorId;
+      long cursor = RawReply.run(database, session, openCommand(known.until)).cursorId;
       try {
         while (cursor != 0 && !isAnswered.getAsBoolean()) {
           if (closed) {
@@ -132,13 +132,13 @@ public final class CollectionLookahead implements AutoCloseable {
       } finally {
         if (cursor != 0) {
           database.runCommand(
-              session, ReadCommands.closing(new Namespace(name, "$cmd.aggregate"), cursor));
+              session, ReadCommands.killCursor(new Namespace(name, "$cmd.aggregate"), cursor));
         }
       }
     }
   }
 
-  private static BsonDocument opening(long time) {
+  private static BsonDocument openCommand(long time) {
     BsonDocument stream =
         new BsonDocument("showExpandedEvents", BsonBoolean.TRUE)
             .append("startAtOperationTime", new BsonTimestamp(time));

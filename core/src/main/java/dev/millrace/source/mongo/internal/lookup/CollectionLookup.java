@@ -73,7 +73,7 @@ final class CollectionLookup {
   }
 
   /** Whether the lookup of this document has a result or has failed. */
-  boolean answers(String id) {
+  boolean hasOutcomeFor(String id) {
     return refusal != null || documents.isCertain(id);
   }
 

@@ -88,9 +88,9 @@ public final class CollectionReader {
         current = new CollectionId(collection.namespace(), null);
       }
       try {
-        return newest(current, subset, ids, time, maxBytes);
+        return readCurrent(current, subset, ids, time, maxBytes);
       } catch (MongoCommandException e) {
-        if (current.uuid() == null || !isElsewhere(e)) {
+        if (current.uuid() == null || !isMovedOrDropped(e)) {
           throw options.redacted(e);
         }
         String database = current.namespace().database();
@@ -119,14 +119,14 @@ public final class CollectionReader {
           ReadCommands.concern(time, true),
           maxBytes);
     } catch (MongoCommandException e) {
-      if (isElsewhere(e) || MongoFailures.isNotAtThatTime(e)) {
+      if (isMovedOrDropped(e) || MongoFailures.isNotAtThatTime(e)) {
         return null;
       }
       throw options.redacted(e);
     }
   }
 
-  private static boolean isElsewhere(MongoCommandException e) {
+  private static boolean isMovedOrDropped(MongoCommandException e) {
     return e.getErrorCode() == COLLECTION_UUID_MISMATCH || e.getErrorCode() == IS_A_VIEW;
   }
 
@@ -150,7 +150,7 @@ public final class CollectionReader {
   }
 
   /** Reads all shards at one time; otherwise each could miss a document that is moving. */
-  private RawReply newest(
+  private RawReply readCurrent(
       CollectionId collection, Subset subset, List<BsonValue> ids, long time, int maxBytes) {
     if (isSharded()) {
       try {

@@ -158,7 +158,7 @@ final class DocumentGroup {
       int end = BsonBytes.skipValue(bytes[at], bytes, value);
       String path = new String(bytes, at + 1, value - at - 2, StandardCharsets.UTF_8);
       if (!path.equals("_id")
-          && !isAt(document, path, new RawValue(bytes[at], bytes, value, end - value))) {
+          && !hasValueAt(document, path, new RawValue(bytes[at], bytes, value, end - value))) {
         return false;
       }
       at = end;
@@ -166,7 +166,7 @@ final class DocumentGroup {
     return true;
   }
 
-  private static boolean isAt(RawValue document, String path, RawValue expected) {
+  private static boolean hasValueAt(RawValue document, String path, RawValue expected) {
     RawValue value = document;
     for (String name : path.split("\\.")) {
       byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);

@@ -115,8 +115,8 @@ public final class DocumentLookup implements AutoCloseable {
   }
 
   /** Releases a reply after all its events were delivered. */
-  public void passed(RawReply reply) {
-    windows.passed(reply);
+  public void release(RawReply reply) {
+    windows.release(reply);
   }
 
   /**
@@ -127,7 +127,7 @@ public final class DocumentLookup implements AutoCloseable {
    *     PositionCollections}
    */
   public @Nullable Boolean storesPositions(EventFields event, Namespace namespace) {
-    CollectionLookup lookup = ahead(event, new CollectionId(namespace, event.collection()));
+    CollectionLookup lookup = queuedLookup(event, new CollectionId(namespace, event.collection()));
     return lookup == null ? null : lookup.storesPositions;
   }
 
@@ -157,8 +157,8 @@ public final class DocumentLookup implements AutoCloseable {
   }
 
   private CollectionLookup lookUp(EventFields event, CollectionId collection, String id) {
-    CollectionLookup ahead = ahead(event, collection);
-    if (ahead != null && ahead.answers(id)) {
+    CollectionLookup ahead = queuedLookup(event, collection);
+    if (ahead != null && ahead.hasOutcomeFor(id)) {
       return ahead;
     }
     // The document was not looked up ahead, for example because the event was joined from the
@@ -171,7 +171,7 @@ public final class DocumentLookup implements AutoCloseable {
     return alone;
   }
 
-  private @Nullable CollectionLookup ahead(EventFields event, CollectionId collection) {
+  private @Nullable CollectionLookup queuedLookup(EventFields event, CollectionId collection) {
     LookupWindow window = windows.of(event);
     return window == null ? null : window.collections().get(collection);
   }

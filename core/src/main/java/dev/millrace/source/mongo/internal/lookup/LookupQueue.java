@@ -25,7 +25,7 @@ final class LookupQueue implements AutoCloseable {
    */
   private static final int MAX_WINDOWS = 8;
 
-  private static final int UNNEEDED_EVENTS_BEFORE_REST = 10_000;
+  private static final int IDLE_AFTER_EVENTS_WITHOUT_LOOKUP = 10_000;
 
   private final WindowReader reader;
   private final ReadAhead replies = new ReadAhead();
@@ -42,7 +42,7 @@ final class LookupQueue implements AutoCloseable {
   /** Changes when the window that is being read becomes obsolete. */
   private int generation;
 
-  private long unneededEvents;
+  private long eventsWithoutLookup;
   private @Nullable Thread thread;
 
   /** What ended the thread. It is thrown to the first event that has no window. */
@@ -69,10 +69,10 @@ final class LookupQueue implements AutoCloseable {
     }
   }
 
-  synchronized void passed(RawReply reply) {
-    reached(replies.passed(reply));
-    if (unneededEvents >= UNNEEDED_EVENTS_BEFORE_REST && windows.isEmpty()) {
-      unneededEvents = 0;
+  synchronized void release(RawReply reply) {
+    releaseBefore(replies.release(reply));
+    if (eventsWithoutLookup >= IDLE_AFTER_EVENTS_WITHOUT_LOOKUP && windows.isEmpty()) {
+      eventsWithoutLookup = 0;
       discard();
     }
   }
@@ -88,14 +88,14 @@ final class LookupQueue implements AutoCloseable {
     if (place == ReadAhead.NOWHERE) {
       return null;
     }
-    reached(place);
+    releaseBefore(place);
     while (windows.isEmpty() && next <= place) {
       switch (failure) {
         case RuntimeException e -> throw e;
         case Error e -> throw e;
         case null, default -> awaitWindowFrom(place);
       }
-      reached(place);
+      releaseBefore(place);
     }
     LookupWindow first = windows.peek();
     return first != null && first.from() <= place ? first : null;
@@ -121,7 +121,7 @@ final class LookupQueue implements AutoCloseable {
   }
 
   /** Releases the results for all events before this stream location. */
-  private void reached(long place) {
+  private void releaseBefore(long place) {
     while (!windows.isEmpty() && windows.element().until() <= place) {
       windows.remove();
       notifyAll();
@@ -177,7 +177,7 @@ final class LookupQueue implements AutoCloseable {
       return;
     }
     boolean isNeeded = !window.collections().isEmpty();
-    unneededEvents = isNeeded ? 0 : unneededEvents + window.events();
+    eventsWithoutLookup = isNeeded ? 0 : eventsWithoutLookup + window.events();
     if (isNeeded && window.until() > next) {
       windows.add(window);
     }

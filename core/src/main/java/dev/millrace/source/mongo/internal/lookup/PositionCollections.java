@@ -65,16 +65,16 @@ public final class PositionCollections {
 
   private final DocumentReads reads;
   private final Set<Namespace> named;
-  private final boolean whole;
+  private final boolean hasWholeDocuments;
   private final Map<Namespace, Boolean> known = new ConcurrentHashMap<>();
 
   /**
-   * @param whole whether events have whole documents, without a projection
+   * @param hasWholeDocuments whether events have whole documents, without a projection
    */
-  public PositionCollections(DocumentReads reads, Scope scope, boolean whole) {
+  public PositionCollections(DocumentReads reads, Scope scope, boolean hasWholeDocuments) {
     this.reads = reads;
     this.named = new HashSet<>(scope.named());
-    this.whole = whole;
+    this.hasWholeDocuments = hasWholeDocuments;
   }
 
   /** Whether the collection stores resume positions; false if it is empty. */
@@ -157,7 +157,7 @@ public final class PositionCollections {
    * @param document the event's document, if any; it usually makes a query unnecessary
    */
   public boolean storesPositions(Namespace name, @Nullable BsonDocument document) {
-    BsonDocument evidence = whole ? document : null;
+    BsonDocument evidence = hasWholeDocuments ? document : null;
     if (evidence != null && !known.containsKey(name) && !isPosition(evidence)) {
       return note(name, false);
     }
@@ -166,7 +166,7 @@ public final class PositionCollections {
 
   /** Whether the document of an event usually makes a query unnecessary. */
   public boolean decidesByDocument() {
-    return whole;
+    return hasWholeDocuments;
   }
 
   /** Whether it is still unknown if the collection stores positions. */
@@ -253,7 +253,9 @@ public final class PositionCollections {
             return first == null
                 ? Optional.empty()
                 : Optional.of(
-                    note(name, isPosition(first) && areAll(found.limit(INSPECTED_DOCUMENTS))));
+                    note(
+                        name,
+                        isPosition(first) && areAllPositions(found.limit(INSPECTED_DOCUMENTS))));
           });
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
       MongoFailures.throwIfWorthRetrying(e);
@@ -272,7 +274,7 @@ public final class PositionCollections {
             query.apply(database.getCollection(name.collection(), BsonDocument.class), session));
   }
 
-  private static boolean areAll(FindIterable<BsonDocument> found) {
+  private static boolean areAllPositions(FindIterable<BsonDocument> found) {
     return found.into(new ArrayList<>()).stream().allMatch(PositionCollections::isPosition);
   }
 

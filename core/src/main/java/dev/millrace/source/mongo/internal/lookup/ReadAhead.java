@@ -32,7 +32,7 @@ final class ReadAhead {
   }
 
   /** Removes a delivered reply and all earlier ones, and returns the place after them. */
-  long passed(RawReply reply) {
+  long release(RawReply reply) {
     Numbered last = find(reply.bytes);
     if (last == null) {
       return NOWHERE;

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class WindowReader {
   /** The limit of ids in one query, so that the first event does not wait long. */
-  private static final int MAX_OF_COLLECTION = 4_000;
+  private static final int MAX_IDS_PER_QUERY = 4_000;
 
   private static final int MAX_EVENTS = 20_000;
 
@@ -69,7 +69,7 @@ final class WindowReader {
   private static final class Plan {
     final Map<CollectionId, CollectionLookup> collections = new LinkedHashMap<>();
     final List<Wanted> wanted = new ArrayList<>();
-    long through = ClusterTime.NONE;
+    long readAtOrAfter = ClusterTime.NONE;
     long shareBytes;
     long keyBytes;
     int events;
@@ -109,7 +109,7 @@ final class WindowReader {
           long maxBytes = (long) (shareOf(each) * Math.max(1, factor));
           each.read(
               each.documents.ids(),
-              plan.through,
+              plan.readAtOrAfter,
               needsNoLimit ? IdQuery.ANY_SIZE : Math.clamp(maxBytes, 1, REPLY_BYTES / 2));
           inspect(each);
         });
@@ -119,7 +119,7 @@ final class WindowReader {
     readLarge(plan, budget - plan.bytes());
     plan.collections.values().forEach(this::noteSizes);
     List<Wanted> answered =
-        plan.wanted.stream().takeWhile(it -> it.lookup().answers(it.id())).toList();
+        plan.wanted.stream().takeWhile(it -> it.lookup().hasOutcomeFor(it.id())).toList();
     long until =
         answered.size() < plan.wanted.size()
             // End the window before the first event without a result, but include at least one
@@ -141,7 +141,7 @@ final class WindowReader {
       isFull =
           ++plan.events == MAX_EVENTS
               || plan.shareBytes + plan.keyBytes >= budget
-              || (lookup != null && lookup.documents.size() == MAX_OF_COLLECTION);
+              || (lookup != null && lookup.documents.size() == MAX_IDS_PER_QUERY);
     }
     return plan;
   }
@@ -177,7 +177,7 @@ final class WindowReader {
         plan.keyBytes += KEY_BYTES + 3L * value.length();
       }
       plan.wanted.add(new Wanted(place, event, lookup, id));
-      plan.through = event.clusterTime();
+      plan.readAtOrAfter = event.clusterTime();
     }
     return lookup;
   }
@@ -218,7 +218,7 @@ final class WindowReader {
   }
 
   private static boolean isLargerThan(long bytes, Wanted wanted) {
-    return !wanted.lookup().answers(wanted.id())
+    return !wanted.lookup().hasOutcomeFor(wanted.id())
         && wanted.lookup().documents.sizeOf(wanted.id()).orElse(0) > bytes;
   }
 
@@ -228,7 +228,7 @@ final class WindowReader {
     long left = room;
     for (Wanted each : plan.wanted) {
       CollectionLookup lookup = each.lookup();
-      if (lookup.answers(each.id())
+      if (lookup.hasOutcomeFor(each.id())
           || chosen.getOrDefault(lookup, Map.of()).containsKey(each.id())) {
         continue;
       }
@@ -245,7 +245,7 @@ final class WindowReader {
         List.copyOf(chosen.entrySet()),
         each ->
             each.getKey()
-                .read(List.copyOf(each.getValue().keySet()), plan.through, IdQuery.ANY_SIZE));
+                .read(List.copyOf(each.getValue().keySet()), plan.readAtOrAfter, IdQuery.ANY_SIZE));
   }
 
   /**

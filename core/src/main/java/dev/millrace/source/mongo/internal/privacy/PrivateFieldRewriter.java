@@ -85,11 +85,11 @@ public final class PrivateFieldRewriter {
         out.write(from, field, end);
       } else {
         out.write(from, field, value);
-        if (is(FULL, from, name, value) || is(BEFORE, from, name, value)) {
+        if (isNamed(FULL, from, name, value) || isNamed(BEFORE, from, name, value)) {
           fields(root, null, from, value, out);
-        } else if (is(KEY, from, name, value)) {
+        } else if (isNamed(KEY, from, name, value)) {
           fields(root, new HashSet<>(), from, value, out);
-        } else if (is(DESCRIPTION, from, name, value)) {
+        } else if (isNamed(DESCRIPTION, from, name, value)) {
           description(root, from, value, out);
         } else {
           out.write(from, value, end);
@@ -133,7 +133,7 @@ public final class PrivateFieldRewriter {
                     it -> it.path().equals(wanted.path()) && it.treatment() == wanted.treatment()));
   }
 
-  private static boolean is(byte[] expected, byte[] bytes, int name, int value) {
+  private static boolean isNamed(byte[] expected, byte[] bytes, int name, int value) {
     return Arrays.equals(expected, 0, expected.length, bytes, name, value - 1);
   }
 
@@ -223,7 +223,7 @@ public final class PrivateFieldRewriter {
       int value = BsonBytes.cstringEnd(from, name, from.length) + 1;
       int end = end(from[field], from, value);
       out.write(from, field, value);
-      if (is(UPDATED, from, name, value)) {
+      if (isNamed(UPDATED, from, name, value)) {
         fields(root, new HashSet<>(), from, value, out);
       } else if (isNested(from[field]) && end - value > Output.EMPTY) {
         RawValue left =
@@ -289,12 +289,12 @@ public final class PrivateFieldRewriter {
     void add(Field field) {
       Node node = this;
       for (String name : field.names()) {
-        node = node.make(name);
+        node = node.getOrAddChild(name);
       }
       node.treatment = field.treatment();
     }
 
-    private Node make(String name) {
+    private Node getOrAddChild(String name) {
       byte[] bytes = name.getBytes(StandardCharsets.UTF_8);
       Node child = child(bytes, 0, bytes.length);
       if (child == null) {
@@ -349,18 +349,18 @@ public final class PrivateFieldRewriter {
     /** The size of an empty document or array. */
     static final int EMPTY = 5;
 
-    private static final int MORE = 256;
+    private static final int SPARE_BYTES = 256;
 
     byte[] bytes;
     int size;
 
     Output(int expected) {
-      bytes = new byte[expected + MORE];
+      bytes = new byte[expected + SPARE_BYTES];
     }
 
     private void reserve(int more) {
       if (more > bytes.length - size) {
-        bytes = Arrays.copyOf(bytes, Math.max(size + more, size + size / 2) + MORE);
+        bytes = Arrays.copyOf(bytes, Math.max(size + more, size + size / 2) + SPARE_BYTES);
       }
     }
 

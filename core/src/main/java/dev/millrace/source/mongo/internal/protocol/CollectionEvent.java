@@ -38,7 +38,7 @@ public record CollectionEvent(
   }
 
   /** Whether this event creates a collection with this name, or renames one to it. */
-  public boolean gives(Namespace name) {
+  public boolean assignsName(Namespace name) {
     return name.equals(type.equals(CREATE) ? namespace : renamedTo);
   }
 }

@@ -94,12 +94,12 @@ public record IdQuery(
     BsonInt32 batchSize = new BsonInt32(ids.size() + 1);
     BsonString collection = new BsonString(namespace.collection());
     BsonDocument these =
-        SubsetStages.among(
+        SubsetStages.requiringBoth(
             filter, new BsonDocument("_id", new BsonDocument("$in", new BsonArray(ids))));
     if (oneByOne || maxBytes != ANY_SIZE) {
       BsonArray pipeline = oneByOne ? oneByOne(collection) : matching(these);
       if (maxBytes != ANY_SIZE) {
-        pipeline.add(limiting());
+        pipeline.add(sizeLimitStage());
       }
       return new BsonDocument("aggregate", collection)
           .append("pipeline", pipeline)
@@ -123,7 +123,7 @@ public record IdQuery(
    * Replaces each oversized document by its size. Other documents are wrapped in a field, so that
    * none of their own fields can be mistaken for a size.
    */
-  private BsonDocument limiting() {
+  private BsonDocument sizeLimitStage() {
     BsonString document = new BsonString("$$ROOT");
     BsonDocument size = new BsonDocument("$bsonSize", document);
     BsonDocument fits = SubsetStages.operator("$lte", size, new BsonInt32(maxBytes));

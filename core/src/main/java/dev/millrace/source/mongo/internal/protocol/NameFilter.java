@@ -63,10 +63,10 @@ public final class NameFilter {
 
   private BsonDocument names() {
     BsonDocument names = new BsonDocument();
-    if (isWorthIt(scope.patterns())) {
+    if (isWorthFiltering(scope.patterns())) {
       names.append("$or", alternatives(scope.patterns().stream().flatMap(this::variants).toList()));
     }
-    if (isWorthIt(scope.leftOut())) {
+    if (isWorthFiltering(scope.leftOut())) {
       names.append("$nor", alternatives(scope.leftOut()));
     }
     return names;
@@ -84,7 +84,7 @@ public final class NameFilter {
         : Stream.of(pattern, pattern.substring(0, star) + "*." + pattern.substring(star));
   }
 
-  private static boolean isWorthIt(Collection<String> patterns) {
+  private static boolean isWorthFiltering(Collection<String> patterns) {
     return !patterns.isEmpty() && patterns.size() <= MAX_NAMES;
   }
 

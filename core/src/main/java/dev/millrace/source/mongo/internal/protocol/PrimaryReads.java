@@ -28,7 +28,7 @@ record PrimaryReads(MongoClient client) implements DocumentReads {
 
   @Override
   public void close(Namespace namespace, @Nullable ClientSession session, long cursor) {
-    run(namespace.database(), session, ReadCommands.closing(namespace, cursor));
+    run(namespace.database(), session, ReadCommands.killCursor(namespace, cursor));
   }
 
   @Override

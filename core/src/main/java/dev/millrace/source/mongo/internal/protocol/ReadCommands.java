@@ -31,26 +31,26 @@ public final class ReadCommands {
 
   /** A read that the server answers once a majority confirmed that it is still the primary. */
   public static BsonDocument linearizableNoop(long maxMillis) {
-    return nothing(new BsonDocument("level", new BsonString("linearizable")), maxMillis);
+    return dummyRead(new BsonDocument("level", new BsonString("linearizable")), maxMillis);
   }
 
   /** A read that the server answers once a majority has all writes up to this time. */
   public static BsonDocument awaitMajority(long time, long maxMillis) {
-    return nothing(after("majority", time), maxMillis);
+    return dummyRead(after("majority", time), maxMillis);
   }
 
   /**
    * A read of no document, which the server answers once it has all writes up to this time. Its
    * batch is empty: for a filter that matches nothing, MongoDB 7.0 scans a clustered collection.
    */
-  static BsonDocument none(Namespace namespace, long time, long maxMillis) {
+  static BsonDocument awaitMajorityOn(Namespace namespace, long time, long maxMillis) {
     return awaitMajority(time, maxMillis)
         .append("find", new BsonString(namespace.collection()))
         .append("batchSize", new BsonInt32(0))
         .append("singleBatch", BsonBoolean.TRUE);
   }
 
-  private static BsonDocument nothing(BsonDocument concern, long maxMillis) {
+  private static BsonDocument dummyRead(BsonDocument concern, long maxMillis) {
     return new BsonDocument("find", new BsonString(DUMMY_COLLECTION))
         .append("filter", new BsonDocument("_id", new BsonInt32(0)))
         .append("limit", new BsonInt32(1))
@@ -116,7 +116,7 @@ public final class ReadCommands {
   private static BsonDocument find(
       Chunk chunk, BsonDocument filter, Subset subset, int rows, long maxMillis) {
     return new BsonDocument("find", new BsonString(chunk.namespace().collection()))
-        .append("filter", SubsetStages.among(subset.filter(), filter))
+        .append("filter", SubsetStages.requiringBoth(subset.filter(), filter))
         .append("projection", SubsetStages.fields(subset))
         .append("collectionUUID", new BsonBinary(chunk.uuid()))
         .append("limit", new BsonInt32(rows))
@@ -159,7 +159,7 @@ public final class ReadCommands {
       filter = new BsonDocument(field, new BsonDocument("$gte", from));
     }
     return new BsonDocument("find", new BsonString(namespace.collection()))
-        .append("filter", SubsetStages.among(subset.filter(), filter))
+        .append("filter", SubsetStages.requiringBoth(subset.filter(), filter))
         .append("projection", SubsetStages.fields(subset))
         .append("sort", new BsonDocument(field, new BsonInt32(1)))
         .append("allowDiskUse", BsonBoolean.TRUE)
@@ -222,21 +222,21 @@ public final class ReadCommands {
   }
 
   /**
-   * Builds a listing command, which returns the first page. {@link #listedNext} reads further
+   * Builds a listing command, which returns the first page. {@link #listNextPage} reads further
    * pages.
    */
-  public static BsonDocument listed(String command, long after, long maxMillis) {
+  public static BsonDocument listFirstPage(String command, long after, long maxMillis) {
     return new BsonDocument(command, new BsonInt32(1))
         .append("readConcern", after("local", after))
         .append("maxTimeMS", new BsonInt64(maxMillis));
   }
 
-  public static BsonDocument listedNext(long cursor) {
+  public static BsonDocument listNextPage(long cursor) {
     return new BsonDocument("getMore", new BsonInt64(cursor))
         .append("collection", new BsonString("$cmd.listCollections"));
   }
 
-  public static BsonDocument closing(Namespace namespace, long cursor) {
+  public static BsonDocument killCursor(Namespace namespace, long cursor) {
     return new BsonDocument("killCursors", new BsonString(namespace.collection()))
         .append("cursors", new BsonArray(List.of(new BsonInt64(cursor))));
   }

@@ -50,7 +50,7 @@ public final class ReplyRows implements Iterable<Row> {
     this.end = found;
     this.sent = found;
     int skipped = 0;
-    while (after != null && skipped < found && isOf(after, documents[skipped])) {
+    while (after != null && skipped < found && hasId(after, documents[skipped])) {
       skipped++;
     }
     this.first = skipped;
@@ -76,7 +76,7 @@ public final class ReplyRows implements Iterable<Row> {
     }
   }
 
-  private boolean isOf(BsonValue id, int document) {
+  private boolean hasId(BsonValue id, int document) {
     return CanonicalKey.of(row(document).id()).equals(CanonicalKey.of(id));
   }
 

@@ -212,7 +212,7 @@ final class SecondaryReads implements DocumentReads {
 
   private void awaitMember(Namespace namespace, @Nullable ClientSession session, long time) {
     long each = isThroughMongos() ? WAIT_THROUGH_MONGOS_MILLIS : WAIT_MILLIS;
-    BsonDocument noDocument = ReadCommands.none(namespace, time, each);
+    BsonDocument noDocument = ReadCommands.awaitMajorityOn(namespace, time, each);
     for (long waited = each; ; waited += each) {
       try {
         long cursor = send(namespace.database(), session, noDocument).cursorId;
@@ -248,7 +248,7 @@ final class SecondaryReads implements DocumentReads {
 
   @Override
   public void close(Namespace namespace, @Nullable ClientSession session, long cursor) {
-    sendOnce(namespace.database(), session, ReadCommands.closing(namespace, cursor));
+    sendOnce(namespace.database(), session, ReadCommands.killCursor(namespace, cursor));
   }
 
   @Override

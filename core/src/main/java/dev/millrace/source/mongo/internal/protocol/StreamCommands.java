@@ -88,11 +88,11 @@ public final class StreamCommands {
     BsonArray pipeline = new BsonArray(List.of(new BsonDocument("$changeStream", stage)));
     pipeline.add(new BsonDocument("$match", match()));
     if (!options.rules().events().isEmpty()) {
-      pipeline.add(new BsonDocument("$match", delivered(options.rules().events())));
+      pipeline.add(new BsonDocument("$match", onlyForDocumentEvents(options.rules().events())));
     }
     if (!options.range().isAll()) {
       BsonDocument inRange = new BsonDocument("$expr", options.range().expression());
-      pipeline.add(new BsonDocument("$match", delivered(inRange)));
+      pipeline.add(new BsonDocument("$match", onlyForDocumentEvents(inRange)));
     }
     pipeline.addAll(SubsetStages.ofStream(options.subset(), queries));
     if (slim) {
@@ -119,12 +119,12 @@ public final class StreamCommands {
    * stream.
    */
   private BsonDocument match() {
-    BsonDocument match = wanted();
+    BsonDocument match = namesAndOperationsFilter();
     BsonArray own = options.requiresImages() ? scope.ownCollectionFilters() : new BsonArray();
     return own.isEmpty() ? match : match.append("$nor", own);
   }
 
-  private BsonDocument wanted() {
+  private BsonDocument namesAndOperationsFilter() {
     BsonDocument names = NameFilter.of(scope, options.uri());
     if (operations.containsAll(ON_DOCUMENTS)) {
       return names.isEmpty() ? everyEvent() : names;
@@ -153,7 +153,7 @@ public final class StreamCommands {
   }
 
   /** Applies a query to the events of documents, and lets all other events pass. */
-  private static BsonDocument delivered(BsonDocument events) {
+  private static BsonDocument onlyForDocumentEvents(BsonDocument events) {
     BsonArray onDocuments = wireNames(ON_DOCUMENTS);
     BsonDocument others = new BsonDocument("operationType", new BsonDocument("$nin", onDocuments));
     return operator("$or", others, events);
@@ -187,16 +187,17 @@ public final class StreamCommands {
                 size("updateDescription"),
                 size("fullDocument")));
     BsonDocument slimming =
-        new BsonDocument("fullDocumentBeforeChange", unless(tooLarge, "fullDocumentBeforeChange"));
+        new BsonDocument(
+            "fullDocumentBeforeChange", removedIf(tooLarge, "fullDocumentBeforeChange"));
     if (options.fullDocument() != FullDocument.DELTA) {
-      slimming.append("updateDescription", unless(tooLarge, "updateDescription"));
+      slimming.append("updateDescription", removedIf(tooLarge, "updateDescription"));
       BsonDocument withKey =
           operator("$sum", size("fullDocument"), size("documentKey"), size("documentKey"));
       // An insert always fits. Only the document of an update is removed.
       BsonDocument isUpdate =
           operator("$eq", new BsonString("$operationType"), new BsonString("update"));
       slimming.append(
-          "fullDocument", unless(operator("$and", tooLarge(withKey), isUpdate), "fullDocument"));
+          "fullDocument", removedIf(operator("$and", tooLarge(withKey), isUpdate), "fullDocument"));
     }
     return slimming.append(
         SLIMMED, operator("$cond", tooLarge, BsonBoolean.TRUE, new BsonString("$$REMOVE")));
@@ -210,7 +211,7 @@ public final class StreamCommands {
     return operator("$gt", size, new BsonInt32(MAX_IMAGE_BYTES));
   }
 
-  private static BsonDocument unless(BsonDocument condition, String field) {
+  private static BsonDocument removedIf(BsonDocument condition, String field) {
     return operator("$cond", condition, new BsonString("$$REMOVE"), new BsonString("$" + field));
   }
 

@@ -17,7 +17,7 @@ import org.bson.BsonValue;
 /** Translates the filter and the projection of a {@link Subset} for change streams and queries. */
 public final class SubsetStages {
   /** A temporary field that marks an event whose document does not match the filter. */
-  private static final String OUT = "millraceOut";
+  private static final String FILTERED_OUT = "millraceOut";
 
   /**
    * A temporary field with the index of the projection that applies to the event's collection, in
@@ -58,25 +58,28 @@ public final class SubsetStages {
     List<BsonDocument> stages = new ArrayList<>();
     if (subset.filtersAny()) {
       BsonValue matches = byCollection(subset, it -> queries.of(it.filter()));
-      stages.add(set(new BsonDocument(OUT, isOut(FULL, matches))));
+      stages.add(set(new BsonDocument(FILTERED_OUT, isFilteredOut(FULL, matches))));
       stages.add(
           set(
               new BsonDocument()
-                  .append("operationType", ifOut(new BsonString("delete"), "operationType"))
-                  .append(FULL, ifOut(REMOVE, FULL))
-                  .append("updateDescription", ifOut(REMOVE, "updateDescription"))
+                  .append("operationType", ifFilteredOut(new BsonString("delete"), "operationType"))
+                  .append(FULL, ifFilteredOut(REMOVE, FULL))
+                  .append("updateDescription", ifFilteredOut(REMOVE, "updateDescription"))
                   // Hide a pre-image that does not match the filter.
                   .append(
                       BEFORE,
                       operator(
-                          "$cond", isOut(BEFORE, matches), REMOVE, new BsonString("$" + BEFORE)))));
-      stages.add(unset(OUT));
+                          "$cond",
+                          isFilteredOut(BEFORE, matches),
+                          REMOVE,
+                          new BsonString("$" + BEFORE)))));
+      stages.add(unset(FILTERED_OUT));
     }
     if (subset.rules().stream()
         .anyMatch(it -> !it.subset().projection().equals(subset.projection()))) {
       stages.addAll(projectionsByCollection(subset));
     } else if (subset.isProjecting()) {
-      stages.add(subset.isExcluding() ? without(subset) : with(subset));
+      stages.add(subset.isExcluding() ? exclusionStage(subset) : inclusionStage(subset));
     }
     return stages;
   }
@@ -171,7 +174,7 @@ public final class SubsetStages {
   }
 
   /** An expression that is true if the field has a document that does not match. */
-  private static BsonValue isOut(String field, BsonValue expression) {
+  private static BsonValue isFilteredOut(String field, BsonValue expression) {
     // Rebinding CURRENT makes the filter's paths relative to the document.
     BsonDocument ofDocument =
         new BsonDocument("vars", new BsonDocument("CURRENT", new BsonString("$" + field)))
@@ -184,15 +187,16 @@ public final class SubsetStages {
     return Expressions.when(hasDocument, operator("$not", new BsonDocument("$let", ofDocument)));
   }
 
-  private static BsonDocument ifOut(BsonValue then, String otherwise) {
-    return operator("$cond", new BsonString("$" + OUT), then, new BsonString("$" + otherwise));
+  private static BsonDocument ifFilteredOut(BsonValue then, String otherwise) {
+    return operator(
+        "$cond", new BsonString("$" + FILTERED_OUT), then, new BsonString("$" + otherwise));
   }
 
   /**
    * Builds the stage for an exclusion projection. It also removes the update description, which
    * could reveal excluded fields.
    */
-  private static BsonDocument without(Subset subset) {
+  private static BsonDocument exclusionStage(Subset subset) {
     List<String> paths = new ArrayList<>(List.of("updateDescription"));
     for (String path : subset.projection().keySet()) {
       paths.add(FULL + "." + path);
@@ -201,7 +205,7 @@ public final class SubsetStages {
     return unset(paths.toArray(String[]::new));
   }
 
-  private static BsonDocument with(Subset subset) {
+  private static BsonDocument inclusionStage(Subset subset) {
     BsonDocument fields = new BsonDocument();
     EVENT.forEach(field -> fields.append(field, new BsonInt32(1)));
     for (String document : List.of(FULL, BEFORE)) {
@@ -233,7 +237,7 @@ public final class SubsetStages {
    * Returns a query that requires both the filter and the condition. The filter is nested in {@code
    * $and}, because both may name the same field.
    */
-  static BsonDocument among(BsonDocument filter, BsonDocument condition) {
+  static BsonDocument requiringBoth(BsonDocument filter, BsonDocument condition) {
     return filter.isEmpty()
         ? condition
         : condition.clone().append("$and", new BsonArray(List.of(filter)));

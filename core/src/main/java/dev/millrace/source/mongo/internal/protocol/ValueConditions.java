@@ -54,7 +54,8 @@ final class ValueConditions {
           "long",
           "decimal");
 
-  private static final Map<Long, String> KEY_TYPES = Map.of(-1L, "minKey", 127L, "maxKey");
+  private static final Map<Long, String> MIN_AND_MAX_KEY_TYPES =
+      Map.of(-1L, "minKey", 127L, "maxKey");
 
   private final boolean nullMatchesUndefined;
 
@@ -68,7 +69,7 @@ final class ValueConditions {
           ? isType(value, "null", "missing", "undefined")
           : isType(value, "null", "missing");
     }
-    return operator("$eq", value, literal(defined(operand)));
+    return operator("$eq", value, literal(requireDefined(operand)));
   }
 
   /** As {@link #equal}, but an operand that is a regular expression is matched against text. */
@@ -87,14 +88,17 @@ final class ValueConditions {
     Predicate<BsonValue> isSpecial = it -> it.isNull() || it.isRegularExpression();
     BsonArray plain =
         new BsonArray(
-            operands.stream().filter(isSpecial.negate()).map(ValueConditions::defined).toList());
+            operands.stream()
+                .filter(isSpecial.negate())
+                .map(ValueConditions::requireDefined)
+                .toList());
     return any(
         Stream.concat(
             Stream.of(operator("$in", value, literal(plain))),
             operands.stream().filter(isSpecial).map(it -> like(value, it))));
   }
 
-  private static BsonValue defined(BsonValue operand) {
+  private static BsonValue requireDefined(BsonValue operand) {
     if (operand.getBsonType() == BsonType.UNDEFINED) {
       throw new UnsupportedQueryException("a comparison with undefined", "{$type: undefined}");
     }
@@ -143,12 +147,12 @@ final class ValueConditions {
       name =
           code >= 1 && code <= TYPES.size()
               ? TYPES.get((int) code - 1)
-              : KEY_TYPES.getOrDefault(code, "");
+              : MIN_AND_MAX_KEY_TYPES.getOrDefault(code, "");
     }
     if (name.equals("number")) {
       return Stream.of(NUMBERS);
     }
-    if (!TYPES.contains(name) && !KEY_TYPES.containsValue(name)) {
+    if (!TYPES.contains(name) && !MIN_AND_MAX_KEY_TYPES.containsValue(name)) {
       throw new UnsupportedQueryException(
           "$type with an unknown type",
           "the name or number of a BSON type, such as string, number, date or \"null\"");

@@ -159,7 +159,8 @@ final class CollectionList {
       return List.of(database);
     }
     BsonDocument command =
-        ReadCommands.listed("listDatabases", after, maxMillis).append("nameOnly", BsonBoolean.TRUE);
+        ReadCommands.listFirstPage("listDatabases", after, maxMillis)
+            .append("nameOnly", BsonBoolean.TRUE);
     return run(session, "admin", command).getArray("databases").stream()
         .map(listed -> listed.asDocument().getString("name").getValue())
         .filter(scope::includesDatabase)
@@ -169,12 +170,12 @@ final class CollectionList {
   private List<Listed> collections(ClientSession in, String database) {
     List<BsonDocument> infos = new ArrayList<>();
     BsonDocument command =
-        ReadCommands.listed("listCollections", after, maxMillis)
+        ReadCommands.listFirstPage("listCollections", after, maxMillis)
             .append("cursor", new BsonDocument());
     BsonDocument cursor = listing(in, database, command);
     cursor.getArray("firstBatch").forEach(info -> infos.add(info.asDocument()));
     for (long id = id(cursor); id != 0; id = id(cursor)) {
-      cursor = run(in, database, ReadCommands.listedNext(id)).getDocument("cursor");
+      cursor = run(in, database, ReadCommands.listNextPage(id)).getDocument("cursor");
       cursor.getArray("nextBatch").forEach(info -> infos.add(info.asDocument()));
     }
     return infos.stream()

@@ -24,7 +24,7 @@ public final class DocumentSample {
   private static final long MAX_BYTES = 2L << 20;
 
   /** {@code $sample} scans the whole collection if it selects one document in 20, or more. */
-  private static final int ONE_IN = 21;
+  private static final int SAMPLE_ONE_IN = 21;
 
   /** The time limit is short, because the target waits with an open transaction. */
   private static final long MAX_SECONDS = 3;
@@ -55,7 +55,9 @@ public final class DocumentSample {
         && (subset.isFiltering() || sample.documents.size() == MIN_DOCUMENTS)) {
       int size =
           Math.clamp(
-              sample.inTime().estimatedDocumentCount() / ONE_IN, MIN_DOCUMENTS, MAX_DOCUMENTS);
+              sample.withRemainingTimeout().estimatedDocumentCount() / SAMPLE_ONE_IN,
+              MIN_DOCUMENTS,
+              MAX_DOCUMENTS);
       if (size > MIN_DOCUMENTS) {
         sample.add(stages(subset, size - MIN_DOCUMENTS));
       }
@@ -68,7 +70,7 @@ public final class DocumentSample {
   }
 
   /** Applies the remaining time as a timeout. It is at least 1 ms, because 0 means no limit. */
-  private MongoCollection<RawBsonDocument> inTime() {
+  private MongoCollection<RawBsonDocument> withRemainingTimeout() {
     long leftMillis = TimeUnit.NANOSECONDS.toMillis(deadlineNanos - System.nanoTime());
     return collection.withTimeout(Math.max(1, leftMillis), TimeUnit.MILLISECONDS);
   }
@@ -76,7 +78,7 @@ public final class DocumentSample {
   private void add(List<BsonDocument> stages) {
     // Ask for one extra document, so that the server closes the cursor with the first reply.
     try (MongoCursor<RawBsonDocument> cursor =
-        inTime().aggregate(stages).batchSize(MIN_DOCUMENTS + 1).cursor()) {
+        withRemainingTimeout().aggregate(stages).batchSize(MIN_DOCUMENTS + 1).cursor()) {
       while (bytes < MAX_BYTES && cursor.hasNext()) {
         RawValue document = RawValue.of(cursor.next());
         bytes += document.length();

@@ -37,7 +37,7 @@ final class IdSample {
   private static final int PER_ROUGH_PART = 25;
 
   /** {@code $sample} scans the whole collection if it selects one document in 20, or more. */
-  private static final int READS_ALL_FROM = 20;
+  private static final int FULL_SCAN_RATIO = 20;
 
   /** Reading an index key costs about as much as reading this many bytes of a document. */
   private static final int KEY_BYTES = 1_000;
@@ -140,7 +140,7 @@ final class IdSample {
       // The user may lack the privilege to read statistics. Without them, choose random reads.
       return false;
     }
-    return count <= READS_ALL_FROM * size || count * KEY_BYTES < size * (bytes / count);
+    return count <= FULL_SCAN_RATIO * size || count * KEY_BYTES < size * (bytes / count);
   }
 
   /**

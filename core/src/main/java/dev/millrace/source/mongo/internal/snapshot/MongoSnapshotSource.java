@@ -62,13 +62,13 @@ public final class MongoSnapshotSource implements CopySource {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSnapshotSource.class);
 
   /** The timeout of a read: well below the five minutes of history that the server keeps. */
-  private static final Duration READ = Duration.ofSeconds(60);
+  private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
   /** The timeout with a filter, because a read may then scan its whole range. */
-  private static final Duration SEARCH = Duration.ofMinutes(4);
+  private static final Duration FILTERED_READ_TIMEOUT = Duration.ofMinutes(4);
 
-  private static final Duration LIST = Duration.ofSeconds(30);
-  private static final Duration CONFIRM = Duration.ofSeconds(10);
+  private static final Duration LIST_TIMEOUT = Duration.ofSeconds(30);
+  private static final Duration SHORT_COMMAND_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Set<Integer> GONE =
       Set.of(
@@ -116,13 +116,16 @@ public final class MongoSnapshotSource implements CopySource {
     this.times = times;
     this.options = options;
     this.readTimeout =
-        options.subset().filtersAny() || options.rules().filtersSnapshots() ? SEARCH : READ;
+        options.subset().filtersAny() || options.rules().filtersSnapshots()
+            ? FILTERED_READ_TIMEOUT
+            : READ_TIMEOUT;
     this.client =
         MongoClients.connect(options.uri(), times.limit(readTimeout).plusSeconds(15), times);
     this.reads = DocumentReads.ofSnapshots(client, options);
     this.requests = new ConcurrentRequests(client, options.uri());
     this.oplog =
-        new OplogReader(DocumentReads.ofStream(client, options), () -> times.limit(CONFIRM));
+        new OplogReader(
+            DocumentReads.ofStream(client, options), () -> times.limit(SHORT_COMMAND_TIMEOUT));
     this.scope = options.scope();
   }
 
@@ -137,7 +140,8 @@ public final class MongoSnapshotSource implements CopySource {
         "reading the current cluster time",
         session -> {
           RawReply reply =
-              readingNothing(session, ReadCommands.linearizableNoop(limitMillis(CONFIRM)));
+              readingNothing(
+                  session, ReadCommands.linearizableNoop(limitMillis(SHORT_COMMAND_TIMEOUT)));
           return ClusterTime.before(reply.operationTime().getValue());
         });
   }
@@ -180,7 +184,7 @@ public final class MongoSnapshotSource implements CopySource {
     return call(
         "listing the collections",
         session -> {
-          BsonValue primary = primary(session);
+          BsonValue primary = electionId(session);
           Listing listing = listing(session, after, copied);
           // Wait until the listed state is majority-committed, or it could be rolled back. This
           // also covers the documents of a cloneCollectionAsCapped that ended during the listing.
@@ -188,9 +192,10 @@ public final class MongoSnapshotSource implements CopySource {
           readingNothing(
               session,
               ReadCommands.awaitMajority(
-                  ClusterTime.later(listing.time(), shown.getValue()), limitMillis(CONFIRM)));
+                  ClusterTime.later(listing.time(), shown.getValue()),
+                  limitMillis(SHORT_COMMAND_TIMEOUT)));
           reads.notBefore(shown.getValue());
-          if (!primary.equals(primary(session))) {
+          if (!primary.equals(electionId(session))) {
             throw Failure.transientFailure(
                 "MR-SOURCE-ELECTION",
                 "another member became primary while Millrace listed the collections",
@@ -212,7 +217,7 @@ public final class MongoSnapshotSource implements CopySource {
                     scope,
                     new PositionCollections(reads, scope, true),
                     ClusterTime.NONE,
-                    limitMillis(LIST))
+                    limitMillis(LIST_TIMEOUT))
                 .names());
   }
 
@@ -227,7 +232,7 @@ public final class MongoSnapshotSource implements CopySource {
           .getDatabase("config")
           .getCollection("shards")
           .distinct(session, "_id", String.class)
-          .maxTime(limitMillis(CONFIRM), TimeUnit.MILLISECONDS)
+          .maxTime(limitMillis(SHORT_COMMAND_TIMEOUT), TimeUnit.MILLISECONDS)
           .into(new HashSet<>());
     } catch (MongoCommandException notAllowed) {
       MongoFailures.throwIfWorthRetrying(notAllowed);
@@ -239,7 +244,8 @@ public final class MongoSnapshotSource implements CopySource {
     try {
       PositionCollections found = new PositionCollections(reads, scope, true);
       Listing listing =
-          new CollectionList(client, requests, session, scope, found, after, limitMillis(LIST))
+          new CollectionList(
+                  client, requests, session, scope, found, after, limitMillis(LIST_TIMEOUT))
               .readListing(copied);
       positions = found.all();
       if (isSharded()) {
@@ -273,7 +279,7 @@ public final class MongoSnapshotSource implements CopySource {
   }
 
   /** The primary's election id; BSON null on mongos. */
-  private BsonValue primary(ClientSession session) {
+  private BsonValue electionId(ClientSession session) {
     return client
         .getDatabase("admin")
         .runCommand(

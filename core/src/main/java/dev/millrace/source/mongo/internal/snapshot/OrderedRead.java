@@ -85,7 +85,7 @@ public final class OrderedRead implements Tables.Ordered {
   public void close() {
     try (session) {
       if (cursor != 0) {
-        RawReply.run(database, session, ReadCommands.closing(namespace, cursor));
+        RawReply.run(database, session, ReadCommands.killCursor(namespace, cursor));
       }
     } catch (MongoException | IllegalStateException e) {
       LOG.debug("could not close a cursor; it ends with its session", e);

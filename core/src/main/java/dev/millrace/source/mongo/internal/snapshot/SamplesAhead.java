@@ -36,7 +36,7 @@ public final class SamplesAhead {
    */
   private static final int SINGLE_REQUESTS = 3;
 
-  private static final int TOGETHER = 64;
+  private static final int MAX_SAMPLED_TOGETHER = 64;
   private static final long SMALL_BYTES = 512 << 10;
   private static final long MAX_BYTES = 4 << 20;
   private static final long PERIOD_SECONDS = 20;
@@ -116,7 +116,7 @@ public final class SamplesAhead {
     List<Namespace> next =
         Stream.concat(all.tailSet(first).stream(), all.headSet(first).stream())
             .filter(it -> it.equals(first) || (!now.asked.contains(it) && mayBeSmall(now, it)))
-            .limit(TOGETHER)
+            .limit(MAX_SAMPLED_TOGETHER)
             .toList();
     CollectionSizes sizes = new CollectionSizes(client, MAX_MILLIS);
     List<Namespace> unmeasured = next.stream().filter(it -> !now.bytes.containsKey(it)).toList();

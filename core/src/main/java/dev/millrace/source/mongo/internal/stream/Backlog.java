@@ -30,7 +30,7 @@ public final class Backlog implements StreamCursors.Planner {
   private static final int LARGEST_EVENT_BYTES = 16 << 10;
 
   private static final int SAMPLE_EVERY = 32;
-  private static final long COUNT = 0xFFFF_FFFFL;
+  private static final long COUNT_MASK = 0xFFFF_FFFFL;
 
   private long writesPerSecond = 1;
   private long last = ClusterTime.NONE;
@@ -64,9 +64,9 @@ public final class Backlog implements StreamCursors.Planner {
       return;
     }
     if (ClusterTime.seconds(time) != ClusterTime.seconds(last)) {
-      writesPerSecond = Math.max(1, last & COUNT);
+      writesPerSecond = Math.max(1, last & COUNT_MASK);
     }
-    writesPerSecond = Math.max(writesPerSecond, time & COUNT);
+    writesPerSecond = Math.max(writesPerSecond, time & COUNT_MASK);
     last = time;
   }
 
@@ -79,11 +79,11 @@ public final class Backlog implements StreamCursors.Planner {
       return null;
     }
     if (ClusterTime.seconds(newest) == ClusterTime.seconds(last)) {
-      writesPerSecond = Math.max(writesPerSecond, newest & COUNT);
+      writesPerSecond = Math.max(writesPerSecond, newest & COUNT_MASK);
     }
     long span = (writes(last) - writes(first)) * SHARE_BYTES / bytes;
     long from = writes(last) + span;
-    long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT);
+    long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT_MASK);
     // If the whole reply lies within one second, that second's total of writes is unknown, so only
     // advance the count within it. If the second has fewer writes, the cursor starts at the next
     // second. Starting too near costs less than starting too far ahead.
@@ -99,7 +99,7 @@ public final class Backlog implements StreamCursors.Planner {
    */
   private long writes(long time) {
     return ClusterTime.seconds(time) * writesPerSecond
-        + Math.clamp(time & COUNT, 1, writesPerSecond)
+        + Math.clamp(time & COUNT_MASK, 1, writesPerSecond)
         - 1;
   }
 

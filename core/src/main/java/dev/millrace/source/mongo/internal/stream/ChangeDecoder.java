@@ -135,9 +135,9 @@ public final class ChangeDecoder {
   }
 
   /** Releases a reply after all its events were decoded. */
-  void passed(RawReply reply) {
+  void release(RawReply reply) {
     if (lookup != null) {
-      lookup.passed(reply);
+      lookup.release(reply);
     }
   }
 
@@ -339,7 +339,7 @@ public final class ChangeDecoder {
    * Whether an event or a fragment is at or before a position. All fragments of the position's own
    * event are treated as at that position, even if the server now splits it into more parts.
    */
-  static boolean isThrough(byte[] bytes, int offset, Position position) {
+  static boolean isAtOrBefore(byte[] bytes, int offset, Position position) {
     EventFields f = new EventFields(bytes, offset);
     Position token = f.token();
     if (token.compareTo(position) <= 0) {

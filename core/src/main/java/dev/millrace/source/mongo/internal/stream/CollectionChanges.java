@@ -121,7 +121,7 @@ public final class CollectionChanges {
     // also survived if its name exists now, and no create or rename after this drop explains that.
     // Test the name again afterwards, in case a drop was in progress.
     return exists(name)
-        && lookahead.first(name.database(), drop.time(), event -> event.gives(name)).isEmpty()
+        && lookahead.first(name.database(), drop.time(), event -> event.assignsName(name)).isEmpty()
         && exists(name);
   }
 

@@ -62,15 +62,15 @@ public final class CursorSession implements AutoCloseable {
   }
 
   RawReply open(BsonDocument aggregate) {
-    return noted(RawReply.run(database, session, aggregate));
+    return trackCursor(RawReply.run(database, session, aggregate));
   }
 
   RawReply more(long cursor, int batchSize, long waitMillis) {
-    return noted(
+    return trackCursor(
         getMore.run(database, session, StreamCommands.getMore(cursor, batchSize, waitMillis)));
   }
 
-  private RawReply noted(RawReply reply) {
+  private RawReply trackCursor(RawReply reply) {
     keepAlive.used();
     openCursor.set(reply.cursorId);
     if (closed) {
@@ -92,7 +92,7 @@ public final class CursorSession implements AutoCloseable {
     try {
       RawReply.run(
           database,
-          ReadCommands.closing(new Namespace(database.getName(), "$cmd.aggregate"), cursor));
+          ReadCommands.killCursor(new Namespace(database.getName(), "$cmd.aggregate"), cursor));
     } catch (MongoException | IllegalStateException e) {
       LOG.debug("could not close a cursor; it ends with its session", e);
     }

@@ -35,15 +35,15 @@ public final class FilterCollations {
   }
 
   /** Throws if the filter of any collection depends on its collation. */
-  public void requireAll() {
+  public void checkAll() {
     if (Stream.concat(Stream.of(subset), subset.rules().stream().map(Subset.Rule::subset))
         .anyMatch(it -> QueryExpression.comparesText(it.filter()))) {
       refuse(withCollation(scope.database(), Filters.empty()));
     }
   }
 
-  /** As {@link #requireAll}, for one collection. */
-  void require(Namespace name) {
+  /** As {@link #checkAll}, for one collection. */
+  void check(Namespace name) {
     if (scope.includes(name) && comparesText(name)) {
       refuse(withCollation(name.database(), Filters.eq("name", name.collection())));
     }

@@ -58,12 +58,12 @@ final class HandoverSteps {
   /**
    * Records the time of the next event; returns whether it has reached the second cursor's start.
    */
-  boolean arrivesWith(long time) {
+  boolean advanceTo(long time) {
     reached = time;
     return !ClusterTime.isAfter(share.from(), time);
   }
 
-  boolean isMuchTooLate() {
+  boolean shouldGiveUp() {
     return eventsToGo < -MAX_SHARES_LATE * share.events();
   }
 }

@@ -29,7 +29,7 @@ public final class MajorityWatch implements StreamWatch {
    * The time of the last majority-committed write when a stall was detected; null if there is no
    * stall.
    */
-  private volatile @Nullable BsonTimestamp lost;
+  private volatile @Nullable BsonTimestamp stalledAt;
 
   private @Nullable Position quietAt;
   private long quietSince;
@@ -68,7 +68,7 @@ public final class MajorityWatch implements StreamWatch {
       return last.getDocument(name).getTimestamp("ts");
     }
 
-    boolean waitsAt(BsonTimestamp time) {
+    boolean isMajorityBehindAt(BsonTimestamp time) {
       return majority.equals(time) && primary.compareTo(majority) > 0;
     }
   }
@@ -76,15 +76,15 @@ public final class MajorityWatch implements StreamWatch {
   /** Fails if an earlier stream detected a stall, and the majority has committed nothing since. */
   @Override
   public void opening(MongoClient client) {
-    BsonTimestamp before = lost;
+    BsonTimestamp before = stalledAt;
     if (before == null) {
       return;
     }
     Writes now = Writes.ask(client);
-    if (now != null && now.waitsAt(before)) {
+    if (now != null && now.isMajorityBehindAt(before)) {
       throw noMajority();
     }
-    lost = null;
+    stalledAt = null;
   }
 
   @Override
@@ -105,12 +105,12 @@ public final class MajorityWatch implements StreamWatch {
     BsonTimestamp before = behindAt;
     if (writes == null || writes.primary().equals(writes.majority())) {
       behindAt = null;
-    } else if (before == null || !writes.waitsAt(before)) {
+    } else if (before == null || !writes.isMajorityBehindAt(before)) {
       behindAt = writes.majority();
       behindSince = now;
     } else if (now - behindSince >= STANDSTILL_NANOS) {
       behindAt = null;
-      lost = before;
+      stalledAt = before;
       throw noMajority();
     }
   }

@@ -193,7 +193,7 @@ public final class MongoSource implements Source {
             positions,
             context.options.newRewriter(),
             options.subset(),
-            new FilterCollations(client, options)::require,
+            new FilterCollations(client, options)::check,
             context.options.rules());
     this.cursors =
         new StreamCursors(
@@ -325,10 +325,12 @@ public final class MongoSource implements Source {
 
   @Override
   public Batch poll(long waitMillis) {
-    return transactions == null ? next(waitMillis) : nextWhole(transactions, waitMillis);
+    return transactions == null
+        ? next(waitMillis)
+        : nextAfterTransactionsEnd(transactions, waitMillis);
   }
 
-  private Batch nextWhole(ShardTransactions held, long waitMillis) {
+  private Batch nextAfterTransactionsEnd(ShardTransactions held, long waitMillis) {
     if (failure == null && !held.isReady()) {
       try {
         Batch read = next(waitMillis);
@@ -379,7 +381,7 @@ public final class MongoSource implements Source {
     BsonTimestamp sourceTime =
         secondary == null ? reply.newestTime() : secondary.sourceTime(reply, at);
     noteTransaction(reply, at);
-    boolean pastTheLargeOne = open.slim() && slimmedIn(reply);
+    boolean pastTheLargeOne = open.slim() && hasSlimmedEvent(reply);
     if (reply.cursorId == 0) {
       LOG.info(
           "MongoDB closed the change stream because a database was dropped; opening it again after that change");
@@ -394,14 +396,14 @@ public final class MongoSource implements Source {
     }
     if (!reply.hasDocuments()) {
       watch.quiet(at, client);
-      return new EmptyBatch(orSkipped(at), frontier(at, reply.cursorId != 0), sourceTime);
+      return new EmptyBatch(notBeforeDelivered(at), frontier(at, reply.cursorId != 0), sourceTime);
     }
     Position through = stream.at();
     lookup.wasRead(reply);
     ReplyEvents events =
-        new ReplyEvents(reply, orSkipped(through), decoder, skipThrough, sourceTime);
+        new ReplyEvents(reply, notBeforeDelivered(through), decoder, skipThrough, sourceTime);
     if (skipThrough != null
-        && !ChangeDecoder.isThrough(reply.bytes, lastOffset(reply), skipThrough)) {
+        && !ChangeDecoder.isAtOrBefore(reply.bytes, lastOffset(reply), skipThrough)) {
       skipThrough = null;
     }
     return events;
@@ -428,7 +430,7 @@ public final class MongoSource implements Source {
   }
 
   /** Keeps the position from moving back while delivered events are skipped. */
-  private Position orSkipped(Position at) {
+  private Position notBeforeDelivered(Position at) {
     Position skipped = skipThrough;
     return skipped != null && skipped.compareTo(at) > 0 ? skipped : at;
   }
@@ -473,7 +475,7 @@ public final class MongoSource implements Source {
     if (code == MongoFailures.SHARD_ADDED) {
       LOG.info("a shard was added to the cluster; opening the change stream again");
       stream = new Stream.ToOpen(open.at(), open.slim());
-      return new EmptyBatch(orSkipped(open.at()), ClusterTime.NONE, facts.now());
+      return new EmptyBatch(notBeforeDelivered(open.at()), ClusterTime.NONE, facts.now());
     }
     if (code == MongoFailures.BSON_OBJECT_TOO_LARGE && !open.slim()) {
       LOG.info(
@@ -517,7 +519,7 @@ public final class MongoSource implements Source {
     return last;
   }
 
-  private static boolean slimmedIn(RawReply reply) {
+  private static boolean hasSlimmedEvent(RawReply reply) {
     for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
       if (new EventFields(reply.bytes, at.next()).slimmed) {
         return true;

@@ -42,7 +42,7 @@ record ReplyEvents(
           ahead = decode(offsets.next());
         }
         if (ahead == null) {
-          decoder.passed(reply);
+          decoder.release(reply);
         }
         return ahead != null;
       }
@@ -61,7 +61,7 @@ record ReplyEvents(
 
   private Change.@Nullable Streamed decode(int offset) {
     try {
-      if (skipThrough != null && ChangeDecoder.isThrough(reply.bytes, offset, skipThrough)) {
+      if (skipThrough != null && ChangeDecoder.isAtOrBefore(reply.bytes, offset, skipThrough)) {
         return null;
       }
       return decoder.decode(reply.bytes, offset);

@@ -38,10 +38,10 @@ final class SecondaryStream {
   private final SecondaryMembers members;
   private final LongSupplier nanoClock;
 
-  private long present = ClusterTime.NONE;
+  private long primaryTime = ClusterTime.NONE;
   private long askedAt;
-  private @Nullable Position standsAt;
-  private long standsSince;
+  private @Nullable Position lastPosition;
+  private long lastProgressNanos;
 
   SecondaryStream(
       MongoClient client,
@@ -80,17 +80,17 @@ final class SecondaryStream {
    */
   BsonTimestamp sourceTime(RawReply reply, Position at) {
     long now = nanoClock.getAsLong();
-    if (reply.hasDocuments() || !at.equals(standsAt)) {
-      standsAt = at;
-      standsSince = now;
-    } else if (now - standsSince >= STANDSTILL_NANOS) {
+    if (reply.hasDocuments() || !at.equals(lastPosition)) {
+      lastPosition = at;
+      lastProgressNanos = now;
+    } else if (now - lastProgressNanos >= STANDSTILL_NANOS) {
       throw members.behind(null);
     }
     if (now - askedAt >= ASK_EVERY_NANOS) {
       askedAt = now;
-      present = ServerFacts.newest(client).getValue();
+      primaryTime = ServerFacts.newest(client).getValue();
     }
-    return new BsonTimestamp(ClusterTime.later(present, reply.operationTime().getValue()));
+    return new BsonTimestamp(ClusterTime.later(primaryTime, reply.operationTime().getValue()));
   }
 
   /**
@@ -117,7 +117,7 @@ final class SecondaryStream {
       cursor = RawReply.run(primary, session, StreamCommands.getMore(cursor, 1, 1_000)).cursorId;
       if (cursor != 0) {
         primary.runCommand(
-            session, ReadCommands.closing(new Namespace(name, "$cmd.aggregate"), cursor));
+            session, ReadCommands.killCursor(new Namespace(name, "$cmd.aggregate"), cursor));
       }
       return true;
     } catch (MongoCommandException e) {

@@ -104,12 +104,12 @@ public final class StreamCursors implements AutoCloseable {
     for (ReplyOffsets events = new ReplyOffsets(reply); events.hasNext(); ) {
       int at = events.next();
       EventFields event = new EventFields(reply.bytes, at);
-      if (handoverSteps.arrivesWith(event.clusterTime())) {
+      if (handoverSteps.advanceTo(event.clusterTime())) {
         return handOver(ahead, event.token(), reply, before);
       }
       before = at;
     }
-    if (handoverSteps.isMuchTooLate()) {
+    if (handoverSteps.shouldGiveUp()) {
       discardSecond();
     }
     return reply;

@@ -22,11 +22,11 @@ class HandoverStepsTest {
   private static Walk walk(long from, IntToLongFunction timeOf) {
     HandoverSteps approach = new HandoverSteps(new Share(from, SHARE));
     int read = 0;
-    for (int steps = 1; !approach.isMuchTooLate(); steps++) {
+    for (int steps = 1; !approach.shouldGiveUp(); steps++) {
       int end = read + approach.step();
       assertThat(end).isGreaterThan(read);
       for (; read < end; read++) {
-        if (approach.arrivesWith(timeOf.applyAsLong(read))) {
+        if (approach.advanceTo(timeOf.applyAsLong(read))) {
           return new Walk(steps, end - read);
         }
       }
