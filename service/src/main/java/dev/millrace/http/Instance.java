@@ -8,7 +8,7 @@ import java.util.function.Supplier;
 /**
  * The identity of this process.
  *
- * @param id unique for each process; the checkpoint store keeps it with the term
+ * @param id unique for each process; the checkpoint store records it as the owner of a pipeline
  * @param address its HTTP address, as in {@link Listener#address}
  * @param cluster supplies the current state of its cluster; empty without a cluster
  */

@@ -22,7 +22,7 @@ const filter = () => {
 
 const showPipelines = all => {
   const isList = all.length > MOST_OPEN, before = pipelines, places = new Map([...before.keys()].map((name, i) => [name, i]));
-  // Trouble comes first, but nothing moves while the user works on a pipeline.
+  // List pipelines with problems first, but keep the order while the user has one open.
   const isInUse = [...before.values()].some(one => one.node.open);
   const place = p => isInUse ? places.get(p.name) ?? places.size : urgency(p);
   pipelines = new Map(all.toSorted((a, b) => place(a) - place(b))
@@ -80,7 +80,7 @@ const showSilence = () => {
   showInTab("c4192a", "No answer");
 };
 
-// A server that hangs delays only the answer about the servers.
+// Poll the health check separately, so that a hanging source or target does not delay the rest of the page.
 const polls = [
   new Poll(() => Promise.all(["api/pipelines?collections=none", "api/instance", "api/cluster"].map(path => get(path))), show, showSilence),
   new Poll(() => get("health", [200, 503]), showServers)];

@@ -75,7 +75,7 @@ public final class ScanBudget {
   }
 
   private void credit(long nowNanos) {
-    // Another thread may have come first with a later time.
+    // Never move the time back: another thread may already have passed a later one.
     if (nowNanos - creditedAt > 0) {
       double seconds = (nowNanos - creditedAt) / NANOS_PER_SECOND;
       documents.add(seconds * documents.perSecond);

@@ -32,10 +32,10 @@ public record EventRules(
     boolean keepsDeletes,
     Function<Namespace, BsonDocument> snapshotOf,
     Function<Namespace, BsonDocument> laterSnapshotOf) {
-  /** The query that finds nothing. A snapshot does not read a collection that has it. */
+  /** The query that finds nothing. A snapshot skips a collection for which this is the query. */
   public static final BsonDocument NO_DOCUMENT = new BsonDocument("$expr", BsonBoolean.FALSE);
 
-  @SuppressWarnings("UnnecessaryLambda") // One instance, so that rules can be compared.
+  @SuppressWarnings("UnnecessaryLambda") // Shared, because equals compares functions by identity.
   private static final Function<Namespace, BsonDocument> ALL_DOCUMENTS = any -> new BsonDocument();
 
   /** The rules for targets that store documents rather than change events. */

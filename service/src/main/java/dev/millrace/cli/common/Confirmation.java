@@ -4,7 +4,8 @@ package dev.millrace.cli.common;
 public final class Confirmation {
   private Confirmation() {}
 
-  @SuppressWarnings("SystemConsoleNull") // Null without a terminal in Java 21.
+  /** Prompts the user, and returns whether the answer is anything but "yes". */
+  @SuppressWarnings("SystemConsoleNull") // In Java 21, System.console() can be null.
   public static boolean isRefused() {
     java.io.Console terminal = System.console();
     return terminal != null

@@ -21,8 +21,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a command change a pipeline that no reachable instance runs. The command takes a new term,
- * which fences any instance that runs the pipeline unnoticed.
+ * Lets a command change a pipeline that no reachable instance runs. The command takes a new term:
+ * it increments the pipeline's counter of takeovers. That fences any instance that runs the
+ * pipeline unnoticed, because writes with an older term are rejected.
  */
 public final class StoppedPipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoppedPipeline.class);
@@ -61,7 +62,7 @@ public final class StoppedPipeline implements AutoCloseable {
     }
   }
 
-  /** Takes a new term, as a start of the pipeline does. */
+  /** Takes a new term, as a start of the pipeline does. Returns it with the stored checkpoint. */
   public Begun takeTerm() {
     return store.begin(new Owner(UUID.randomUUID().toString(), ""));
   }

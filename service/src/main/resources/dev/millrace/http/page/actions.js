@@ -3,7 +3,7 @@ import { get } from "./api.js";
 import { $, button, make, setMessage, setText, setTone } from "./dom.js";
 import { count } from "./format.js";
 
-// Behind a proxy, another path can be another instance.
+// Keep a token for each path, because a proxy can serve several instances under one host name.
 const TOKEN_KEY = "millrace-token" + location.pathname.slice(1);
 
 /** Shows where to find the token. If the instance has none, there is nothing to ask for. */

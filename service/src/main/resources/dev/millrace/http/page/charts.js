@@ -81,7 +81,7 @@ class Chart {
       series: [{}, {
         stroke: line, fill: () => line() + "1f", width: 1.5,
         paths: figure.isStepped ? uPlot.paths.stepped({ align: 1 }) : uPlot.paths.linear(),
-        // A single value makes no line.
+        // Draw points while there are few values: a line alone would not show a single one.
         points: { show: () => this.#known().length < 5, size: 5, fill: line } }],
       hooks: { setCursor: [() => this.#caption()] },
     };

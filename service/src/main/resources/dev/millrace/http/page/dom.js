@@ -29,7 +29,7 @@ const withTimes = text => text.split(ISO_TIME).map((part, i) => i % 2 && Date.pa
 
 /** Shows a message of Millrace: words in backticks as code, and other ISO times as people read them. */
 export const setMessage = (node, message) => {
-  // "Today" ends at midnight.
+  // Render the message again after midnight, because only today's times are shown without a date.
   const shown = new Date().toDateString() + message;
   if (node.dataset.shown === shown) return;
   node.dataset.shown = shown;

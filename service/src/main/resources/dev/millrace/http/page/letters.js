@@ -78,7 +78,7 @@ export class DeadLetters {
     this.node.hidden = !this.#total && !this.node.open;
     if (this.#total === null) return;
     if (!this.node.open || !(this.#total || $("li:not(.resolved)", this.node))) return;
-    // The API counts the dead letters of one collection for each list, which can take the target long.
+    // Poll less often if a collection is selected: the API then counts its dead letters, which can be slow.
     this.list.ifOlderThan(this.select.value ? 30000 : 3000);
     this.counts.ifOlderThan(3000);
   }

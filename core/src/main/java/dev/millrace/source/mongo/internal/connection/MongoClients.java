@@ -35,7 +35,6 @@ public final class MongoClients {
   public static final ClientSessionOptions PLAIN_SESSION =
       ClientSessionOptions.builder().causallyConsistent(false).build();
 
-  /** The usual read timeout. */
   public static final Duration USUAL_READ_TIMEOUT = Duration.ofSeconds(30);
 
   /**
@@ -113,7 +112,7 @@ public final class MongoClients {
   /**
    * As {@link #connect(String)}, for slow commands.
    *
-   * @param readTimeout the read timeout, unless the URI has one
+   * @param readTimeout applies unless the URI has one
    */
   public static MongoClient connect(String uri, Duration readTimeout) {
     return com.mongodb.client.MongoClients.create(

@@ -50,8 +50,8 @@ public final class RemovedShards {
   public static void requireNoneAfter(long time, MongoClient client) {
     MongoDatabase config = client.getDatabase("config");
     try {
-      // Both addShard and removeShard leave their cluster time on one of the listed shards. The
-      // last entries of the cluster's change log show which of the two commands ran.
+      // Both addShard and removeShard store their cluster time as a topologyTime in config.shards.
+      // So if n times are newer, look for a removal among the last n of these commands.
       int changed =
           (int)
               config

@@ -49,7 +49,10 @@ public record CollectionId(Namespace namespace, @Nullable UUID uuid) {
         });
   }
 
-  /** Whether the name has this UUID at present. False also if the user may not find that out. */
+  /**
+   * Whether a collection with this name and UUID exists at present. False also if the user may not
+   * find that out.
+   */
   public boolean isListed(MongoClient client) {
     if (uuid == null) {
       return false;

@@ -34,8 +34,8 @@ final class LookupQueue implements AutoCloseable {
   private volatile Runnable awaitRoom = () -> {};
 
   /**
-   * The stream location of the next event to look up; {@link ReadAhead#NOWHERE} while the thread is
-   * idle.
+   * The {@linkplain ReadAhead place} of the next event to look up; {@link ReadAhead#NOWHERE} while
+   * the thread is idle.
    */
   private long next = ReadAhead.NOWHERE;
 
@@ -45,7 +45,7 @@ final class LookupQueue implements AutoCloseable {
   private long eventsWithoutLookup;
   private @Nullable Thread thread;
 
-  /** What ended the thread. It is thrown to the first event that has no window. */
+  /** The error that ended the thread. {@link #of} throws it instead of waiting for a window. */
   private @Nullable Throwable failure;
 
   private record Task(ReadAhead.Events events, long budget, long limit, int generation) {}
@@ -82,7 +82,7 @@ final class LookupQueue implements AutoCloseable {
     return next == ReadAhead.NOWHERE || failure != null || next > replies.placeOf(reply.bytes, 0);
   }
 
-  /** Waits for the window of an event; null if it has none. Events must ask in stream order. */
+  /** Waits for the window of an event; null if it has none. Call it in stream order. */
   synchronized @Nullable LookupWindow of(EventFields event) {
     long place = replies.placeOf(event.bytes, event.raw.offset());
     if (place == ReadAhead.NOWHERE) {
@@ -120,7 +120,7 @@ final class LookupQueue implements AutoCloseable {
     wait();
   }
 
-  /** Releases the results for all events before this stream location. */
+  /** Releases the results for all events before this place in the stream. */
   private void releaseBefore(long place) {
     while (!windows.isEmpty() && windows.element().until() <= place) {
       windows.remove();

@@ -10,7 +10,14 @@ import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
-/** Which events need a lookup, and what its result means for a delete. */
+/**
+ * Decides for which change events Millrace must look up the document, and what the result means for
+ * a delete.
+ *
+ * @param keepsUpdates whether an update may be delivered without its document
+ * @param confirmsDeletes whether a delete needs a lookup, because another shard may still have the
+ *     {@code _id}
+ */
 record LookupRules(FullDocument mode, boolean keepsUpdates, boolean confirmsDeletes) {
   boolean needsDocument(EventFields event) {
     if (event.fullType == BsonBytes.DOCUMENT || event.splitAt != 0) {
@@ -63,9 +70,11 @@ record LookupRules(FullDocument mode, boolean keepsUpdates, boolean confirmsDele
   }
 
   /**
-   * Whether the document was inserted again with the same shard key, so that a later event delivers
-   * it. Documents move only in transactions. A key with only an {@code _id} is ambiguous, because a
-   * document may lack its shard key.
+   * Whether the document was certainly inserted again after the delete, so that a later event
+   * delivers it. The same shard key proves that, unless the delete was in a transaction, which may
+   * have moved the document to another shard. If the event's key has only an {@code _id}, the
+   * document may lack its shard key. The proof then is that no two shards can have the same {@code
+   * _id}.
    */
   private static boolean wasInsertedAgain(
       EventFields delete, RawValue document, BooleanSupplier hasUniqueIds) {

@@ -5,8 +5,8 @@ import java.util.Map;
 /**
  * The looked-up documents for a run of consecutive events.
  *
- * @param from the location of the first event, as {@link ReadAhead} numbers it
- * @param until the location after the last event
+ * @param from the place of the first event, as {@link ReadAhead} numbers it
+ * @param until the place after the last event
  * @param bytes the memory that the results hold
  * @param events the number of events that were examined
  */

@@ -127,6 +127,10 @@ public final class PositionCollections {
     }
   }
 
+  /**
+   * Builds an aggregation that returns the index in {@code names} of each collection whose first
+   * document may be a position.
+   */
   private static List<BsonDocument> placesOfCandidates(List<Namespace> names) {
     List<BsonDocument> pipeline = new ArrayList<>(placeIfCandidate(0));
     for (int place = 1; place < names.size(); place++) {

@@ -52,7 +52,7 @@ final class ReadAhead {
     return reply == null ? NOWHERE : reply.start() + offset;
   }
 
-  @SuppressWarnings("ReferenceEquality") // the same array, not one with equal bytes
+  @SuppressWarnings("ReferenceEquality") // A reply is identified by its array.
   private @Nullable Numbered find(byte[] bytes) {
     for (Numbered each : replies) {
       if (each.reply().bytes == bytes) {

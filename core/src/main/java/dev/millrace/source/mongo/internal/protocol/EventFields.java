@@ -37,6 +37,8 @@ public final class EventFields {
   public int fullAt;
   public byte fullType;
   public int splitAt;
+
+  /** Whether the server has removed parts of this event, because it was too large. */
   public boolean slimmed;
 
   /** True if the event has an {@code lsid}, which only events of transactions have. */

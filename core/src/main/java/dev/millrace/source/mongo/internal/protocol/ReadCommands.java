@@ -40,8 +40,9 @@ public final class ReadCommands {
   }
 
   /**
-   * A read of no document, which the server answers once it has all writes up to this time. Its
-   * batch is empty: for a filter that matches nothing, MongoDB 7.0 scans a clustered collection.
+   * A read of no document, which the server answers once it has all writes up to this time. It uses
+   * a batch size of 0 instead of a filter that matches nothing, for which MongoDB 7.0 would scan a
+   * clustered collection.
    */
   static BsonDocument awaitMajorityOn(Namespace namespace, long time, long maxMillis) {
     return awaitMajority(time, maxMillis)
@@ -63,8 +64,8 @@ public final class ReadCommands {
    * _id}s.
    *
    * <ul>
-   *   <li>Bounds on the {@code _id} index work across BSON types. A plain filter does not, and
-   *       {@code $expr} costs half as much again.
+   *   <li>It sets bounds on the {@code _id} index, because they work across BSON types. A plain
+   *       filter does not, and {@code $expr} costs 50 % more.
    *   <li>The UUID makes the read fail for a dropped collection, instead of returning nothing.
    *   <li>No collation is given, so the collection's own orders the ids.
    *   <li>The lower bound is inclusive, so the previous chunk's last row comes again. {@link

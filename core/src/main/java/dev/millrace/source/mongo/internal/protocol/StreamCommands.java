@@ -80,7 +80,7 @@ public final class StreamCommands {
     }
     stage.append("showExpandedEvents", BsonBoolean.TRUE);
     switch (from) {
-      // startAfter takes every token that resumeAfter takes, and an invalidate's too.
+      // Use startAfter: unlike resumeAfter, it also accepts the token of an invalidate event.
       case From.After after -> stage.append("startAfter", after.position().token());
       case From.Time at -> stage.append("startAtOperationTime", at.time());
       case From.Opening opening -> {}

@@ -23,7 +23,7 @@ public final class DocumentSample {
   private static final int MAX_DOCUMENTS = 1_000;
   private static final long MAX_BYTES = 2L << 20;
 
-  /** {@code $sample} scans the whole collection if it selects one document in 20, or more. */
+  /** Keeps a large sample below one document in 20, or {@code $sample} would scan them all. */
   private static final int SAMPLE_ONE_IN = 21;
 
   /** The time limit is short, because the target waits with an open transaction. */

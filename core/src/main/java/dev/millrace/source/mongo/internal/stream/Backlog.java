@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Estimates from the replies of a change stream whether it is far behind, and where a {@link
- * SecondCursor} should begin. A wrong estimate costs time, never an event.
+ * SecondCursor} should begin. A wrong estimate makes reading slower, but loses no event.
  *
  * <p>A cluster time is a second and a count of the writes in that second. This class converts it to
  * a total number of writes, assuming that every second has as many writes as the last complete one.

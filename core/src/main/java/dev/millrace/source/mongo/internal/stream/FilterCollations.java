@@ -49,7 +49,10 @@ public final class FilterCollations {
     }
   }
 
-  /** Whether an {@code $expr} compares text depends on the documents, so it gets only a warning. */
+  /**
+   * Warns of filters with {@code $expr} on collections with a collation. That is no error, because
+   * only the documents show whether the expression compares text.
+   */
   public List<Finding> ofExpressions() {
     if (!subset.filtersAny()) {
       return List.of();

@@ -30,7 +30,8 @@ final class HandoverSteps {
 
   /**
    * Whether a request was sized by the difference of cluster times. That is tried only once,
-   * because a transaction is one write with many events.
+   * because the difference counts a transaction as one write, and so can be far below the number of
+   * events.
    */
   private boolean hasCounted;
 
