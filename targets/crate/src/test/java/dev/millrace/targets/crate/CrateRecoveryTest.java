@@ -229,7 +229,7 @@ class CrateRecoveryTest {
 
   @Test
   void doesNotBelieveAStartingNodeThatATableHasNoKey() {
-    client.knowsTable(CatalogEntries.NAME);
+    client.rememberExistingTable(CatalogEntries.NAME);
     keys = "no-tables-yet";
     assertThatThrownBy(() -> TableColumns.of(client, "doc", "orders"))
         .hasMessageContaining("probably starting");

@@ -202,7 +202,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     fenced = true;
     follow(resumeFrom.map(Checkpoint::copy).orElse(CopyState.NONE));
     return resumeFrom.map(
-        checkpoint -> without(missing, checkpoint).marked(state.batches().mark()));
+        checkpoint -> withNewSnapshotsOf(missing, checkpoint).marked(state.batches().mark()));
   }
 
   private void follow(CopyState copy) {
@@ -240,7 +240,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     commits.committed();
   }
 
-  private Checkpoint without(Set<Namespace> missing, Checkpoint checkpoint) {
+  private Checkpoint withNewSnapshotsOf(Set<Namespace> missing, Checkpoint checkpoint) {
     return new MissingTables(target.name(), "MR-MONGODB-GONE")
         .leftOut(
             missing,
@@ -349,7 +349,7 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
 
   private Optional<Checkpoint> write(
       BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
-    definitions.ifPresent(it -> it.expect(part.created()));
+    definitions.ifPresent(it -> it.rememberCreateOptions(part.created()));
     Optional<BatchChain.Link> link = through.map(state.batches()::next);
     PartTransaction transaction = new PartTransaction(components, part, link, last);
     transaction.write();

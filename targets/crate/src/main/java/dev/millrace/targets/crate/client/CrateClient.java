@@ -97,7 +97,7 @@ public final class CrateClient implements RecoveringSink, AutoCloseable {
    * Remembers a table that is known to exist. If {@code information_schema} later omits this table,
    * the node is still starting, and its list of tables cannot be trusted.
    */
-  public void knowsTable(String name) {
+  public void rememberExistingTable(String name) {
     session.knownTable = Optional.of(name);
   }
 

@@ -50,7 +50,7 @@ public final class CrateFailures {
               failed + "the table is blocked for writes, or the disk is nearly full" + answer,
               null);
       default ->
-          isOfServer(error.code())
+          meansUnavailable(error.code())
               ? Failure.transientFailure(
                   "MR-CRATE-AWAY", failed + "CrateDB is not fully available" + answer, null)
               : Failure.transientFailure(
@@ -63,16 +63,16 @@ public final class CrateFailures {
    * shards or nodes, a killed query or a lack of memory. A starting node returns 4040 to 4049 for
    * shards and other objects that it does not know yet.
    */
-  private static boolean isOfServer(int code) {
+  private static boolean meansUnavailable(int code) {
     return code == 4290 || (code >= 5000 && code < 6000) || (code >= 4040 && code < 4050);
   }
 
   /**
    * Returns the failure for a response without CrateDB's JSON.
    *
-   * @param isCrate whether CrateDB has replied before, so that the address is right
+   * @param hasCrateReplied whether CrateDB has replied before, so that the address is right
    */
-  static MillraceException ofStatus(int status, URI node, boolean isCrate) {
+  static MillraceException ofStatus(int status, URI node, boolean hasCrateReplied) {
     return switch (status) {
       case 401, 403 ->
           Failure.fatal(
@@ -84,7 +84,7 @@ public final class CrateFailures {
               "CrateDB at %s rejected a request that is larger than its limit http.max_content_length"
                   .formatted(node));
       default ->
-          isCrate || status >= 500 || status == 408 || status == 429
+          hasCrateReplied || status >= 500 || status == 408 || status == 429
               ? Failure.transientFailure(
                   "MR-CRATE-AWAY",
                   "CrateDB at %s returned HTTP status %d".formatted(node, status),

@@ -35,7 +35,7 @@ public final class CrateHttp implements AutoCloseable {
   private final Set<CompletableFuture<?>> inFlight = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean hasNewAnswer = new AtomicBoolean();
   private volatile long answeredNanos;
-  private volatile boolean isCrate;
+  private volatile boolean hasCrateReplied;
   private volatile boolean closed;
 
   /** The result of one request. */
@@ -115,9 +115,9 @@ public final class CrateHttp implements AutoCloseable {
       avoid(node);
       int status = response.statusCode();
       return new Failed(
-          CrateFailures.ofStatus(status, node, isCrate), CrateDiagnoses.ofStatus(status));
+          CrateFailures.ofStatus(status, node, hasCrateReplied), CrateDiagnoses.ofStatus(status));
     }
-    isCrate = true;
+    hasCrateReplied = true;
     answeredNanos = System.nanoTime();
     hasNewAnswer.set(true);
     return new Answered(node, reply.get());

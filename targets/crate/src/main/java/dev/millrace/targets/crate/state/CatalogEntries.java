@@ -149,7 +149,7 @@ public final class CatalogEntries {
             NAME,
             "SELECT database_name, collection_name, table_name, arrived, pending FROM %s ORDER BY 1, 2 LIMIT %d"
                 .formatted(table, MAX_COLLECTIONS));
-    client.knowsTable(NAME);
+    client.rememberExistingTable(NAME);
     Map<Namespace, CatalogEntry> rows = new LinkedHashMap<>();
     for (JsonNode row : reply.rows().values()) {
       rows.put(

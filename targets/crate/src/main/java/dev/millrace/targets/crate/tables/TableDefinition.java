@@ -17,7 +17,7 @@ public record TableDefinition(String sql) {
           "(?<name>(?:\"[^\"]*+\")++)|'[^']*+'|OBJECT\\((?<policy>[A-Z]+)\\)|\\w++|[(),]");
 
   /** Keywords that appear in a definition only if a user has customized the table. */
-  private static final Set<String> CUSTOM =
+  private static final Set<String> CUSTOMIZING_KEYWORDS =
       Set.of(
           "FULLTEXT",
           "GENERATED",
@@ -43,7 +43,7 @@ public record TableDefinition(String sql) {
    * from those of {@code plain}.
    */
   public boolean isCustomized(TableDefinition plain) {
-    return TOKEN.matcher(sql).results().anyMatch(it -> CUSTOM.contains(it.group()))
+    return TOKEN.matcher(sql).results().anyMatch(it -> CUSTOMIZING_KEYWORDS.contains(it.group()))
         || !sql.contains("\"data_misfit\" TEXT INDEX OFF")
         || !settings().equals(plain.settings());
   }

@@ -38,7 +38,7 @@ record ColumnChange(List<String> path, Column type) {
    * @param retypes the columns that may change to any type, which can break queries. Others only
    *     change between number types
    */
-  static List<ColumnChange> below(
+  static List<ColumnChange> neededIn(
       List<String> parent, Column object, FieldSurvey survey, Set<List<String>> retypes) {
     List<ColumnChange> changes = new ArrayList<>();
     survey
@@ -58,7 +58,7 @@ record ColumnChange(List<String> path, Column type) {
               && (retypes.contains(path) || areNumbers(column, better))) {
             changes.add(new ColumnChange(path, better));
           } else {
-            changes.addAll(below(path, column, values, retypes));
+            changes.addAll(neededIn(path, column, values, retypes));
           }
         });
     return changes;

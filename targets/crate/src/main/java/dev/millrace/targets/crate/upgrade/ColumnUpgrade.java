@@ -95,7 +95,7 @@ final class ColumnUpgrade {
           if (row.deletedAt() == null) {
             survey.add(document);
           } else {
-            survey.addArchived(document);
+            survey.addSoftDeleted(document);
           }
           rows++;
           misfitRows += row.isMisfit() ? 1 : 0;
@@ -107,7 +107,7 @@ final class ColumnUpgrade {
   }
 
   private void chooseChanges(Set<List<String>> retypes, String definition) {
-    for (ColumnChange change : ColumnChange.below(List.of(), table.data(), survey, retypes)) {
+    for (ColumnChange change : ColumnChange.neededIn(List.of(), table.data(), survey, retypes)) {
       if (change.isCustomizedIn(definition)) {
         LOG.warn(
             "MR-CRATE-MISMATCH: column {} of table {} keeps its type and still lacks values, because you have defined an index, a constraint or a generated column on it. Create the table again with another type",

@@ -129,7 +129,7 @@ public final class DocumentFitter {
       return fitExistingColumn(column, column.dimensions(), depth);
     }
     boolean mayAddColumn =
-        object.type() == Column.Type.DYNAMIC && isName(name) && depth <= MAX_DEPTH;
+        object.type() == Column.Type.DYNAMIC && isValidColumnName(name) && depth <= MAX_DEPTH;
     return mayAddColumn ? fitNewColumn(depth) != Kind.MISFIT : skip();
   }
 
@@ -162,7 +162,7 @@ public final class DocumentFitter {
     }
     boolean fits =
         switch (column.type()) {
-          case TEXT -> json[start] == '"' && isShort(start);
+          case TEXT -> json[start] == '"' && fitsInIndex(start);
           case BOOLEAN -> json[start] == 't' || json[start] == 'f';
           case BIGINT -> isNumber(start) && Numerals.isLong(text(start));
           case INTEGER -> isNumber(start) && Numerals.isInteger(text(start), Integer.SIZE);
@@ -298,7 +298,7 @@ public final class DocumentFitter {
     return switch (json[start]) {
       case 'n' -> Kind.NULL;
       case 't', 'f' -> Kind.BOOLEAN;
-      case '"' -> isShort(start) ? Kind.TEXT : Kind.MISFIT;
+      case '"' -> fitsInIndex(start) ? Kind.TEXT : Kind.MISFIT;
       default -> number(text(start));
     };
   }
@@ -347,7 +347,7 @@ public final class DocumentFitter {
   }
 
   /** Whether CrateDB accepts the name: it forbids dots, opening brackets, tabs and line breaks. */
-  private static boolean isName(String name) {
+  private static boolean isValidColumnName(String name) {
     for (int i = 0; i < name.length(); i++) {
       switch (name.charAt(i)) {
         case '.', '[', '\n', '\r', '\t' -> {
@@ -375,7 +375,7 @@ public final class DocumentFitter {
   }
 
   /** Whether the string that was just read is short enough for an index. */
-  private boolean isShort(int start) {
+  private boolean fitsInIndex(int start) {
     if (at - start - 2 <= MAX_TEXT_BYTES) {
       return true;
     }

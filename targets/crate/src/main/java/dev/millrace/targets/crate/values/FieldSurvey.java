@@ -45,7 +45,7 @@ public final class FieldSurvey {
    * Adds a value of a soft-deleted document. It affects which number type a column gets, but not
    * whether the column is for numbers, text or another kind.
    */
-  public void addArchived(Value value) {
+  public void addSoftDeleted(Value value) {
     add(value, 0, 0);
   }
 

@@ -33,7 +33,8 @@ import org.slf4j.LoggerFactory;
 public final class BatchWriter {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWriter.class);
 
-  private static final Set<String> LOSE_NO_ROWS = Set.of("MR-CRATE-BLOCKED", "MR-CRATE-PRIVILEGE");
+  private static final Set<String> CODES_THAT_LEAVE_ROWS_INTACT =
+      Set.of("MR-CRATE-BLOCKED", "MR-CRATE-PRIVILEGE");
 
   private final CrateClient client;
   private final CrateCatalog tables;
@@ -143,7 +144,7 @@ public final class BatchWriter {
         .removeIf(row ->
             !RowVersion.isOfSnapshot(row.version()) && tables.isReplacedAfter(name, row.version()));
     Set<String> refreshed = step.renewed().getOrDefault(name, Set.of());
-    RowWriter writer = tables.toWrite(name);
+    RowWriter writer = tables.rowsForWriting(name);
     if (!refreshed.isEmpty()) {
       // These documents were re-read from the source. Reload the columns first, because the user
       // may have changed a column that rejected them earlier.
@@ -160,7 +161,7 @@ public final class BatchWriter {
   private void sweep(Namespace name, String version, boolean keepsRows) {
     if (!keepsRows) {
       deadLetters.swept(client, name, version);
-      tables.toWrite(name).remover().sweep(version, deadLetters.ids(name));
+      tables.rowsForWriting(name).remover().sweep(version, deadLetters.ids(name));
     }
     suspended.end(name);
   }
@@ -188,7 +189,7 @@ public final class BatchWriter {
     commits.withdraw("a collection is suspended");
     tables.close(name);
     suspended.abortRefill(name);
-    if (LOSE_NO_ROWS.contains(failure.code())) {
+    if (CODES_THAT_LEAVE_ROWS_INTACT.contains(failure.code())) {
       suspended.leaveOut(name, reason, through);
     } else {
       suspended.suspend(name, reason, through);

@@ -114,7 +114,7 @@ public final class CrateCatalog {
   }
 
   /** As {@link #rows}, and includes the table in the next {@link #refresh}. */
-  RowWriter toWrite(Namespace namespace) {
+  RowWriter rowsForWriting(Namespace namespace) {
     RowWriter rows = rows(namespace);
     written.add(rows.table().quoted());
     return rows;
@@ -249,7 +249,7 @@ public final class CrateCatalog {
   private String claimName(Namespace namespace) {
     TableName configured = config.tables().name();
     String name = entries.claim(configured, namespace);
-    names.chosen(namespace, name);
+    names.warnIfNameWasTaken(namespace, name);
     if (configured.isConstant() && !name.equals(TableNames.sanitized(configured.template()))) {
       LOG.warn(
           "MR-CRATE-TABLE-NAME: collection {} is written to table {}, because the name {} is already in use",
@@ -310,7 +310,7 @@ public final class CrateCatalog {
     }
     rejections.lacking().forget(namespace);
     if (config.tables().softDeletes()) {
-      toWrite(namespace).remover().removeAll(version);
+      rowsForWriting(namespace).remover().removeAll(version);
     } else {
       remove(namespace);
     }

@@ -54,7 +54,7 @@ public final class NameReview {
    * Warns if a new table cannot get the configured name, because a collection of another database
    * uses it.
    */
-  void chosen(Namespace collection, String table) {
+  void warnIfNameWasTaken(Namespace collection, String table) {
     if (template.isOfEachCollection() && !table.equals(configured(collection))) {
       Map<Namespace, String> rivals = entries.names();
       rivals.values().retainAll(Set.of(configured(collection)));

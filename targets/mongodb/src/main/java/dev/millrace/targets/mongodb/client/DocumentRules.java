@@ -23,11 +23,11 @@ import org.bson.BsonValue;
 public record DocumentRules(PrivateFields privateFields, Subset subset, boolean deployment) {
 
   /** Keywords with which an expression can test a field without naming it. */
-  private static final Set<String> OF_ANY_FIELD =
+  private static final Set<String> ANY_FIELD_KEYWORDS =
       Set.of("ROOT", "CURRENT", "patternProperties", "minProperties");
 
   /** Whether the target has exactly the documents of the source. */
-  public boolean isNone() {
+  public boolean altersNothing() {
     return privateFields.isNone() && subset.isAll();
   }
 
@@ -125,7 +125,7 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
     return !names.isEmpty()
         && words(expression)
             .flatMap(word -> Stream.of(word.split("[.$]")))
-            .anyMatch(part -> names.contains(part) || OF_ANY_FIELD.contains(part));
+            .anyMatch(part -> names.contains(part) || ANY_FIELD_KEYWORDS.contains(part));
   }
 
   private static Stream<String> words(BsonValue value) {
@@ -133,7 +133,7 @@ public record DocumentRules(PrivateFields privateFields, Subset subset, boolean 
       case BsonString text -> Stream.of(text.getValue());
       case BsonArray array -> array.stream().flatMap(DocumentRules::words);
       case BsonDocument document when document.isDocument("additionalProperties") ->
-          OF_ANY_FIELD.stream();
+          ANY_FIELD_KEYWORDS.stream();
       case BsonDocument document ->
           Stream.concat(
               document.keySet().stream(), document.values().stream().flatMap(DocumentRules::words));

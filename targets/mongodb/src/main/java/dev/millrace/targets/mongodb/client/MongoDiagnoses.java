@@ -15,11 +15,11 @@ import java.util.Set;
 public final class MongoDiagnoses {
   private static final String REFUSED = "MR-MONGODB-REFUSED";
 
-  private static final Set<String> OF_ONE_COLLECTION =
+  private static final Set<String> COLLECTION_FAILURE_CODES =
       Set.of(
           "MR-MONGODB-MISSING", "MR-MONGODB-PRIVILEGE", "MR-MONGODB-SHARD-KEY", "MR-MONGODB-VIEW");
 
-  private static final Set<Integer> NAMING_A_COLLECTION =
+  private static final Set<Integer> COLLECTION_SERVER_ERRORS =
       Set.of(
           61, // ShardKeyNotFound
           73, // InvalidNamespace
@@ -40,7 +40,7 @@ public final class MongoDiagnoses {
   /** Diagnoses the error of a request that concerns only this collection. */
   public static Diagnosis of(MillraceException e, Namespace collection) {
     String code = e.failure().code();
-    if (OF_ONE_COLLECTION.contains(code)) {
+    if (COLLECTION_FAILURE_CODES.contains(code)) {
       return Diagnosis.REJECTED;
     }
     if (!(e.getCause() instanceof MongoException answer)) {
@@ -49,7 +49,7 @@ public final class MongoDiagnoses {
     if (!code.equals(REFUSED)) {
       return of(answer);
     }
-    return NAMING_A_COLLECTION.contains(answer.getCode()) || lacksAtlasPrivilege(answer)
+    return COLLECTION_SERVER_ERRORS.contains(answer.getCode()) || lacksAtlasPrivilege(answer)
         ? Diagnosis.REJECTED
         : new Diagnosis.Unexplained(collection);
   }

@@ -65,7 +65,7 @@ public final class RejectedDocumentException extends RuntimeException {
     this.error = error;
   }
 
-  static boolean isOfDocument(MongoCommandException error) {
+  static boolean isCausedByDocument(MongoCommandException error) {
     return isDuplicate(error) || DOCUMENT_ERRORS.contains(error.getErrorCode());
   }
 

@@ -116,8 +116,8 @@ public final class TargetClient implements AutoCloseable {
                 .build());
   }
 
-  public void escalateWith(Escalation pipelines) {
-    escalation = pipelines;
+  public void escalateWith(Escalation escalation) {
+    this.escalation = escalation;
   }
 
   public Attempts attempts() {
@@ -204,10 +204,10 @@ public final class TargetClient implements AutoCloseable {
    * @param activity for messages, as in "writing to"
    */
   public <T> T inTransaction(String activity, Function<ClientSession, T> work) {
-    return translatingErrors(activity, () -> repeating(work));
+    return translatingErrors(activity, () -> runWithRetries(work));
   }
 
-  private <T> T repeating(Function<ClientSession, T> work) {
+  private <T> T runWithRetries(Function<ClientSession, T> work) {
     Attempts attempts = attempts();
     AtomicBoolean mayBeCommitted = new AtomicBoolean();
     while (true) {
@@ -312,7 +312,7 @@ public final class TargetClient implements AutoCloseable {
       BsonDocument first = refused.get(0).asDocument();
       MongoCommandException error = new MongoCommandException(first, new ServerAddress());
       String key = statements.get(first.getNumber("index").intValue()).key();
-      throw key != null && RejectedDocumentException.isOfDocument(error)
+      throw key != null && RejectedDocumentException.isCausedByDocument(error)
           ? new RejectedDocumentException(key, error)
           : error;
     }

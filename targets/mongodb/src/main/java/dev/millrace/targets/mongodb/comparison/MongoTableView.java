@@ -47,7 +47,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the target's documents as {@link UnambiguousJson}, for {@code millrace verify}. */
 public final class MongoTableView implements TableView {
   private static final byte[] ID = "_id".getBytes(StandardCharsets.US_ASCII);
-  private static final BsonValue GREATEST = new BsonMaxKey();
+  private static final BsonValue MAX_KEY = new BsonMaxKey();
 
   private final MongoSettings config;
   private final TargetClient target;
@@ -120,7 +120,7 @@ public final class MongoTableView implements TableView {
         after == null
             ? null
             : last != null && CanonicalKey.of(last).equals(after) ? last : KeyReader.read(after);
-    if (GREATEST.equals(from)) {
+    if (MAX_KEY.equals(from)) {
       return List.of();
     }
     List<BsonValue> ids =
@@ -167,10 +167,10 @@ public final class MongoTableView implements TableView {
     // With a lower bound, the server stops before MaxKey, unless the collection is clustered. So
     // look up a document whose _id is MaxKey separately.
     if (ids.size() < limit
-        && !ids.contains(GREATEST)
-        && collection.find(new BsonDocument("_id", GREATEST)).projection(TargetClient.BY_ID).first()
+        && !ids.contains(MAX_KEY)
+        && collection.find(new BsonDocument("_id", MAX_KEY)).projection(TargetClient.BY_ID).first()
             != null) {
-      ids.add(GREATEST);
+      ids.add(MAX_KEY);
     }
     return ids;
   }

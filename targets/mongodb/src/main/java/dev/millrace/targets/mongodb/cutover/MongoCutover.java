@@ -52,7 +52,7 @@ public final class MongoCutover implements Cutover {
   private final CutoverRecord stages;
   private final MovedNames moved;
   private final OpenTransactions transactions;
-  private final Map<Namespace, Optional<Definition>> withDeletes = new HashMap<>();
+  private final Map<Namespace, Optional<Definition>> expiryDefinitions = new HashMap<>();
   private final Map<Namespace, TimeSeriesCopy.Count> counts = new HashMap<>();
   private final Instant begun = Instant.now();
 
@@ -193,7 +193,7 @@ public final class MongoCutover implements Cutover {
   @Override
   public boolean hasExpired(Namespace collection, RawValue id, long time) {
     Optional<Definition> definition =
-        withDeletes.computeIfAbsent(
+        expiryDefinitions.computeIfAbsent(
             collection, it -> source.listed(it).flatMap(source::withIndexesAndShardKey));
     return translatingErrors(() ->
         definition
@@ -321,7 +321,7 @@ public final class MongoCutover implements Cutover {
   private boolean exceedsCap(Definition original, Definition copy) {
     return original.isCapped()
         && catalog.exceeds(copy.name(), original)
-        && (!config.altered().isNone() || source.exceedsCap(original));
+        && (!config.altered().altersNothing() || source.exceedsCap(original));
   }
 
   @Override
@@ -460,7 +460,7 @@ public final class MongoCutover implements Cutover {
               review(moves, false).notes(),
               // Offer no reverse pipeline for masked or filtered data, which would overwrite the
               // originals.
-              config.altered().isNone() && !moves.isEmpty()
+              config.altered().altersNothing() && !moves.isEmpty()
                   ? Optional.of(wayBack(moves))
                   : Optional.empty());
       moved.store(pipeline, moves.stream().map(it -> movedRecord(it.source())).toList());

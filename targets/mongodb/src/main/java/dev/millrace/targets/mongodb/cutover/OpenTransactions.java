@@ -41,7 +41,7 @@ final class OpenTransactions {
     for (BsonDocument each : all) {
       String session = each.getDocument("lsid").getBinary("id").asUuid().toString();
       BsonDocument transaction = each.getDocument("transaction");
-      if (!isElsewhere(session, locks)) {
+      if (!isOutsidePipeline(session, locks)) {
         open.put(
             session + " " + transaction.getDocument("parameters").get("txnNumber"),
             "a transaction of client %s is open since %s, and may still commit. Wait until it ends, or abort it in the source: db.adminCommand({killSessions: [{id: UUID(\"%s\")}]})"
@@ -87,7 +87,7 @@ final class OpenTransactions {
   }
 
   /** Whether the locks prove that the session uses only collections outside the pipeline. */
-  private boolean isElsewhere(String session, BsonArray locks) {
+  private boolean isOutsidePipeline(String session, BsonArray locks) {
     boolean hasAny = false;
     for (BsonValue each : locks) {
       Matcher lock = COLLECTION_LOCK.matcher(text(each.asDocument(), "resourceId"));

@@ -37,7 +37,7 @@ final class StepEstimates {
    * How long it takes to confirm that a sharded source gets no writes: an idle shard advances its
    * oplog only this often.
    */
-  private static final Duration IDLE_SHARDS = Duration.ofSeconds(10);
+  private static final Duration IDLE_SHARD_INTERVAL = Duration.ofSeconds(10);
 
   private static final int CHECKS_OF_THE_SOURCE = 5;
 
@@ -69,7 +69,7 @@ final class StepEstimates {
       all.add(
           new Estimate(
               "waiting until all shards of the source report no write",
-              IDLE_SHARDS.multipliedBy(CHECKS_OF_THE_SOURCE)));
+              IDLE_SHARD_INTERVAL.multipliedBy(CHECKS_OF_THE_SOURCE)));
     }
     moves.forEach((original, translated) ->
         translated

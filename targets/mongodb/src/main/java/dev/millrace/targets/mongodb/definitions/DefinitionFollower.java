@@ -49,7 +49,7 @@ public final class DefinitionFollower implements AutoCloseable {
    * Recorded in {@link OwnDefinitions} for a collection that was empty when the pipeline first
    * wrote to it.
    */
-  static final String FILLED = "filled";
+  static final String STARTED_EMPTY = "filled";
 
   private final TargetClient target;
   private final SourceDefinitions source;
@@ -129,7 +129,7 @@ public final class DefinitionFollower implements AutoCloseable {
     try {
       while (!closed && !cutOver) {
         long begun = System.nanoTime();
-        passOrReport();
+        compareAllOrReport();
         long pause =
             Math.clamp(
                 (System.nanoTime() - begun) * PAUSE_FACTOR,
@@ -144,9 +144,9 @@ public final class DefinitionFollower implements AutoCloseable {
     }
   }
 
-  private void passOrReport() {
+  private void compareAllOrReport() {
     try {
-      target.translatingErrors("following definitions in", this::pass);
+      target.translatingErrors("following definitions in", this::compareAll);
       lastError = "";
     } catch (RuntimeException e) {
       cutOver =
@@ -160,7 +160,7 @@ public final class DefinitionFollower implements AutoCloseable {
     }
   }
 
-  private boolean pass() {
+  private boolean compareAll() {
     guard.run();
     Map<String, Map<Namespace, Definition>> inSource = new HashMap<>();
     Map<String, Map<Namespace, Definition>> inTarget = new HashMap<>();
@@ -291,7 +291,7 @@ public final class DefinitionFollower implements AutoCloseable {
   private List<String> alignInitialIndexes(
       Namespace name, Definition present, DefinitionPlan plan) {
     Set<String> marks = writer.own().marks(present);
-    boolean isNew = marks.contains(FILLED) && !marks.contains(indexedAs(name));
+    boolean isNew = marks.contains(STARTED_EMPTY) && !marks.contains(indexedAs(name));
     List<String> refusals =
         writer.apply(
             present,

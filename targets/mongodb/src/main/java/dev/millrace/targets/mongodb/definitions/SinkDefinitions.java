@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class SinkDefinitions implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SinkDefinitions.class);
-  private static final List<String> WITH_INDEXES = List.of(Definition.CLUSTERED, Definition.IMAGES);
+  private static final List<String> OPTIONS_COPIED_WITH_INDEXES =
+      List.of(Definition.CLUSTERED, Definition.IMAGES);
 
   private final TargetClient target;
   private final SourceDefinitions source;
@@ -53,7 +54,7 @@ public final class SinkDefinitions implements AutoCloseable {
   }
 
   /** Remembers the options from the create events of the next transaction, for {@link #options}. */
-  public void expect(Map<Namespace, BsonDocument> options) {
+  public void rememberCreateOptions(Map<Namespace, BsonDocument> options) {
     created = options;
   }
 
@@ -71,7 +72,7 @@ public final class SinkDefinitions implements AutoCloseable {
                     .map(Definition::options))
             .orElseGet(BsonDocument::new);
     return Definition.toCreate(
-        options, followsAllDefinitions ? Definition.INITIAL_OPTIONS : WITH_INDEXES);
+        options, followsAllDefinitions ? Definition.INITIAL_OPTIONS : OPTIONS_COPIED_WITH_INDEXES);
   }
 
   /** Gives a collection its indexes and shard key while it is empty, when that is fast. */
@@ -80,7 +81,7 @@ public final class SinkDefinitions implements AutoCloseable {
         .catalog()
         .read(targetName)
         .ifPresent(present -> {
-          writer.own().add(present, DefinitionFollower.FILLED);
+          writer.own().add(present, DefinitionFollower.STARTED_EMPTY);
           source
               .wantedCollection(name, writer.catalog())
               .ifPresent(wanted -> createInitialIndexes(name, wanted, present));

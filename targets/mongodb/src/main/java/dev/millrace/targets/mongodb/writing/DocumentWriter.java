@@ -99,7 +99,7 @@ final class DocumentWriter {
     CombinedWrite combined = new CombinedWrite(target);
     List<CollectionEdits> included = new ArrayList<>();
     for (CollectionEdits each : candidates) {
-      if (each.isOrdinary()
+      if (each.canBeCombined()
           && combined.add(each.source, collections.of(each.source), each.edits.values())) {
         included.add(each);
       }
@@ -159,7 +159,7 @@ final class DocumentWriter {
      * Whether a combined write may include this collection: nothing has failed, and no partial
      * update can belong to a document that has a dead letter.
      */
-    boolean isOrdinary() {
+    boolean canBeCombined() {
       return !separate.contains(source)
           && !deleteFirst
           && rejected.isEmpty()
@@ -186,7 +186,7 @@ final class DocumentWriter {
         deleteFirst |= e.isDuplicate();
         throw new RetryTransaction(e);
       } catch (MongoException | MillraceException e) {
-        if (!deleteFirst && isOfShardKey(e)) {
+        if (!deleteFirst && isShardKeyError(e)) {
           deleteFirst = true;
         } else {
           onCollectionError.accept(source, e);
@@ -212,7 +212,7 @@ final class DocumentWriter {
      * Whether a replace failed because it changes the shard key. A delete and an insert can do
      * that.
      */
-    private static boolean isOfShardKey(RuntimeException e) {
+    private static boolean isShardKeyError(RuntimeException e) {
       return e instanceof MillraceException known
           ? known.failure().code().equals("MR-MONGODB-SHARD-KEY")
           : e instanceof MongoException refused && SHARD_KEY_ERRORS.contains(refused.getCode());

@@ -18,7 +18,7 @@ import org.bson.RawBsonDocument;
  * same document.
  */
 final class Updates {
-  private static final BsonString NOTHING = new BsonString("");
+  private static final BsonString UNSET_OPERAND = new BsonString("");
 
   private Updates() {}
 
@@ -46,7 +46,7 @@ final class Updates {
     BsonDocument unset = new BsonDocument();
     description
         .getArray("removedFields", new BsonArray())
-        .forEach(name -> unset.append(name.asString().getValue(), NOTHING));
+        .forEach(name -> unset.append(name.asString().getValue(), UNSET_OPERAND));
     if (!unset.isEmpty()) {
       updates.add(raw("$unset", unset));
     }
