@@ -35,7 +35,7 @@ final class HandlerThread implements AutoCloseable {
   /** The last exception of the program's code; null if a call has succeeded since. */
   private volatile @Nullable Throwable lastError;
 
-  private volatile @Nullable Thread busy;
+  private volatile @Nullable Thread threadInHandler;
   private volatile boolean closing;
 
   private record Batch(List<ChangeEvent> events, Checkpoint through) implements ChangeBatch {
@@ -74,7 +74,7 @@ final class HandlerThread implements AutoCloseable {
 
   /** Whether the calling thread is running the program's handler. */
   boolean isCurrent() {
-    return Thread.currentThread().equals(busy);
+    return Thread.currentThread().equals(threadInHandler);
   }
 
   @Nullable Throwable lastError() {
@@ -138,7 +138,7 @@ final class HandlerThread implements AutoCloseable {
   }
 
   private <T extends @Nullable Object> T call(Callable<T> code) {
-    busy = Thread.currentThread();
+    threadInHandler = Thread.currentThread();
     try {
       T result = code.call();
       lastError = null;
@@ -161,7 +161,7 @@ final class HandlerThread implements AutoCloseable {
       lastError = e;
       throw Failure.fatal("MR-HANDLER-STOPPED", "the handler of the changes failed: " + e, e);
     } finally {
-      busy = null;
+      threadInHandler = null;
     }
   }
 

@@ -49,7 +49,7 @@ final class RawChangeEvent implements ChangeEvent {
     this.document = document == null ? null : within(copy, document, event.raw());
     this.event = copy;
     if (document != null) {
-      check(namespace, document);
+      requireValidBson(namespace, document);
     }
   }
 
@@ -67,7 +67,7 @@ final class RawChangeEvent implements ChangeEvent {
     this.document = document == null ? null : copyOf(document);
     this.event = null;
     if (document != null) {
-      check(namespace, document);
+      requireValidBson(namespace, document);
     }
   }
 
@@ -100,8 +100,10 @@ final class RawChangeEvent implements ChangeEvent {
               it.copiedAt(),
               it.id(),
               it.document());
-      case Change.Reset it -> mark(Operation.SNAPSHOT_START, it.namespace(), it.generation());
-      case Change.Swept it -> mark(Operation.SNAPSHOT_END, it.namespace(), it.generation());
+      case Change.Reset it ->
+          snapshotMarker(Operation.SNAPSHOT_START, it.namespace(), it.generation());
+      case Change.Swept it ->
+          snapshotMarker(Operation.SNAPSHOT_END, it.namespace(), it.generation());
       case Change.Created it -> null;
       case Change.Committed it -> null;
       case Change.Patch it ->
@@ -118,12 +120,12 @@ final class RawChangeEvent implements ChangeEvent {
     };
   }
 
-  private static RawChangeEvent mark(
+  private static RawChangeEvent snapshotMarker(
       Operation operation, Namespace namespace, Generation generation) {
     return new RawChangeEvent(operation, namespace, generation.since(), null, null);
   }
 
-  private static void check(Namespace namespace, RawValue document) {
+  private static void requireValidBson(Namespace namespace, RawValue document) {
     try {
       // No field has this name, so the search validates all top-level fields.
       BsonBytes.findField(document.bytes(), document.offset(), NO_NAME);
@@ -195,15 +197,15 @@ final class RawChangeEvent implements ChangeEvent {
 
   @Override
   public @Nullable BsonDocument documentBefore() {
-    return part("fullDocumentBeforeChange");
+    return eventField("fullDocumentBeforeChange");
   }
 
   @Override
   public @Nullable BsonDocument updateDescription() {
-    return part("updateDescription");
+    return eventField("updateDescription");
   }
 
-  private @Nullable BsonDocument part(String field) {
+  private @Nullable BsonDocument eventField(String field) {
     if (event == null) {
       return null;
     }

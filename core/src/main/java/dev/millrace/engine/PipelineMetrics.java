@@ -48,7 +48,7 @@ public final class PipelineMetrics {
 
   /** The number of batches that ended inside a transaction, because it was too large. */
   public long inParts() {
-    return recorder.inParts.sum();
+    return recorder.transactionSplits.sum();
   }
 
   /** The number of times that the pipeline was started again. */

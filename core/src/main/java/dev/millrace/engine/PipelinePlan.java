@@ -123,7 +123,7 @@ public record PipelinePlan(
   }
 
   /** Returns a copy in which a watchdog times the calls of the sink and the checkpoint store. */
-  PipelinePlan through(TargetWatchdog.Connections watched) {
+  PipelinePlan watchedBy(TargetWatchdog.Connections watched) {
     return with(() -> watched.sink(sink), () -> watched.store(store), memory);
   }
 

@@ -37,7 +37,7 @@ public final class Relief implements AutoCloseable {
         () -> {
           List<PipelineState> states = pipelines.stream().map(Supervisor::state).toList();
           if (relief.isDue(states, System.nanoTime())) {
-            leave(leadership);
+            handOverLeadership(leadership);
           }
         },
         1,
@@ -46,7 +46,7 @@ public final class Relief implements AutoCloseable {
     return relief;
   }
 
-  private static void leave(Leadership leadership) {
+  private static void handOverLeadership(Leadership leadership) {
     LOG.warn(
         "MR-CLUSTER-RELIEF: this leader could not get any pipeline running, so it hands leadership to another instance");
     try {
@@ -65,9 +65,9 @@ public final class Relief implements AutoCloseable {
    * @param now as {@link System#nanoTime}
    */
   boolean isDue(List<PipelineState> states, long now) {
-    boolean runs = isAny(PipelineState.Running.class, states);
-    boolean starts = isAny(PipelineState.Starting.class, states);
-    boolean fails = isAny(PipelineState.Retrying.class, states);
+    boolean runs = isAnyInState(PipelineState.Running.class, states);
+    boolean starts = isAnyInState(PipelineState.Starting.class, states);
+    boolean fails = isAnyInState(PipelineState.Retrying.class, states);
     waitNanos = runs ? FIRST_WAIT_NANOS : waitNanos;
     if (runs || !(starts || fails)) {
       sinceNanos = null;
@@ -83,7 +83,8 @@ public final class Relief implements AutoCloseable {
     return true;
   }
 
-  private static boolean isAny(Class<? extends PipelineState> kind, List<PipelineState> states) {
+  private static boolean isAnyInState(
+      Class<? extends PipelineState> kind, List<PipelineState> states) {
     return states.stream().anyMatch(kind::isInstance);
   }
 

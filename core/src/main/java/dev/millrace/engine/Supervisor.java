@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 public final class Supervisor implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
-  private static final Duration LEAVES_AFTER = Duration.ofSeconds(5);
+  private static final Duration PAUSE_BEFORE_HANDOVER = Duration.ofSeconds(5);
 
   private volatile PipelinePlan plan;
   private final Leadership leadership;
@@ -54,10 +54,10 @@ public final class Supervisor implements AutoCloseable {
   private volatile @Nullable Pipeline running;
 
   /** The snapshot progress of the last run; cleared if another instance may continue. */
-  private volatile CopyView copied = CopyView.NONE;
+  private volatile CopyView lastCopyView = CopyView.NONE;
 
   private volatile boolean stopping;
-  private volatile Predicate<Failure> mayPass = failure -> false;
+  private volatile Predicate<Failure> retriesDeniedAccess = failure -> false;
 
   /** Whether {@link #reconnect} was called since the last attempt began. */
   private volatile boolean reconnecting;
@@ -167,7 +167,7 @@ public final class Supervisor implements AutoCloseable {
   /** The progress of the snapshots, or that of this leader's last run. */
   public CopyView copy() {
     Pipeline pipeline = running;
-    return pipeline == null ? copied : pipeline.copy();
+    return pipeline == null ? lastCopyView : pipeline.copy();
   }
 
   /**
@@ -178,7 +178,7 @@ public final class Supervisor implements AutoCloseable {
   public CompletableFuture<Void> request(CopyRequest request) {
     Pipeline pipeline = running;
     return pipeline == null
-        ? CompletableFuture.failedFuture(OperatorRequests.ended())
+        ? CompletableFuture.failedFuture(OperatorRequests.notRunningError())
         : pipeline.request(request);
   }
 
@@ -192,7 +192,7 @@ public final class Supervisor implements AutoCloseable {
   public CompletableFuture<Void> catchUp() {
     Pipeline pipeline = running;
     return pipeline == null
-        ? CompletableFuture.failedFuture(OperatorRequests.ended())
+        ? CompletableFuture.failedFuture(OperatorRequests.notRunningError())
         : pipeline.catchUp();
   }
 
@@ -227,7 +227,7 @@ public final class Supervisor implements AutoCloseable {
    */
   @Internal
   public void retryIf(Predicate<Failure> test) {
-    mayPass = test;
+    retriesDeniedAccess = test;
   }
 
   private PipelinePlan planForAttempt() {
@@ -298,7 +298,7 @@ public final class Supervisor implements AutoCloseable {
         if (stopped.failure() instanceof Failure.Outdated) {
           // Without a pause, leadership would rotate rapidly if all instances are too old to read
           // the stored state.
-          pause(LEAVES_AFTER, lead);
+          pause(PAUSE_BEFORE_HANDOVER, lead);
           lead.leave();
         }
         awaitLoss(lead);
@@ -319,7 +319,7 @@ public final class Supervisor implements AutoCloseable {
     Thread.ofPlatform()
         .daemon()
         .name("millrace-" + now.name() + "-rehearse")
-        .start(() -> Rehearsal.of(now, () -> state instanceof PipelineState.Waiting));
+        .start(() -> Rehearsal.run(now, () -> state instanceof PipelineState.Waiting));
   }
 
   /** Starts and restarts the pipeline during one leadership; returns the state after it. */
@@ -332,7 +332,7 @@ public final class Supervisor implements AutoCloseable {
     String lastError = "";
     for (int attempt = 1; lead.held() && !stopping; attempt++) {
       TargetWatchdog.Connections connections = watchdog.nextStart();
-      PipelinePlan now = planForAttempt().through(connections);
+      PipelinePlan now = planForAttempt().watchedBy(connections);
       become(new PipelineState.Starting(attempt, lastError));
       MillraceException failure;
       Pipeline pipeline = null;
@@ -369,10 +369,10 @@ public final class Supervisor implements AutoCloseable {
       LOG.debug("pipeline {}: attempt {} failed", now.name(), attempt, failure);
       lastError = String.valueOf(failure.getMessage());
       Reached progress = pipeline == null ? null : pipeline.reached();
-      if (leadershipTerm.resumes()) {
+      if (leadershipTerm.hasRunBefore()) {
         policy.ranBefore();
       }
-      boolean passes = mayPass.test(failure.failure()) || reconnecting;
+      boolean passes = retriesDeniedAccess.test(failure.failure()) || reconnecting;
       switch (policy.next(failure.failure(), now.copy(), progress, passes)) {
         case RestartPolicy.Next.Stop stop -> {
           return lead.held()
@@ -433,7 +433,7 @@ public final class Supervisor implements AutoCloseable {
           pipeline.close();
         }
       } finally {
-        copied = stopping ? CopyView.NONE : pipeline.copy();
+        lastCopyView = stopping ? CopyView.NONE : pipeline.copy();
         running = null;
       }
     }
@@ -472,7 +472,7 @@ public final class Supervisor implements AutoCloseable {
     state = next;
     metrics.recorder.became(next);
     switch (next) {
-      case PipelineState.Waiting waiting -> copied = CopyView.NONE;
+      case PipelineState.Waiting waiting -> lastCopyView = CopyView.NONE;
       case PipelineState.Starting starting -> {}
       default -> begun.complete(next);
     }

@@ -27,7 +27,7 @@ public final class SingerColumns {
   static final int MAX_COLUMNS = 1_500;
 
   private static final String KEY = "_id";
-  private static final int SEARCHED = 16;
+  private static final int MAX_LINEAR_SEARCH = 16;
 
   private final List<Column> columns = new ArrayList<>();
   private final Map<String, Column> byField = new HashMap<>();
@@ -35,7 +35,7 @@ public final class SingerColumns {
   private final Set<String> retyped = new LinkedHashSet<>();
   private boolean hasLegacyColumns;
   private boolean grew;
-  private int next;
+  private int searchStart;
 
   /**
    * Creates an empty set of columns.
@@ -158,7 +158,7 @@ public final class SingerColumns {
   /** Adds a column that the target does not have yet. Later values may widen its type. */
   public void declare(String field, Type type) {
     if (!byField.containsKey(field)) {
-      add(new Column(field, names.of(field), field.equals(KEY) ? first(field, type) : type));
+      add(new Column(field, names.of(field), field.equals(KEY) ? initialType(field, type) : type));
     }
   }
 
@@ -225,13 +225,13 @@ public final class SingerColumns {
   /** Searches from the previous match on, because documents usually have the same field order. */
   private @Nullable Column find(byte[] bson, int from, int to) {
     int size = columns.size();
-    for (int i = 0, at = next; i < Math.min(size, SEARCHED); i++, at++) {
+    for (int i = 0, at = searchStart; i < Math.min(size, MAX_LINEAR_SEARCH); i++, at++) {
       if (at >= size) {
         at = 0;
       }
       byte[] name = columns.get(at).fieldName;
       if (Arrays.equals(bson, from, to, name, 0, name.length)) {
-        next = at + 1;
+        searchStart = at + 1;
         return columns.get(at);
       }
     }
@@ -247,7 +247,7 @@ public final class SingerColumns {
       names.keep(field);
     }
     String name = hasLegacyColumns ? field : names.of(field);
-    return add(new Column(field, name, first(field, needed)));
+    return add(new Column(field, name, initialType(field, needed)));
   }
 
   private Column add(Column column) {
@@ -256,7 +256,7 @@ public final class SingerColumns {
     return column;
   }
 
-  private Type first(String field, Type needed) {
+  private Type initialType(String field, Type needed) {
     if (field.equals(KEY)) {
       return needed == Type.INTEGER && !hasLegacyColumns ? needed : Type.TEXT;
     }

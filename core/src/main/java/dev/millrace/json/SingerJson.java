@@ -59,7 +59,7 @@ public final class SingerJson {
       byte type = bson[at];
       int name = at + 1;
       int value = BsonBytes.cstringEnd(bson, name, last) + 1;
-      if (isExtreme(type) && !isNamed(ID, bson, name)) {
+      if (isMinOrMaxKey(type) && !isNamed(ID, bson, name)) {
         at = value;
         continue;
       }
@@ -107,7 +107,7 @@ public final class SingerJson {
     };
   }
 
-  private static boolean isExtreme(byte type) {
+  private static boolean isMinOrMaxKey(byte type) {
     return type == BsonBytes.MIN_KEY || type == BsonBytes.MAX_KEY;
   }
 
@@ -151,7 +151,7 @@ public final class SingerJson {
     while (at < last) {
       byte type = bson[at++];
       // MinKey and MaxKey are left out, except as the _id, which every record needs.
-      if (isExtreme(type) && !(depth == 1 && isNamed(ID, bson, at))) {
+      if (isMinOrMaxKey(type) && !(depth == 1 && isNamed(ID, bson, at))) {
         at = BsonBytes.cstringEnd(bson, at, last) + 1;
         continue;
       }
@@ -163,7 +163,7 @@ public final class SingerJson {
       int name = at;
       at = out.name(bson, at, last);
       SingerSchema.AnyOf place =
-          properties != null && isDescribed(type, bson, at)
+          properties != null && needsSchemaEntry(type, bson, at)
               ? properties.of(bson, name, at - 1)
               : null;
       at = value(type, bson, at, last, place, out, depth);
@@ -179,7 +179,7 @@ public final class SingerJson {
         && Arrays.equals(bson, name, end, wanted, 0, wanted.length);
   }
 
-  private static boolean isDescribed(byte type, byte[] bson, int value) {
+  private static boolean needsSchemaEntry(byte type, byte[] bson, int value) {
     return switch (type) {
       case BsonBytes.DOCUMENT -> !isReference(bson, value);
       case BsonBytes.DOUBLE,

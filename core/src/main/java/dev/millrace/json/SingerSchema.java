@@ -27,7 +27,7 @@ public final class SingerSchema {
   /** Limits the schema, because it is sent again in full each time it grows. */
   static final int MAX_PROPERTIES = 2_000;
 
-  private static final int SEARCHED = 16;
+  private static final int MAX_LINEAR_SEARCH = 16;
 
   private final Properties root = new Properties(null);
   private final @Nullable SingerColumns columns;
@@ -102,7 +102,7 @@ public final class SingerSchema {
     private final List<byte[]> names = new ArrayList<>();
     private final List<AnyOf> values = new ArrayList<>();
     private final Map<String, AnyOf> byName = new HashMap<>();
-    private int next;
+    private int searchStart;
 
     private Properties(@Nullable AnyOf owner) {
       this.owner = owner;
@@ -113,13 +113,13 @@ public final class SingerSchema {
      */
     @Nullable AnyOf of(byte[] bson, int from, int to) {
       int size = names.size();
-      for (int i = 0, at = next; i < Math.min(size, SEARCHED); i++, at++) {
+      for (int i = 0, at = searchStart; i < Math.min(size, MAX_LINEAR_SEARCH); i++, at++) {
         if (at >= size) {
           at = 0;
         }
         byte[] name = names.get(at);
         if (Arrays.equals(bson, from, to, name, 0, name.length)) {
-          next = at + 1;
+          searchStart = at + 1;
           return values.get(at);
         }
       }

@@ -31,7 +31,7 @@ public final class SubjectToken {
     if (text.isEmpty()) {
       return EMPTY;
     }
-    if (text.charAt(0) != '$' && passes(text)) {
+    if (text.charAt(0) != '$' && needsNoEncoding(text)) {
       return text;
     }
     ByteBuffer utf8;
@@ -44,7 +44,7 @@ public final class SubjectToken {
     StringBuilder token = new StringBuilder(text.length() + 16);
     while (utf8.hasRemaining()) {
       byte b = utf8.get();
-      if (passes((char) (b & 0xff)) && !(b == '$' && token.isEmpty())) {
+      if (needsNoEncoding((char) (b & 0xff)) && !(b == '$' && token.isEmpty())) {
         token.append((char) b);
       } else {
         token.append('%').append(hexDigit(b >> 4)).append(hexDigit(b));
@@ -53,16 +53,16 @@ public final class SubjectToken {
     return token.toString();
   }
 
-  private static boolean passes(String text) {
+  private static boolean needsNoEncoding(String text) {
     for (int i = 0; i < text.length(); i++) {
-      if (!passes(text.charAt(i))) {
+      if (!needsNoEncoding(text.charAt(i))) {
         return false;
       }
     }
     return true;
   }
 
-  private static boolean passes(char c) {
+  private static boolean needsNoEncoding(char c) {
     return c > ' ' && c < 0x7f && c != '.' && c != '*' && c != '>' && c != '%';
   }
 

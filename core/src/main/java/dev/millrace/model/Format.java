@@ -10,13 +10,13 @@ import org.bson.BsonInt32;
 public final class Format {
   public static final int FIRST = 1;
 
-  private static final BsonInt32 UNNAMED = new BsonInt32(FIRST);
+  private static final BsonInt32 DEFAULT_VERSION = new BsonInt32(FIRST);
 
   private Format() {}
 
   /** Returns the version in the document's field {@code format}. */
   public static int of(BsonDocument stored) {
-    return stored.getNumber("format", UNNAMED).intValue();
+    return stored.getNumber("format", DEFAULT_VERSION).intValue();
   }
 
   /**

@@ -23,7 +23,7 @@ public final class CellReader {
    * The size of the cache of fields, whose names repeat in most documents. It must be a power of
    * two.
    */
-  private static final int NODES = 1 << 12;
+  private static final int CACHED_FIELDS = 1 << 12;
 
   /** PostgreSQL's {@code timestamptz} ranges from 4713 BC to the year 294276. */
   private static final long FIRST_MILLIS = Instant.parse("-4713-11-24T00:00:00Z").toEpochMilli();
@@ -46,7 +46,7 @@ public final class CellReader {
   /** Collections with equal rules share a root, and so the cached fields below it. */
   private final Map<FieldRules, FieldNode> roots = new HashMap<>();
 
-  private final FieldNode[] nodes = new FieldNode[NODES];
+  private final FieldNode[] nodes = new FieldNode[CACHED_FIELDS];
   private final JsonBuffer buffer = new JsonBuffer();
 
   public CellReader(ColumnRules rules) {
@@ -202,7 +202,7 @@ public final class CellReader {
     for (int i = from; i < end; i++) {
       hash = 31 * hash + bson[i];
     }
-    int slot = (hash ^ hash >>> 15) & NODES - 1;
+    int slot = (hash ^ hash >>> 15) & CACHED_FIELDS - 1;
     FieldNode cached = nodes[slot];
     if (cached == null || !cached.is(parent, bson, from, end)) {
       String name = new String(bson, from, end - from, StandardCharsets.UTF_8);

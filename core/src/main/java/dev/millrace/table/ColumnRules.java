@@ -145,13 +145,14 @@ public record ColumnRules(
     Map<String, FieldRules> named = new HashMap<>();
     for (String name : section.keys()) {
       Settings one = section.section(name);
-      named.put(name, one(one, usual, offersRelatedTables));
+      named.put(name, readCollectionRules(one, usual, offersRelatedTables));
       one.finish();
     }
     return named;
   }
 
-  private static FieldRules one(Settings section, FieldRules usual, boolean offersRelatedTables) {
+  private static FieldRules readCollectionRules(
+      Settings section, FieldRules usual, boolean offersRelatedTables) {
     return new FieldRules(
         section.find(FLATTEN).orElse(usual.flatten()),
         section.find(SNAKE_CASE).orElse(usual.snakeCase()),

@@ -55,12 +55,12 @@ public record DataMark(String place, long written) {
    */
   public static Optional<Checkpoint> holding(
       Optional<Checkpoint> own, Optional<Checkpoint> stored, String sink) {
-    Optional<Checkpoint> known = known(own, stored, sink);
+    Optional<Checkpoint> known = storedUnlessAhead(own, stored, sink);
     boolean ownHolds = own.isPresent() && (known.isEmpty() || own.get().supersedes(known.get()));
     return ownHolds ? own : known;
   }
 
-  private static Optional<Checkpoint> known(
+  private static Optional<Checkpoint> storedUnlessAhead(
       Optional<Checkpoint> own, Optional<Checkpoint> stored, String sink) {
     if (stored.map(Checkpoint::mark).orElse("").isEmpty()) {
       return stored;

@@ -14,17 +14,18 @@ public record TableName(String template) {
   /** Names each table after its collection. */
   public static final TableName OF_COLLECTION = new TableName("{collection}");
 
-  private static final Pattern PLACE = Pattern.compile("\\{([^{}]*)}");
+  private static final Pattern PLACEHOLDER = Pattern.compile("\\{([^{}]*)}");
 
   /** Parses a template; empty if it is blank, or has an unknown placeholder or a stray brace. */
   public static Optional<TableName> parse(String text) {
     boolean known =
-        PLACE
+        PLACEHOLDER
             .matcher(text)
             .results()
             .map(match -> match.group(1))
             .allMatch(place -> place.equals("database") || place.equals("collection"));
-    boolean plain = PLACE.matcher(text).replaceAll("").chars().noneMatch(c -> c == '{' || c == '}');
+    boolean plain =
+        PLACEHOLDER.matcher(text).replaceAll("").chars().noneMatch(c -> c == '{' || c == '}');
     return known && plain && !text.isBlank() ? Optional.of(new TableName(text)) : Optional.empty();
   }
 
@@ -35,12 +36,12 @@ public record TableName(String template) {
 
   /** Whether the template has no placeholder. */
   public boolean isConstant() {
-    return !PLACE.matcher(template).find();
+    return !PLACEHOLDER.matcher(template).find();
   }
 
   /** Returns the table name for this collection. */
   public String of(Namespace namespace) {
-    return PLACE
+    return PLACEHOLDER
         .matcher(template)
         .replaceAll(match ->
             Matcher.quoteReplacement(

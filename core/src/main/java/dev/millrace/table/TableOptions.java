@@ -51,7 +51,7 @@ public record TableOptions(
       Setting.value(
               "on_drop",
               "`apply` deletes the rows of a dropped collection; `keep` keeps table and rows.",
-              TableOptions::keep,
+              TableOptions::parseOnDrop,
               "apply (dropping a collection also removes it from the target) or keep (its rows remain)")
           .orElse(false, "apply");
 
@@ -124,7 +124,7 @@ public record TableOptions(
         .toList();
   }
 
-  private static Optional<Boolean> keep(String text) {
+  private static Optional<Boolean> parseOnDrop(String text) {
     return switch (Words.plain(text)) {
       case "apply" -> Optional.of(false);
       case "keep" -> Optional.of(true);

@@ -118,20 +118,21 @@ public final class TableParcel extends CountingParcel {
               "MR-SINK-PATCH",
               "a change in %s contains only the changed fields, but the target needs the whole document: set `full_document: lookup`"
                   .formatted(patch.namespace()));
-      case Change.Created created -> then(new TableStep.Create(created.namespace()));
+      case Change.Created created -> addStep(new TableStep.Create(created.namespace()));
       case Change.Dropped dropped ->
-          then(new TableStep.Drop(dropped.namespace(), version(dropped.event())));
+          addStep(new TableStep.Drop(dropped.namespace(), version(dropped.event())));
       case Change.Renamed renamed ->
-          then(new TableStep.Rename(renamed.namespace(), renamed.to(), version(renamed.event())));
+          addStep(
+              new TableStep.Rename(renamed.namespace(), renamed.to(), version(renamed.event())));
       case Change.DatabaseDropped dropped ->
-          then(
+          addStep(
               new TableStep.DropDatabase(dropped.namespace().database(), version(dropped.event())));
       case Change.Reset reset ->
-          then(
+          addStep(
               new TableStep.Reset(
                   reset.namespace(), copyVersion(reset.generation().since()), reset.keepsRows()));
       case Change.Swept swept ->
-          then(
+          addStep(
               new TableStep.Sweep(
                   swept.namespace(), copyVersion(swept.generation().since()), swept.keepsRows()));
       case Change.Committed committed -> {
@@ -187,7 +188,7 @@ public final class TableParcel extends CountingParcel {
     return open;
   }
 
-  private long then(TableStep step) {
+  private long addStep(TableStep step) {
     steps.add(step);
     rows = null;
     return TableStep.ROW_BYTES;

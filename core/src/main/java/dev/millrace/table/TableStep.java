@@ -47,7 +47,7 @@ public sealed interface TableStep {
       renewed.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
       Map<String, Row> rows = byNamespace.computeIfAbsent(namespace, any -> new LinkedHashMap<>());
       Row existing = rows.get(key);
-      Row next = softDeletes && existing != null ? marked(existing, row) : row;
+      Row next = softDeletes && existing != null ? withSoftDelete(existing, row) : row;
       rows.put(key, next);
       if (existing != null) {
         changedAgain(namespace, key);
@@ -73,7 +73,7 @@ public sealed interface TableStep {
       if (existing.version().compareTo(row.version()) > 0) {
         return 0;
       }
-      Row next = softDeletes ? marked(existing, row) : row;
+      Row next = softDeletes ? withSoftDelete(existing, row) : row;
       rows.put(key, next);
       return bytes(next) - bytes(existing);
     }
@@ -96,7 +96,7 @@ public sealed interface TableStep {
       return rows != null && rows.containsKey(key);
     }
 
-    private static Row marked(Row existing, Row next) {
+    private static Row withSoftDelete(Row existing, Row next) {
       if (!(next instanceof Row.Gone)) {
         return next;
       }

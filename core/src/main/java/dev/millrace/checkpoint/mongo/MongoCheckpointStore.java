@@ -219,11 +219,11 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
           // Change the write id, so that delayed saves of an earlier connection no longer match.
           BsonDocument found =
               collection.findOneAndUpdate(
-                  mine(term),
+                  filterOfTerm(term),
                   new BsonDocument("$set", new BsonDocument("write", new BsonObjectId())),
                   new FindOneAndUpdateOptions().returnDocument(ReturnDocument.AFTER));
           if (found == null) {
-            throw newestHead() == null ? deleted() : lost(term);
+            throw newestHead() == null ? deletedError() : takenOverError(term);
           }
           Optional<Checkpoint> checkpoint = checkpointIn(found);
           knownState = KnownState.in(found, checkpoint);
@@ -261,7 +261,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     // Write without reading first only if the store is in the source. In a target, a failover can
     // undo the sink's batches and bring back the write id that this store knows, so the stored
     // checkpoint must be read and checked.
-    if (inSource && mine != null && isReplaced(session, mine, checkpoint)) {
+    if (inSource && mine != null && tryReplace(session, mine, checkpoint)) {
       return true;
     }
     BsonDocument found = newestHead();
@@ -273,7 +273,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
       return restoreDeleted(session, checkpoint, mine.after(checkpoint));
     }
     if (found == null || !termIn(found).equals(term)) {
-      throw lost(term);
+      throw takenOverError(term);
     }
     KnownState now =
         KnownState.in(
@@ -283,10 +283,10 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     knownState = now;
     return head.filter(it -> !Continuity.mayReplace(CheckpointDelta.headOf(checkpoint), it))
             .isPresent()
-        || isReplaced(session, now, checkpoint);
+        || tryReplace(session, now, checkpoint);
   }
 
-  private boolean isReplaced(ClientSession session, KnownState before, Checkpoint checkpoint) {
+  private boolean tryReplace(ClientSession session, KnownState before, Checkpoint checkpoint) {
     KnownState after = before.after(checkpoint);
     BsonDocument set =
         new BsonDocument("checkpoint", CheckpointUpdate.expression(before.base(), checkpoint))
@@ -295,7 +295,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     UpdateResult result =
         collection.updateOne(
             session,
-            mine(before.term()).append("write", before.write()),
+            filterOfTerm(before.term()).append("write", before.write()),
             List.of(new BsonDocument("$set", set)));
     if (result.getMatchedCount() == 0) {
       return false;
@@ -375,8 +375,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     translatingErrors(
         "saving the progress of the audit",
         () -> {
-          if (collection.countDocuments(mine(term)) == 0) {
-            throw lost(term);
+          if (collection.countDocuments(filterOfTerm(term)) == 0) {
+            throw takenOverError(term);
           }
           audit.save(term, audited, text);
           return true;
@@ -410,7 +410,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
         "storing that the pipeline stopped",
         () ->
             collection.updateOne(
-                mine(term),
+                filterOfTerm(term),
                 new BsonDocument("$unset", new BsonDocument("owner", new BsonString("")))));
   }
 
@@ -420,17 +420,17 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     client.close();
   }
 
-  private BsonDocument mine(Term term) {
+  private BsonDocument filterOfTerm(Term term) {
     return new BsonDocument("_id", id).append("term", new BsonInt64(term.number()));
   }
 
-  private MillraceException lost(Term term) {
+  private MillraceException takenOverError(Term term) {
     return Failure.fenced(
         "another instance has taken over pipeline %s, so this instance (term %s) stops writing"
             .formatted(id.getValue(), term));
   }
 
-  private MillraceException deleted() {
+  private MillraceException deletedError() {
     return Failure.fenced(
         "collection %s no longer contains the resume position of pipeline %s. Restore it, or run `millrace restart` to start without it"
             .formatted(collection.getNamespace(), id.getValue()));

@@ -51,7 +51,7 @@ public final class MemoryBudget {
   /** The bytes for all flexible buffers. */
   private double available;
 
-  private double guaranteed = 1;
+  private double guaranteedFraction = 1;
 
   /**
    * @param nanoClock as {@link System#nanoTime}
@@ -127,9 +127,10 @@ public final class MemoryBudget {
       available -= share.demand.fixedBytes();
       flexible += share.demand.flexibleBytes();
     }
-    guaranteed = available >= flexible ? 1 : Math.max(MIN_FRACTION, available / flexible / 2);
+    guaranteedFraction =
+        available >= flexible ? 1 : Math.max(MIN_FRACTION, available / flexible / 2);
     for (MemoryShare share : shares) {
-      share.fraction = guaranteed;
+      share.fraction = guaranteedFraction;
     }
   }
 
@@ -140,7 +141,8 @@ public final class MemoryBudget {
    */
   synchronized void adapt(MemoryShare share, boolean isBusy, double filled) {
     share.isBusy = isBusy;
-    share.fraction = isBusy && guaranteed < 1 ? borrowable(share) : guaranteed;
+    share.fraction =
+        isBusy && guaranteedFraction < 1 ? fractionWithBorrowing(share) : guaranteedFraction;
     // After a share was lowered, others can borrow the difference only as its buffers empty.
     share.occupied = Math.max(isBusy ? share.fraction : 0, Math.min(share.occupied, filled));
   }
@@ -149,7 +151,7 @@ public final class MemoryBudget {
    * The memory that one busy pipeline may borrow: an equal part, or less if the others still occupy
    * it.
    */
-  private double borrowable(MemoryShare borrower) {
+  private double fractionWithBorrowing(MemoryShare borrower) {
     double forBusy = available;
     double busyDemand = 0;
     double free = available;
@@ -158,13 +160,13 @@ public final class MemoryBudget {
       if (each.isBusy) {
         busyDemand += demand;
       } else {
-        forBusy -= guaranteed * demand;
+        forBusy -= guaranteedFraction * demand;
       }
       if (!each.equals(borrower)) {
-        free -= Math.max(guaranteed, each.occupied) * demand;
+        free -= Math.max(guaranteedFraction, each.occupied) * demand;
       }
     }
     double fraction = Math.min(forBusy / busyDemand, free / borrower.demand.flexibleBytes());
-    return Math.clamp(fraction, guaranteed, 1);
+    return Math.clamp(fraction, guaranteedFraction, 1);
   }
 }

@@ -62,7 +62,7 @@ public final class MemoryShare implements AutoCloseable {
    * snapshot rows may occupy half of the share. If memory is short, any excess is reported to
    * {@code Overdrafts}, which may pause other pipelines.
    */
-  public void holds(long eventBytes, long rowBytes) {
+  public void reportUsage(long eventBytes, long rowBytes) {
     budget.adapt(
         this,
         eventBytes + rowBytes >= BUSY_FROM_BYTES,
@@ -90,7 +90,7 @@ public final class MemoryShare implements AutoCloseable {
   /** Returns all that was borrowed, because a run of the pipeline has ended. */
   public void release() {
     endTurn();
-    holds(0, 0);
+    reportUsage(0, 0);
   }
 
   /** Leaves the budget, because the pipeline was removed. */

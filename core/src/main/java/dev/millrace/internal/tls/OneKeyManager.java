@@ -46,19 +46,20 @@ final class OneKeyManager extends X509ExtendedKeyManager {
     return Optional.empty();
   }
 
-  private static Optional<PrivateKey> keyOf(PublicKey open, byte[] pkcs8) {
+  private static Optional<PrivateKey> keyOf(PublicKey publicKey, byte[] pkcs8) {
     try {
       PrivateKey key =
-          KeyFactory.getInstance(open.getAlgorithm())
+          KeyFactory.getInstance(publicKey.getAlgorithm())
               .generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
-      return arePair(open, key) ? Optional.of(key) : Optional.empty();
+      return arePair(publicKey, key) ? Optional.of(key) : Optional.empty();
     } catch (GeneralSecurityException ofAnotherAlgorithm) {
       return Optional.empty();
     }
   }
 
-  private static boolean arePair(PublicKey open, PrivateKey key) throws GeneralSecurityException {
-    if (open instanceof RSAKey one && key instanceof RSAKey other) {
+  private static boolean arePair(PublicKey publicKey, PrivateKey key)
+      throws GeneralSecurityException {
+    if (publicKey instanceof RSAKey one && key instanceof RSAKey other) {
       return one.getModulus().equals(other.getModulus());
     }
     Signature signature =
@@ -71,7 +72,7 @@ final class OneKeyManager extends X509ExtendedKeyManager {
     signature.initSign(key);
     signature.update((byte) 0);
     byte[] signed = signature.sign();
-    signature.initVerify(open);
+    signature.initVerify(publicKey);
     signature.update((byte) 0);
     return signature.verify(signed);
   }

@@ -19,7 +19,7 @@ final class Renewal {
   private final Optional<Identity> identity;
   private TlsFiles files;
   private SSLContext context;
-  private @Nullable String reported;
+  private @Nullable String lastLoggedProblem;
 
   Renewal(Trust trust, Optional<Identity> identity) throws TlsFileException {
     this.trust = trust;
@@ -39,11 +39,11 @@ final class Renewal {
         files = present;
         LOG.debug("Read renewed TLS files");
       }
-      reported = null;
+      lastLoggedProblem = null;
     } catch (TlsFileException e) {
-      if (!Objects.equals(e.getMessage(), reported)) {
-        reported = e.getMessage();
-        LOG.warn("Millrace uses the TLS files that it read earlier, because {}", reported);
+      if (!Objects.equals(e.getMessage(), lastLoggedProblem)) {
+        lastLoggedProblem = e.getMessage();
+        LOG.warn("Millrace uses the TLS files that it read earlier, because {}", lastLoggedProblem);
       }
     }
     return context;

@@ -29,7 +29,7 @@ class MemoryBudgetTest {
 
   /** Takes a step with buffers as full as the share allows. */
   private static void work(MemoryShare share) {
-    share.holds(share.of(32 * MIB), share.of(32 * MIB));
+    share.reportUsage(share.of(32 * MIB), share.of(32 * MIB));
   }
 
   /** Returns when the work waits on its own thread. */
@@ -63,7 +63,7 @@ class MemoryBudgetTest {
 
     work(busy);
     assertThat(busy.fraction()).isGreaterThan(10 * guaranteed);
-    busy.holds(64, 0);
+    busy.reportUsage(64, 0);
     assertThat(busy.fraction()).isEqualTo(guaranteed);
   }
 
@@ -101,7 +101,7 @@ class MemoryBudgetTest {
       MemoryShare one = all.get(random.nextInt(all.size()));
       switch (random.nextInt(4)) {
         case 0 -> one.release();
-        case 1 -> one.holds(random.nextLong(32 * MIB), 0);
+        case 1 -> one.reportUsage(random.nextLong(32 * MIB), 0);
         default -> work(one);
       }
       double sum = all.stream().mapToDouble(it -> Math.max(it.fraction, it.occupied) * 128).sum();
@@ -187,14 +187,14 @@ class MemoryBudgetTest {
     all.forEach(MemoryBudgetTest::work);
     MemoryShare other = all.removeLast();
 
-    all.get(1).holds(100 * MIB, 0);
+    all.get(1).reportUsage(100 * MIB, 0);
     assertThat(other.pausesReading()).isFalse();
-    all.get(2).holds(0, 16 * MIB);
+    all.get(2).reportUsage(0, 16 * MIB);
     assertThat(other.pausesReading()).isTrue();
     assertThat(all.get(2).pausesReading()).isFalse();
 
     nanos.addAndGet(Turns.EXPIRES_AFTER.toNanos());
-    all.get(2).holds(0, 16 * MIB);
+    all.get(2).reportUsage(0, 16 * MIB);
     assertThat(other.pausesReading()).isFalse();
   }
 }

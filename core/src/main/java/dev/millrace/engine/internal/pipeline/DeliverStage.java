@@ -37,13 +37,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DeliverStage implements Stage {
   /** A transaction starts a new batch unless the current one has room for this many changes. */
-  private static final int WHOLE_CHANGES = 500;
+  private static final int ROOM_FOR_TRANSACTION = 500;
 
   /**
    * The batch size until the first delivery. A cold JVM is slow, and a small batch ends a failover
    * sooner.
    */
-  private static final int FIRST_CHANGES = 10;
+  private static final int FIRST_BATCH_CHANGES = 10;
 
   /** The size of the largest batches that targets prefer. A reduced share of memory lowers it. */
   private static final long FULL_BYTES = 8L << 20;
@@ -75,7 +75,7 @@ public final class DeliverStage implements Stage {
   private Parcel filling;
 
   /** The bytes in {@link #filling} before its last transaction began. */
-  private long transactionFrom;
+  private long bytesBeforeTransaction;
 
   /** The number of events and rows in {@link #filling}, without announcements. */
   private int counted;
@@ -202,10 +202,10 @@ public final class DeliverStage implements Stage {
       saver.idle(acknowledged, waitsForStream() || coordinator.waitsForStore());
     }
     if (written == null) {
-      metrics.applied(acknowledged.position(), idleDelay);
+      metrics.drained(acknowledged.position(), idleDelay);
     } else if (written.changes() == 0) {
       // Only markers, such as commit points, are uncommitted. They do not count as lag.
-      metrics.applied(position, idleDelay);
+      metrics.drained(position, idleDelay);
     }
   }
 
@@ -224,7 +224,7 @@ public final class DeliverStage implements Stage {
   private boolean continuesTransaction() {
     return sequencer.isInsideTransaction()
         && filling.room() > 0
-        && filling.bytes() - transactionFrom < transactionBytes;
+        && filling.bytes() - bytesBeforeTransaction < transactionBytes;
   }
 
   /**
@@ -248,17 +248,17 @@ public final class DeliverStage implements Stage {
           return;
         }
         if (sequencer.beginsTransaction(next)) {
-          if (filling.changes() > 0 && (isFull() || filling.room() < WHOLE_CHANGES)) {
+          if (filling.changes() > 0 && (isFull() || filling.room() < ROOM_FOR_TRANSACTION)) {
             return;
           }
-          transactionFrom = filling.bytes();
+          bytesBeforeTransaction = filling.bytes();
         }
       } catch (MillraceException e) {
         failure = e;
         return;
       }
       if (firstEvent == ClusterTime.NONE && next instanceof Change.Streamed event) {
-        noteFirst(event.event().clusterTime());
+        recordFirstEvent(event.event().clusterTime());
       }
       if (!hasTurn && exceedsShare(next)) {
         awaitTurn();
@@ -275,7 +275,7 @@ public final class DeliverStage implements Stage {
     }
   }
 
-  private void noteFirst(long eventTime) {
+  private void recordFirstEvent(long eventTime) {
     // An event from before the last sent position is replayed for a collection that missed it while
     // suspended. Leave such events out of the lag.
     if (!ClusterTime.isAfter(sent.position().clusterTime(), eventTime)) {
@@ -292,7 +292,7 @@ public final class DeliverStage implements Stage {
 
   private boolean isFull() {
     return filling.isFull()
-        || (!isWarm && counted >= FIRST_CHANGES)
+        || (!isWarm && counted >= FIRST_BATCH_CHANGES)
         || (memory.isReduced()
             && filling.changes() > 0
             && filling.bytes() >= memory.of(FULL_BYTES));
@@ -300,7 +300,7 @@ public final class DeliverStage implements Stage {
 
   private void reportMemory() {
     long events = Math.max(queue.bytes() + sequencer.runBytes(), queue.lastBytes());
-    memory.holds(events, coordinator.prefetchedBytes());
+    memory.reportUsage(events, coordinator.prefetchedBytes());
   }
 
   /**
@@ -352,7 +352,7 @@ public final class DeliverStage implements Stage {
     lead.confirm();
     Parcel batch = filling;
     if (sequencer.isInsideTransaction()) {
-      metrics.inParts.increment();
+      metrics.transactionSplits.increment();
     }
     long bytes = batch.bytes();
     Checkpoint through = sequencer.checkpoint();
@@ -366,7 +366,7 @@ public final class DeliverStage implements Stage {
     counted = 0;
     tally = new ChangeCounts.Tally();
     filling = sink.newParcel();
-    transactionFrom = 0;
+    bytesBeforeTransaction = 0;
   }
 
   /** Waits until the target has accepted the batch in flight, if there is one. */
@@ -415,7 +415,7 @@ public final class DeliverStage implements Stage {
 
   private void acknowledge(WrittenBatches batches, Checkpoint stored) {
     acknowledged = stored;
-    sequencer.durable(stored);
+    sequencer.adoptMark(stored);
     delivered |= batches.changes() > 0;
     coordinator.acknowledged(stored, batches.covered());
     metrics.stored(batches);

@@ -88,7 +88,7 @@ public final class HistoryWatch {
   }
 
   private Optional<OplogState> read() {
-    if (metrics.isResponsible()) {
+    if (metrics.shouldRunHere()) {
       try {
         return connected().oplog();
       } catch (RuntimeException e) {

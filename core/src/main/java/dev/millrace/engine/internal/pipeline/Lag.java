@@ -74,7 +74,7 @@ final class Lag {
   }
 
   /** Records the stored position from which a start reads. */
-  synchronized void resumes(Position position) {
+  synchronized void resumesFrom(Position position) {
     reached(position);
     resumedAt = clock.millis();
   }
@@ -149,13 +149,13 @@ final class Lag {
   }
 
   /** Whether this instance should run the pipeline, even if it cannot. */
-  synchronized boolean isResponsible() {
+  synchronized boolean shouldRunHere() {
     return !(state instanceof PipelineState.Waiting || state instanceof PipelineState.Ended);
   }
 
   /** The lag: 0 if no change waits, -1 if unknown. */
   synchronized long seconds() {
-    if (!isResponsible()) {
+    if (!shouldRunHere()) {
       return -1;
     }
     if (isRecent(currentAt)) {

@@ -29,7 +29,7 @@ public final class LeadershipTerm {
   /** Whether the target was fenced in this term. */
   private boolean fenced;
 
-  private boolean resumes;
+  private boolean hasRunBefore;
 
   public LeadershipTerm(Owner owner, Lead lead) {
     this.owner = owner;
@@ -37,20 +37,20 @@ public final class LeadershipTerm {
   }
 
   /** Whether a stored position was found, which shows that the pipeline ran before. */
-  public boolean resumes() {
-    return resumes;
+  public boolean hasRunBefore() {
+    return hasRunBefore;
   }
 
   /**
    * Looks for a stored position after the sink could not be opened, to find out whether the
    * pipeline ran before. Ignores errors of the store.
    */
-  void check(CheckpointStore store) {
-    if (resumes) {
+  void lookForStoredPosition(CheckpointStore store) {
+    if (hasRunBefore) {
       return;
     }
     try {
-      resumes = store.read().flatMap(Stored::checkpoint).isPresent();
+      hasRunBefore = store.read().flatMap(Stored::checkpoint).isPresent();
     } catch (MillraceException e) {
       LOG.debug("cannot read whether the pipeline ran before", e);
     }
@@ -66,27 +66,28 @@ public final class LeadershipTerm {
    * <p>If the first fence finds a term that the store never issued, the store was lost or restored
    * from a backup. The term is then raised above the target's.
    *
-   * @param lost whether all collections get a new snapshot, so that the target may have lost data
+   * @param acceptsDataLoss whether all collections get a new snapshot, so that the target may have
+   *     lost data
    * @return the term and the checkpoint to resume from
    * @throws MillraceException {@code Fenced} if a newer leader has taken over
    */
-  Begun take(CheckpointStore store, Sink sink, boolean lost) {
+  Begun acquireAndFence(CheckpointStore store, Sink sink, boolean acceptsDataLoss) {
     lead.confirm();
     Term mine = term;
     Begun begun = mine == null ? store.begin(owner) : resume(store, sink, mine);
     Optional<Checkpoint> stored = begun.checkpoint();
     term = begun.term();
-    resumes |= begun.checkpoint().isPresent();
+    hasRunBefore |= begun.checkpoint().isPresent();
     try {
-      begun = new Begun(begun.term(), fence(sink, begun, lost));
+      begun = new Begun(begun.term(), fence(sink, begun, acceptsDataLoss));
     } catch (MillraceException e) {
       if (fenced || !(e.failure() instanceof Failure.Fenced by) || !isUnknownTo(store, by.by())) {
         throw e;
       }
-      begun = raise(store, begun, by.by());
-      begun = new Begun(begun.term(), fence(sink, begun, lost));
+      begun = raiseTerm(store, begun, by.by());
+      begun = new Begun(begun.term(), fence(sink, begun, acceptsDataLoss));
     }
-    if (stored.isPresent() && isSetBack(stored.get(), begun)) {
+    if (stored.isPresent() && startsBeforeStored(stored.get(), begun)) {
       // The target has lost batches, so they must be repeated from an earlier position. That needs
       // a new term: within one term the later position wins, so the stored checkpoint would
       // supersede those of the repeated batches.
@@ -116,7 +117,7 @@ public final class LeadershipTerm {
         .isPresent();
   }
 
-  private static boolean isSetBack(Checkpoint stored, Begun start) {
+  private static boolean startsBeforeStored(Checkpoint stored, Begun start) {
     return stored.term().equals(start.term())
         && start.checkpoint().filter(it -> stored.supersedes(it.in(stored.term()))).isPresent();
   }
@@ -132,11 +133,11 @@ public final class LeadershipTerm {
   }
 
   /** Accepts a target that has lost data only if a new snapshot follows. */
-  private static Optional<Checkpoint> fence(Sink sink, Begun begun, boolean lost) {
+  private static Optional<Checkpoint> fence(Sink sink, Begun begun, boolean acceptsDataLoss) {
     try {
       return sink.fence(begun.term(), begun.checkpoint());
     } catch (MillraceException e) {
-      if (!lost || !(e.failure() instanceof Failure.PositionLost)) {
+      if (!acceptsDataLoss || !(e.failure() instanceof Failure.PositionLost)) {
         throw e;
       }
       sink.fence(begun.term(), Optional.empty());
@@ -148,7 +149,7 @@ public final class LeadershipTerm {
     return store.read().map(Stored::term).orElse(Term.NONE).compareTo(later) < 0;
   }
 
-  private Begun raise(CheckpointStore store, Begun begun, Term above) {
+  private Begun raiseTerm(CheckpointStore store, Begun begun, Term above) {
     LOG.warn(
         "MR-STATE-BEHIND: the target was written in term {}, but the newest term in the checkpoint store is {}: the checkpoint store was lost or restored from a backup. Millrace resumes from the state that the target stores",
         above,

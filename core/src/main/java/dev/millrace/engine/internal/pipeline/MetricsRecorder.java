@@ -18,7 +18,7 @@ public final class MetricsRecorder {
   public final LongAdder bytesIn = new LongAdder();
   public final LongAdder batches = new LongAdder();
   public final LongAdder retries = new LongAdder();
-  public final LongAdder inParts = new LongAdder();
+  public final LongAdder transactionSplits = new LongAdder();
   public final LongAdder restarts = new LongAdder();
   public final LongAdder saves = new LongAdder();
 
@@ -58,18 +58,18 @@ public final class MetricsRecorder {
     }
   }
 
-  boolean isResponsible() {
-    return lag.isResponsible();
+  boolean shouldRunHere() {
+    return lag.shouldRunHere();
   }
 
   @Nullable Position resumePosition() {
     return resumable;
   }
 
-  void resumes(Position from) {
+  void resumesFrom(Position from) {
     delivered = from;
     resumable = from;
-    lag.resumes(from);
+    lag.resumesFrom(from);
   }
 
   void read(long bytes, BsonTimestamp newest) {
@@ -96,7 +96,7 @@ public final class MetricsRecorder {
   }
 
   /** Records that the target has everything that was read. */
-  void applied(Position through, Duration idleDelay) {
+  void drained(Position through, Duration idleDelay) {
     delivered = through;
     lag.drained(through, idleDelay);
   }
@@ -121,7 +121,7 @@ public final class MetricsRecorder {
   }
 
   public long historyLeftSeconds() {
-    return isResponsible() ? historyLeft : -1;
+    return shouldRunHere() ? historyLeft : -1;
   }
 
   public @Nullable Position deliveredPosition() {

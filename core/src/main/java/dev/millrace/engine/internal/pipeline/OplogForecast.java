@@ -16,7 +16,7 @@ final class OplogForecast {
   /** Millrace warns if the position has less time left than this. */
   static final long SHORT_SECONDS = TimeUnit.HOURS.toSeconds(4);
 
-  private static final double LARGEST_CUT = 0.1;
+  private static final double LARGEST_CUT_FRACTION = 0.1;
   private static final long GROWTH_OVER_SECONDS = TimeUnit.MINUTES.toSeconds(10);
 
   /**
@@ -98,12 +98,12 @@ final class OplogForecast {
 
   private double bySizeAndCuts(long position) {
     double filled = (double) now.bytes() / now.maxBytes();
-    if (filled < (wasCut() ? 1 - LARGEST_CUT : 1)) {
+    if (filled < (wasCut() ? 1 - LARGEST_CUT_FRACTION : 1)) {
       return bySize(position);
     }
     // If the oplog is far above its size limit, another rule controls it, such as a minimum
     // retention that the user may not read.
-    return filled > 1 + LARGEST_CUT
+    return filled > 1 + LARGEST_CUT_FRACTION
         ? byCuts(position)
         : Math.min(bySize(position), byCuts(position));
   }
@@ -145,7 +145,7 @@ final class OplogForecast {
     double speed = Math.max(1, removed / Math.max(1, age(firstCut)));
     // The next cut removes at once all entries that have become due since the last one. Estimate
     // how many seconds of the oplog that is, and count them as removed already.
-    double due = Math.min(age(afterCut) * speed, afterCut.windowSeconds() * LARGEST_CUT);
+    double due = Math.min(age(afterCut) * speed, afterCut.windowSeconds() * LARGEST_CUT_FRACTION);
     return (position - now.oldestSeconds() - due) / speed;
   }
 

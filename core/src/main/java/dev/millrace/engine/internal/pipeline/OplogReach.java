@@ -14,7 +14,7 @@ final class OplogReach {
   private static final long LONGEST_SECONDS = TimeUnit.MINUTES.toSeconds(15);
 
   /** The greatest age of a saved position if the oplog cannot be inspected. */
-  private static final long UNKNOWN_SECONDS = TimeUnit.MINUTES.toSeconds(5);
+  private static final long FALLBACK_SECONDS = TimeUnit.MINUTES.toSeconds(5);
 
   /** Saving this often leaves nine tenths of the oplog's time span for an outage. */
   private static final int SAVES_PER_OPLOG = 10;
@@ -37,7 +37,7 @@ final class OplogReach {
     long now = ClusterTime.seconds(present);
     long age = now - ClusterTime.seconds(saved);
     if (oldest == ClusterTime.NONE) {
-      return age >= UNKNOWN_SECONDS;
+      return age >= FALLBACK_SECONDS;
     }
     return age >= LONGEST_SECONDS
         || (isFull && age * SAVES_PER_OPLOG >= now - ClusterTime.seconds(oldest));

@@ -91,14 +91,14 @@ public final class Pipeline implements AutoCloseable {
   }
 
   public CompletableFuture<Void> request(CopyRequest request) {
-    return submitted(parts.coordinator().requests().ask(request));
+    return wakeForRequest(parts.coordinator().requests().submit(request));
   }
 
   public CompletableFuture<Void> catchUp() {
-    return submitted(parts.coordinator().requests().catchUp());
+    return wakeForRequest(parts.coordinator().requests().catchUp());
   }
 
-  private CompletableFuture<Void> submitted(CompletableFuture<Void> answer) {
+  private CompletableFuture<Void> wakeForRequest(CompletableFuture<Void> answer) {
     parts.queue().wake();
     if (closing) {
       parts.coordinator().requests().close();

@@ -69,10 +69,10 @@ public record PipelineStart(
       CheckpointStore store = resources.keep(plan.store().get());
       Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
       boolean historyLost = beginning == Beginning.AFTER_LOST_HISTORY;
-      Begun begun = leadershipTerm.take(store, sink, historyLost);
+      Begun begun = leadershipTerm.acquireAndFence(store, sink, historyLost);
       Optional<Checkpoint> stored = begun.checkpoint();
       // The status shows the position even if the source cannot be opened.
-      stored.ifPresent(checkpoint -> metrics.resumes(checkpoint.position()));
+      stored.ifPresent(checkpoint -> metrics.resumesFrom(checkpoint.position()));
       CopyState copy = copyState(plan, stored, sink, historyLost);
       Source source =
           resources.keep(
@@ -80,7 +80,7 @@ public record PipelineStart(
                   ? connecting.open(Optional.empty(), new StartFrom.Now(), copy.edits())
                   : connecting.open(stored, plan.startFrom(), copy.edits()));
       if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
-        copy = followingChanged(plan, copy, stored.get().scope(), source.scope());
+        copy = adaptToChangedScope(plan, copy, stored.get().scope(), source.scope());
       }
       SettingChanges settings = new SettingChanges(stored, plan.settings());
       settings
@@ -95,7 +95,7 @@ public record PipelineStart(
               stored.map(Checkpoint::mark).orElse(""),
               copy,
               settings.toStore());
-      metrics.resumes(start.position());
+      metrics.resumesFrom(start.position());
       if (stored.isEmpty() || !stored.get().equals(start)) {
         // After a crash before the first batch, the next start must resume from here.
         store.save(start);
@@ -123,7 +123,7 @@ public record PipelineStart(
       if (e.failure() instanceof Failure.Fatal) {
         // Find out whether the pipeline ran before, because RestartPolicy retries a denied access
         // only in that case.
-        leadershipTerm.check(store);
+        leadershipTerm.lookForStoredPosition(store);
       }
       throw e;
     }
@@ -134,7 +134,7 @@ public record PipelineStart(
    * changed, it is enough to list the source's collections again. Another filter, projection or set
    * of private fields requires new snapshots of the collections that it applies to.
    */
-  private static CopyState followingChanged(
+  private static CopyState adaptToChangedScope(
       PipelinePlan plan, CopyState copy, String before, String now) {
     DocumentFingerprints stored = DocumentFingerprints.in(before);
     DocumentFingerprints wanted = DocumentFingerprints.in(now);
@@ -148,7 +148,7 @@ public record PipelineStart(
       return copy;
     }
     if (stored.byPattern().isEmpty() && wanted.byPattern().isEmpty()) {
-      warnOfChange(plan, snapshotOf("all collections"));
+      warnOfChange(plan, newSnapshotWarning("all collections"));
       return copy.lost();
     }
     Set<Namespace> changed = new TreeSet<>();
@@ -162,7 +162,7 @@ public record PipelineStart(
     if (!changed.isEmpty()) {
       warnOfChange(
           plan,
-          snapshotOf(
+          newSnapshotWarning(
               changed.size() > MAX_NAMES
                   ? changed.size() + " collections"
                   : changed.stream().map(Namespace::toString).collect(Collectors.joining(", "))));
@@ -170,7 +170,7 @@ public record PipelineStart(
     return copy.again(changed).unlisted();
   }
 
-  private static String snapshotOf(String collections) {
+  private static String newSnapshotWarning(String collections) {
     return "Millrace takes a new snapshot of %s and then DELETES documents from the target that do not match the new filter (unless it reports MR-ROWS-KEPT)"
         .formatted(collections);
   }

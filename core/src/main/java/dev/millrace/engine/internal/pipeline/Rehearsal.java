@@ -29,15 +29,15 @@ public final class Rehearsal {
   private Rehearsal() {}
 
   /**
-   * @param waits whether this instance is still a follower; a trial must not slow a real start
+   * @param isFollower whether this instance is still a follower; a trial must not slow a real start
    */
-  public static void of(PipelinePlan plan, BooleanSupplier waits) {
-    for (int i = 0; i < TIMES && waits.getAsBoolean() && once(plan); i++) {
+  public static void run(PipelinePlan plan, BooleanSupplier isFollower) {
+    for (int i = 0; i < TIMES && isFollower.getAsBoolean() && runOnce(plan); i++) {
       // The loop's condition runs one trial start.
     }
   }
 
-  private static boolean once(PipelinePlan plan) {
+  private static boolean runOnce(PipelinePlan plan) {
     ResourceStack resources = new ResourceStack();
     try {
       CheckpointStore store = resources.keep(plan.store().get());

@@ -25,19 +25,19 @@ public final class RestartPolicy {
    */
   private static final Duration LONGEST_WITHOUT_ACCESS = Duration.ofSeconds(30);
 
-  private static final int MAX_LOSSES = 3;
-  private static final int MAX_CONTESTS = 3;
+  private static final int MAX_HISTORY_LOSSES = 3;
+  private static final int MAX_TAKEOVERS = 3;
 
   private final Lead lead;
   private Duration pause = FIRST_PAUSE;
   private Beginning beginning = Beginning.STORED;
-  private int losses;
+  private int historyLosses;
 
   /** Whether the pipeline ever had the access that it needs. */
   private boolean hadAccess;
 
   /** How often another process took the term since the last delivery. */
-  private int contests;
+  private int takeovers;
 
   /** The position of the last successful start; null before the first. */
   private @Nullable Position began;
@@ -84,11 +84,12 @@ public final class RestartPolicy {
   }
 
   /**
-   * @param mayPass whether a lack of access is retried even at the first start
+   * @param retriesDeniedAccess whether a lack of access is retried even at the first start
    */
-  public Next next(Failure failure, CopyPlan copy, @Nullable Reached progress, boolean mayPass) {
+  public Next next(
+      Failure failure, CopyPlan copy, @Nullable Reached progress, boolean retriesDeniedAccess) {
     reached = progress == null ? reached : progress.position();
-    contests = progress != null && progress.delivered() ? 0 : contests;
+    takeovers = progress != null && progress.delivered() ? 0 : takeovers;
     return switch (failure) {
       case Failure.Transient passes -> {
         pause =
@@ -105,7 +106,7 @@ public final class RestartPolicy {
               : new Next.Stop(lost);
       case Failure.Fenced fenced -> lead.prevails() ? takeBack(fenced) : new Next.Stop(fenced);
       case Failure.Outdated outdated -> new Next.Stop(outdated);
-      case Failure.Fatal fatal when (hadAccess || mayPass) && isAboutAccess(fatal) -> {
+      case Failure.Fatal fatal when (hadAccess || retriesDeniedAccess) && isAboutAccess(fatal) -> {
         // A change of passwords or privileges may be in progress.
         pause =
             progress != null && progress.delivered()
@@ -122,8 +123,8 @@ public final class RestartPolicy {
    * take the term once. If that happens repeatedly, the other process is outside the cluster.
    */
   private Next takeBack(Failure.Fenced fenced) {
-    contests++;
-    return contests <= MAX_CONTESTS
+    takeovers++;
+    return takeovers <= MAX_TAKEOVERS
         ? new Next.TakeBack(FIRST_PAUSE)
         : new Next.Stop(
             new Failure.Fenced(
@@ -137,15 +138,15 @@ public final class RestartPolicy {
     Position from = began;
     Position to = reached;
     boolean advanced = from != null && to != null && to.compareTo(from) > 0;
-    losses = advanced ? 1 : losses + 1;
+    historyLosses = advanced ? 1 : historyLosses + 1;
     began = to;
     beginning = Beginning.AFTER_LOST_HISTORY;
-    return losses >= MAX_LOSSES
+    return historyLosses >= MAX_HISTORY_LOSSES
         ? new Next.Stop(
             new Failure.PositionLost(
                 "MR-HISTORY-LOST-AGAIN",
                 "changes were lost %d times, and Millrace could not deliver any change in between: the oplog is too small for this target. Last error: %s"
-                    .formatted(losses, lost.message())))
+                    .formatted(historyLosses, lost.message())))
         : new Next.After(FIRST_PAUSE);
   }
 

@@ -41,9 +41,9 @@ final class SaveStage implements Stage {
   private Draining draining = Draining.NO;
 
   private long savedAt;
-  private long refusedAt;
-  private boolean refusing;
-  private long ownWrite;
+  private long failedAt;
+  private boolean isStoreFailing;
+  private long ownWriteClusterTime;
 
   /**
    * A position that advanced without a batch.
@@ -125,7 +125,7 @@ final class SaveStage implements Stage {
   }
 
   private @Nullable Checkpoint due(long now) {
-    if (refusing && now - refusedAt < RETRY_AFTER) {
+    if (isStoreFailing && now - failedAt < RETRY_AFTER) {
       return null;
     }
     Move move = idle;
@@ -160,32 +160,34 @@ final class SaveStage implements Stage {
    * An awaited one is saved anyway, because no other write may ever follow.
    */
   private boolean isWorthSaving(Move move) {
-    return move.awaited() || ClusterTime.isAfter(move.to().position().clusterTime(), ownWrite + 1);
+    return move.awaited()
+        || ClusterTime.isAfter(move.to().position().clusterTime(), ownWriteClusterTime + 1);
   }
 
   private boolean save(Checkpoint checkpoint, long now) {
     try {
-      ownWrite = store.save(checkpoint).map(BsonTimestamp::getValue).orElse(ownWrite);
+      ownWriteClusterTime =
+          store.save(checkpoint).map(BsonTimestamp::getValue).orElse(ownWriteClusterTime);
     } catch (MillraceException e) {
       if (!(e.failure() instanceof Failure.Transient)
           || e.failure().code().equals(CheckpointStore.TARGET_BEHIND)) {
         throw e;
       }
-      refusedAt = now;
+      failedAt = now;
       metrics.retries.increment();
-      if (!refusing && !isDraining()) {
+      if (!isStoreFailing && !isDraining()) {
         LOG.warn(
             "pipeline {}: cannot save the resume position, but continues to deliver changes: {}",
             pipeline,
             e.getMessage());
       }
-      refusing = true;
+      isStoreFailing = true;
       return false;
     }
-    if (refusing) {
+    if (isStoreFailing) {
       LOG.info("pipeline {}: can save the resume position again", pipeline);
     }
-    refusing = false;
+    isStoreFailing = false;
     savedAt = nanoClock.getAsLong();
     metrics.saved(checkpoint.position());
     saved = checkpoint;
@@ -210,7 +212,7 @@ final class SaveStage implements Stage {
       }
       boolean soon = delivered != null || (idle != null && idle.awaited());
       long millis =
-          !soon || refusing
+          !soon || isStoreFailing
               ? 1_000
               : Math.max(
                   1, TimeUnit.NANOSECONDS.toMillis(everyNanos - (nanoClock.getAsLong() - savedAt)));
@@ -228,7 +230,7 @@ final class SaveStage implements Stage {
     return switch (draining) {
       case NO -> false;
       case BEST_EFFORT -> true;
-      case UNTIL_SAVED -> !refusing;
+      case UNTIL_SAVED -> !isStoreFailing;
     };
   }
 

@@ -176,7 +176,7 @@ final class CatchUp {
         "a new snapshot replaces the remaining changes that {} missed while it was suspended, because {}",
         name,
         reason);
-    catalog.again(Objects.requireNonNull(progress.find(name)));
+    catalog.requestNewSnapshot(Objects.requireNonNull(progress.find(name)));
   }
 
   /**
@@ -225,12 +225,12 @@ final class CatchUp {
           break;
         }
         if (!(event instanceof Change.OnDocument)) {
-          abandonGapsAround(event, position);
+          abandonGapsAffectedBy(event, position);
         } else if (isMissed(event.namespace(), position)) {
           return event;
         }
       }
-      gaps.keySet().forEach(this::passed);
+      gaps.keySet().forEach(this::narrowOrCloseGap);
       return null;
     }
 
@@ -239,7 +239,7 @@ final class CatchUp {
       return after != null && position.compareTo(after) > 0;
     }
 
-    private void abandonGapsAround(Change.Streamed event, Position position) {
+    private void abandonGapsAffectedBy(Change.Streamed event, Position position) {
       for (Namespace name : List.copyOf(gaps.keySet())) {
         if (isMissed(name, position) && DocumentRefreshes.isAbout(event, name)) {
           gaps.remove(name);
@@ -261,7 +261,7 @@ final class CatchUp {
       replayedRevision = progress.revision();
     }
 
-    private void passed(Namespace name) {
+    private void narrowOrCloseGap(Namespace name) {
       if (end.equals(streamAt)) {
         progress.become(name, Objects.requireNonNull(progress.find(name)).copy().caughtUp());
       } else if (isMissed(name, end)) {

@@ -49,11 +49,11 @@ final class CollectionSnapshot {
   @Nullable Long notBeforeNanos;
 
   /** Whether the initial split into ranges was requested, or found unnecessary. */
-  boolean cut;
+  boolean isInitialSplitDecided;
 
-  int chunksSinceCut;
+  int chunksSinceSplit;
 
-  private int rows = FIRST_ROWS;
+  private int rowsPerChunk = FIRST_ROWS;
   private boolean hasFailed;
 
   /** The average size of a row in the last chunk; 0 before the first one. */
@@ -97,7 +97,7 @@ final class CollectionSnapshot {
     copy = next;
     presence = new Presence.Unknown();
     notBeforeNanos = null;
-    cut = false;
+    isInitialSplitDecided = false;
     adoptRanges();
   }
 
@@ -110,12 +110,12 @@ final class CollectionSnapshot {
     return presence instanceof Presence.Present(Entry.Copyable facts) ? facts : null;
   }
 
-  void found(Entry.Copyable facts) {
+  void markPresent(Entry.Copyable facts) {
     presence = new Presence.Present(facts);
   }
 
   /** Records that the collection was missing or replaced at this time. */
-  void missed(long at) {
+  void markMissing(long at) {
     long before = presence instanceof Presence.Missing(long earlier) ? earlier : ClusterTime.NONE;
     presence = new Presence.Missing(ClusterTime.later(before, at));
   }
@@ -128,7 +128,7 @@ final class CollectionSnapshot {
    * Updates the status or the estimate without beginning another snapshot, so open windows stay
    * valid.
    */
-  void note(CollectionCopy next) {
+  void update(CollectionCopy next) {
     copy = next;
   }
 
@@ -139,7 +139,7 @@ final class CollectionSnapshot {
     }
   }
 
-  void cancel() {
+  void cancelWindows() {
     ranges.forEach(RangeSnapshot::rewind);
     changedKeys.clear();
   }
@@ -225,29 +225,30 @@ final class CollectionSnapshot {
       // the next chunk reads the rest.
       return (int) known.rows() + MIN_ROWS;
     }
-    if (rows == FIRST_ROWS && known != null && known.rows() > 0 && known.bytes() > 0) {
-      rows =
+    if (rowsPerChunk == FIRST_ROWS && known != null && known.rows() > 0 && known.bytes() > 0) {
+      rowsPerChunk =
           Math.clamp(CHUNK_BYTES / Math.max(1, known.bytes() / known.rows()), MIN_ROWS, MAX_ROWS);
     }
-    return rows;
+    return rowsPerChunk;
   }
 
-  void arrived(int count, long bytes) {
+  void adaptChunkSize(int count, long bytes) {
     if (count > 0) {
       lastRowBytes = Math.max(1, bytes / count);
-      rows = Math.clamp((long) CHUNK_BYTES * count / Math.max(1, bytes), MIN_ROWS, MAX_ROWS);
+      rowsPerChunk =
+          Math.clamp((long) CHUNK_BYTES * count / Math.max(1, bytes), MIN_ROWS, MAX_ROWS);
     }
   }
 
   void readFailed() {
     hasFailed = true;
-    rows = Math.max(MIN_ROWS, rows / 2);
+    rowsPerChunk = Math.max(MIN_ROWS, rowsPerChunk / 2);
   }
 
   /** Records the progress of a window whose rows were emitted up to this {@code _id}. */
   void emittedThrough(ChunkWindow window, BsonValue last) {
     window.range.range = window.range.range.through(last, false);
-    copy = copy.withRanges(stored(), copy.copied());
+    copy = copy.withRanges(rangesToStore(), copy.copied());
   }
 
   /**
@@ -259,8 +260,8 @@ final class CollectionSnapshot {
     RangeSnapshot range = window.range;
     range.windows.remove(window);
     range.range = range.range.through(rows.last(), rows.complete());
-    copy = copy.withRanges(stored(), copy.copied() + count);
-    chunksSinceCut++;
+    copy = copy.withRanges(rangesToStore(), copy.copied() + count);
+    chunksSinceSplit++;
     if (!hasWindows()) {
       changedKeys.clear();
     }
@@ -279,7 +280,7 @@ final class CollectionSnapshot {
   }
 
   /** Splits the unread part of a range at these keys. */
-  void cut(RangeSnapshot range, List<BsonValue> keys) {
+  void split(RangeSnapshot range, List<BsonValue> keys) {
     List<RangeSnapshot> next = new ArrayList<>();
     for (RangeSnapshot each : ranges) {
       if (each != range) {
@@ -297,11 +298,11 @@ final class CollectionSnapshot {
       next.add(new RangeSnapshot(new KeyRange(from, whole.to(), done, whole.complete())));
     }
     ranges = next;
-    copy = copy.withRanges(stored(), copy.copied());
+    copy = copy.withRanges(rangesToStore(), copy.copied());
   }
 
   /** The ranges for the checkpoint. Adjacent complete ranges are merged. */
-  private List<KeyRange> stored() {
+  private List<KeyRange> rangesToStore() {
     List<KeyRange> stored = new ArrayList<>();
     for (RangeSnapshot each : ranges) {
       KeyRange last = stored.isEmpty() ? null : stored.getLast();

@@ -28,7 +28,7 @@ final class CommitPoints {
 
   private String withdrawnFor = "";
   private boolean hasNewData = true;
-  private long newest;
+  private long newestEventTime;
 
   /** When the last point was published, in nanoseconds; null before the first. */
   private @Nullable Long publishedAt;
@@ -54,7 +54,7 @@ final class CommitPoints {
 
   void delivered(long time) {
     hasNewData = true;
-    newest = ClusterTime.later(newest, time);
+    newestEventTime = ClusterTime.later(newestEventTime, time);
   }
 
   /**
@@ -98,7 +98,7 @@ final class CommitPoints {
     }
     publishedAt = now;
     // Events after this point were delivered already, so they need another point.
-    hasNewData = ClusterTime.isAfter(newest, time);
+    hasNewData = ClusterTime.isAfter(newestEventTime, time);
     if (!publishesToTarget()) {
       progress.commit(time);
       return;
@@ -128,7 +128,8 @@ final class CommitPoints {
 
   /** Whether the next point waits for the stream to advance. */
   boolean waitsForStream(long covered) {
-    return isDue() && ClusterTime.isAfter(ClusterTime.later(newest, progress.barrier()), covered);
+    return isDue()
+        && ClusterTime.isAfter(ClusterTime.later(newestEventTime, progress.barrier()), covered);
   }
 
   /** Whether the next point waits for the checkpoint store to save the position. */

@@ -60,7 +60,7 @@ final class DeadLetterRetries {
     if (current > 0 && now - dueAt >= 0) {
       pause = Math.min(LONGEST_PAUSE, 2 * pause);
       dueAt = now + pause;
-      send(sink.rejected());
+      send(sink.deadLettersToRetry());
     }
   }
 

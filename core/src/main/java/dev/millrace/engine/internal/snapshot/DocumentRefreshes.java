@@ -55,7 +55,7 @@ final class DocumentRefreshes {
     this.emitted = emitted;
   }
 
-  void ask(CopyRequest.Renew request, CompletableFuture<Void> answer) {
+  void submit(CopyRequest.Renew request, CompletableFuture<Void> answer) {
     if (request.ids().size() > MAX_IDS) {
       answer.completeExceptionally(
           Failure.fatal(
@@ -83,7 +83,7 @@ final class DocumentRefreshes {
     if (it != null && progress.gap(it.namespace()) != null) {
       // Do not refresh a collection that is catching up on the changes that it missed while
       // suspended: those would overwrite the newer documents.
-      end(
+      fail(
           it,
           Failure.transientFailure(
               "MR-RENEW-CHANGED",
@@ -100,17 +100,17 @@ final class DocumentRefreshes {
     reads.submit(
         new Request<>(
             source -> source.find(new Wanted(it.namespace(), ids, at, exact, false)),
-            outcome -> wasRead(it, outcome),
-            failure -> end(it, failure)));
+            outcome -> onDocumentsRead(it, outcome),
+            failure -> fail(it, failure)));
   }
 
-  private void wasRead(DocumentRefresh it, Outcome outcome) {
+  private void onDocumentsRead(DocumentRefresh it, Outcome outcome) {
     if (open != it) {
       return;
     }
     switch (outcome) {
       case Outcome.Rows rows when it.isStuck(rows) ->
-          end(
+          fail(
               it,
               Failure.fatal(
                   "MR-RENEW-REFUSED",
@@ -118,12 +118,12 @@ final class DocumentRefreshes {
                       .formatted(it.namespace())));
       case Outcome.Rows rows -> it.rows = rows;
       case Outcome.NotAtThatTime no -> read(it, false);
-      case Outcome.Gone gone -> end(it, changed(it));
-      case Outcome.Refused refused -> end(it, Failure.fatal("MR-RENEW-REFUSED", refused.reason()));
+      case Outcome.Gone gone -> fail(it, collectionChangedError(it));
+      case Outcome.Refused refused -> fail(it, Failure.fatal("MR-RENEW-REFUSED", refused.reason()));
     }
   }
 
-  private static MillraceException changed(DocumentRefresh it) {
+  private static MillraceException collectionChangedError(DocumentRefresh it) {
     return Failure.transientFailure(
         "MR-RENEW-CHANGED",
         "collection %s was dropped, created or renamed during the request"
@@ -131,7 +131,7 @@ final class DocumentRefreshes {
         null);
   }
 
-  private void end(DocumentRefresh it, MillraceException failure) {
+  private void fail(DocumentRefresh it, MillraceException failure) {
     it.answer().completeExceptionally(failure);
     if (open == it) {
       open = null;
@@ -174,7 +174,7 @@ final class DocumentRefreshes {
         it.note(CanonicalKey.of(one.id()), change.event().clusterTime());
       }
     } else if (isAbout(change, it.namespace())) {
-      end(it, changed(it));
+      fail(it, collectionChangedError(it));
     }
   }
 
@@ -191,8 +191,9 @@ final class DocumentRefreshes {
   void close() {
     DocumentRefresh it = open;
     if (it != null) {
-      it.answer().completeExceptionally(OperatorRequests.ended());
+      it.answer().completeExceptionally(OperatorRequests.notRunningError());
     }
-    waiting.forEach(each -> each.answer().completeExceptionally(OperatorRequests.ended()));
+    waiting.forEach(
+        each -> each.answer().completeExceptionally(OperatorRequests.notRunningError()));
   }
 }

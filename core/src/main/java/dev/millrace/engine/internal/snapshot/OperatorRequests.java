@@ -59,7 +59,8 @@ public final class OperatorRequests {
     this.catalog = catalog;
     this.reads = reads;
     this.removals = context.removals();
-    this.refreshes = new DocumentRefreshes(context, reads, followed, this::emitted);
+    this.refreshes =
+        new DocumentRefreshes(context, reads, followed, this::completeAfterNextCheckpoint);
   }
 
   DocumentRefreshes refreshes() {
@@ -70,12 +71,12 @@ public final class OperatorRequests {
    * Completes a refresh request once its documents are stored. It raises the revision of the
    * snapshot progress, which identifies the checkpoint to wait for.
    */
-  private void emitted(CompletableFuture<Void> answer) {
+  private void completeAfterNextCheckpoint(CompletableFuture<Void> answer) {
     progress.changed();
     unstored.addLast(new Pending(progress.revision(), answer));
   }
 
-  public CompletableFuture<Void> ask(CopyRequest request) {
+  public CompletableFuture<Void> submit(CopyRequest request) {
     CompletableFuture<Void> answer = new CompletableFuture<>();
     submitted.add(new Submission(request, answer));
     return answer;
@@ -100,7 +101,7 @@ public final class OperatorRequests {
    * stored.
    */
   void caughtUp() {
-    emitted(catchingUp.element());
+    completeAfterNextCheckpoint(catchingUp.element());
     catchingUp.remove();
   }
 
@@ -120,7 +121,7 @@ public final class OperatorRequests {
   /** Executes new requests, and completes those whose effect is stored. */
   void advance(DurableState durable) {
     for (Submission next = submitted.poll(); next != null; next = submitted.poll()) {
-      take(next);
+      execute(next);
     }
     long stored = unstored.isEmpty() ? 0 : durable.copy().revision();
     while (!unstored.isEmpty() && unstored.getFirst().revision() <= stored) {
@@ -136,7 +137,7 @@ public final class OperatorRequests {
     }
   }
 
-  private void take(Submission it) {
+  private void execute(Submission it) {
     if (!progress.isActive() && it.request() instanceof CopyRequest.Reload) {
       it.answer().complete(null);
       restart = new Pending(0, it.answer());
@@ -154,7 +155,7 @@ public final class OperatorRequests {
     List<String> names = it.request().names();
     switch (it.request()) {
       case CopyRequest.Add add -> {
-        snapshotAgain(edits.removed(), names);
+        snapshotAddedBack(edits.removed(), names);
         edit(
             new Edits(with(edits.added(), names), without(edits.removed(), names), edits.paused()),
             it,
@@ -167,13 +168,13 @@ public final class OperatorRequests {
               it,
               true);
       case CopyRequest.Reload reload -> {
-        snapshotAgain(edits.removed(), edits.removed());
+        snapshotAddedBack(edits.removed(), edits.removed());
         edit(new Edits(new TreeSet<>(), new TreeSet<>(), edits.paused()), it, true);
       }
       case CopyRequest.Pause pause -> ifAllExist(it, () -> pause(it));
       case CopyRequest.Resume resume -> ifAllExist(it, () -> resume(it));
-      case CopyRequest.Again again -> again(names, again.keepsRows(), it);
-      case CopyRequest.Renew renew -> refreshes.ask(renew, it.answer());
+      case CopyRequest.Again again -> requestNewSnapshots(names, again.keepsRows(), it);
+      case CopyRequest.Renew renew -> refreshes.submit(renew, it.answer());
     }
   }
 
@@ -182,12 +183,12 @@ public final class OperatorRequests {
    * again. The stream has skipped their changes meanwhile, even if the snapshot progress still
    * shows them as followed.
    */
-  private void snapshotAgain(Collection<String> removed, Collection<String> back) {
+  private void snapshotAddedBack(Collection<String> removed, Collection<String> addedBack) {
     for (CollectionSnapshot each : List.copyOf(progress.all())) {
       String name = each.namespace.toString();
       boolean isCopied = each.copy().isPending() || each.copy().status() == Status.DONE;
-      if (isCopied && removed.contains(name) && back.contains(name)) {
-        catalog.again(each);
+      if (isCopied && removed.contains(name) && addedBack.contains(name)) {
+        catalog.requestNewSnapshot(each);
       }
     }
   }
@@ -213,7 +214,7 @@ public final class OperatorRequests {
   private void ifAllExist(Submission it, Runnable then) {
     Set<Namespace> followed = new HashSet<>();
     progress.all().forEach(each -> followed.add(each.namespace));
-    if (unknown(it, followed).isEmpty()) {
+    if (unknownNames(it, followed).isEmpty()) {
       then.run();
       return;
     }
@@ -223,7 +224,7 @@ public final class OperatorRequests {
             source -> existing(source, it),
             existing -> {
               followed.addAll(existing);
-              List<String> unknown = unknown(it, followed);
+              List<String> unknown = unknownNames(it, followed);
               if (awaitingListing.remove(it) && !it.answer().isDone()) {
                 if (unknown.isEmpty()) {
                   then.run();
@@ -245,7 +246,7 @@ public final class OperatorRequests {
     }
   }
 
-  private List<String> unknown(Submission it, Set<Namespace> known) {
+  private List<String> unknownNames(Submission it, Set<Namespace> known) {
     return it.request().names().stream()
         .filter(name -> !progress.edits().paused().contains(name))
         .filter(name -> known.stream().noneMatch(one -> isNamed(one, name)))
@@ -279,19 +280,19 @@ public final class OperatorRequests {
       return;
     }
     progress.edit(next);
-    Pending pending = store(it);
+    Pending pending = completeWhenStored(it);
     if (restarts) {
       restart = pending;
     }
   }
 
-  private Pending store(Submission it) {
+  private Pending completeWhenStored(Submission it) {
     Pending pending = new Pending(progress.revision(), it.answer());
     unstored.addLast(pending);
     return pending;
   }
 
-  private void again(List<String> names, boolean keepsRows, Submission it) {
+  private void requestNewSnapshots(List<String> names, boolean keepsRows, Submission it) {
     List<CollectionSnapshot> chosen = new ArrayList<>();
     for (CollectionSnapshot each : progress.all()) {
       boolean meant =
@@ -310,11 +311,11 @@ public final class OperatorRequests {
       return;
     }
     for (CollectionSnapshot each : chosen) {
-      catalog.again(each);
+      catalog.requestNewSnapshot(each);
       removals.request(each, !keepsRows);
     }
     progress.changed();
-    store(it);
+    completeWhenStored(it);
   }
 
   private static NavigableSet<String> with(NavigableSet<String> names, List<String> more) {
@@ -336,15 +337,15 @@ public final class OperatorRequests {
   /** Fails all open requests. */
   public void close() {
     for (Submission next = submitted.poll(); next != null; next = submitted.poll()) {
-      next.answer().completeExceptionally(ended());
+      next.answer().completeExceptionally(notRunningError());
     }
-    catchingUp.forEach(answer -> answer.completeExceptionally(ended()));
-    awaitingListing.forEach(each -> each.answer().completeExceptionally(ended()));
-    unstored.forEach(pending -> pending.answer().completeExceptionally(ended()));
+    catchingUp.forEach(answer -> answer.completeExceptionally(notRunningError()));
+    awaitingListing.forEach(each -> each.answer().completeExceptionally(notRunningError()));
+    unstored.forEach(pending -> pending.answer().completeExceptionally(notRunningError()));
     refreshes.close();
   }
 
-  public static MillraceException ended() {
+  public static MillraceException notRunningError() {
     return Failure.transientFailure("MR-NOT-RUNNING", "the pipeline is not running", null);
   }
 }

@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyPlan;
-import dev.millrace.engine.internal.snapshot.RangeSnapshot.Cut;
+import dev.millrace.engine.internal.snapshot.RangeSnapshot.Split;
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
@@ -34,7 +34,7 @@ final class Prefetch {
   private static final long TRY_UNREADABLE_EVERY = TimeUnit.SECONDS.toNanos(30);
   private static final long SHORT_DELAY = TimeUnit.MILLISECONDS.toNanos(100);
   private static final int MAX_FAILURES = 3;
-  private static final int CHUNKS_BEFORE_CUT = 8;
+  private static final int CHUNKS_BEFORE_SPLIT = 8;
 
   /**
    * The first split of a collection aims at ranges of about this size. A smaller collection is not
@@ -46,7 +46,7 @@ final class Prefetch {
    * The maximum number of small collections whose chunks share one request. The limit on concurrent
    * chunks is multiplied by it too.
    */
-  private static final int SMALL_CHUNKS_PER_FULL = 32;
+  private static final int SMALL_CHUNKS_PER_REQUEST = 32;
 
   private final SnapshotContext context;
   private final CopyPlan plan;
@@ -60,15 +60,15 @@ final class Prefetch {
   private final List<ChunkWindow> arrived = new ArrayList<>();
 
   /** Chunks of small collections that one reader will get, so that they share a round trip. */
-  private final List<Read> small = new ArrayList<>();
+  private final List<Read> smallReads = new ArrayList<>();
 
-  private int reading;
+  private int readingChunks;
 
   /** The estimated size of the chunks that are being read. */
   private long readingBytes;
 
   private int failures;
-  private Namespace openedLast = Namespace.NONE;
+  private Namespace requestedLast = Namespace.NONE;
 
   private record Read(ChunkWindow window, CopySource.Chunk chunk) {}
 
@@ -85,7 +85,7 @@ final class Prefetch {
   /** Submits the next reads. */
   void advance() {
     splitSlowRanges();
-    open(context.nanoClock().getAsLong());
+    requestChunks(context.nanoClock().getAsLong());
   }
 
   /**
@@ -114,8 +114,8 @@ final class Prefetch {
     return !window.cancelled && rules.isCurrent(window, window.collection.copy());
   }
 
-  private void wasRead(ChunkWindow window, Outcome outcome) {
-    read(window);
+  private void onChunkRead(ChunkWindow window, Outcome outcome) {
+    releaseReadSlot(window);
     if (!isWanted(window)) {
       return;
     }
@@ -130,8 +130,8 @@ final class Prefetch {
         range.readTo = rows.last() == null ? range.readTo : rows.last();
         range.readAll = rows.complete();
         range.inexact = false;
-        collection.arrived(rows.count(), rows.bytes());
-        status(collection, Status.PENDING, "");
+        collection.adaptChunkSize(rows.count(), rows.bytes());
+        setStatus(collection, Status.PENDING, "");
       }
       case Outcome.NotAtThatTime no -> {
         range.rewind();
@@ -142,21 +142,21 @@ final class Prefetch {
         }
       }
       case Outcome.Gone gone -> {
-        collection.cancel();
-        collection.missed(gone.time());
+        collection.cancelWindows();
+        collection.markMissing(gone.time());
       }
       case Outcome.Refused refused -> {
-        collection.cancel();
+        collection.cancelWindows();
         delay(collection, TRY_UNREADABLE_EVERY);
-        status(collection, Status.UNREADABLE, refused.reason());
+        setStatus(collection, Status.UNREADABLE, refused.reason());
       }
     }
   }
 
-  private void status(CollectionSnapshot collection, Status status, String reason) {
+  private void setStatus(CollectionSnapshot collection, Status status, String reason) {
     CollectionCopy copy = collection.copy();
     if (copy.isPending() && (copy.status() != status || !copy.reason().equals(reason))) {
-      collection.note(copy.withStatus(status, reason));
+      collection.update(copy.withStatus(status, reason));
       progress.changed();
     }
   }
@@ -172,7 +172,7 @@ final class Prefetch {
   private void failed(List<Read> some, MillraceException failure) {
     for (Read each : some) {
       ChunkWindow window = each.window();
-      read(window);
+      releaseReadSlot(window);
       if (isWanted(window)) {
         window.range.rewind();
         window.collection.readFailed();
@@ -184,8 +184,8 @@ final class Prefetch {
     }
   }
 
-  private void read(ChunkWindow window) {
-    reading--;
+  private void releaseReadSlot(ChunkWindow window) {
+    readingChunks--;
     readingBytes -= window.expectedBytes;
   }
 
@@ -194,14 +194,14 @@ final class Prefetch {
    * waits until the change stream has passed the time of that read. If thousands of small
    * collections were read one by one, these waits would add up.
    */
-  private void open(long now) {
+  private void requestChunks(long now) {
     if (context.memory().pausesReading()) {
       return;
     }
     int maxChunks = 2 * plan.parallelism();
-    while (reading < SMALL_CHUNKS_PER_FULL * maxChunks
+    while (readingChunks < SMALL_CHUNKS_PER_REQUEST * maxChunks
         && readingBytes < (long) maxChunks * CollectionSnapshot.CHUNK_BYTES
-        && openNext(now)) {}
+        && requestNextChunk(now)) {}
     submitSmall();
   }
 
@@ -209,16 +209,16 @@ final class Prefetch {
    * Requests one more chunk, and returns whether it did. It chooses the collections round-robin, so
    * that a large one does not delay the small ones.
    */
-  private boolean openNext(long now) {
-    for (Collection<CollectionSnapshot> part : progress.pendingAfter(openedLast)) {
+  private boolean requestNextChunk(long now) {
+    for (Collection<CollectionSnapshot> part : progress.pendingAfter(requestedLast)) {
       for (CollectionSnapshot each : part) {
         Entry.Copyable facts = each.facts();
         if (facts == null || !mayRead(each, facts, now)) {
           continue;
         }
         for (RangeSnapshot range : each.ranges()) {
-          if (range.canOpen()) {
-            return hasRoom(each.chunkBytes(context.memory())) && open(each, facts, range);
+          if (range.canOpenWindow()) {
+            return hasRoom(each.chunkBytes(context.memory())) && requestChunk(each, facts, range);
           }
         }
       }
@@ -243,12 +243,14 @@ final class Prefetch {
       return false;
     }
     it.notBeforeNanos = null;
-    return it.cut || context.sink().needsOrderedSnapshots() || !beginsWithCut(it, facts);
+    return it.isInitialSplitDecided
+        || context.sink().needsOrderedSnapshots()
+        || !requestInitialSplit(it, facts);
   }
 
   /** Requests the split of a large collection before its first read; returns whether it did. */
-  private boolean beginsWithCut(CollectionSnapshot it, Entry.Copyable facts) {
-    it.cut = true;
+  private boolean requestInitialSplit(CollectionSnapshot it, Entry.Copyable facts) {
+    it.isInitialSplitDecided = true;
     long ranges = facts.bytes() < 0 ? plan.parallelism() : 1 + facts.bytes() / BYTES_PER_RANGE;
     int parts = (int) Math.min(ranges, 4L * plan.parallelism());
     if (parts < 2 || it.ranges().size() > 1 || it.copy().copied() > 0) {
@@ -256,50 +258,51 @@ final class Prefetch {
     }
     RangeSnapshot all = it.ranges().getFirst();
     Span span = all.unread();
-    requestCut(it, all, source -> source.roughCuts(it.namespace, span, parts));
+    requestSplit(it, all, source -> source.roughCuts(it.namespace, span, parts));
     return true;
   }
 
-  private void requestCut(
-      CollectionSnapshot it, RangeSnapshot range, Function<CopySource, List<BsonValue>> cuts) {
-    range.cut = Cut.REQUESTED;
-    it.chunksSinceCut = 0;
+  private void requestSplit(
+      CollectionSnapshot it, RangeSnapshot range, Function<CopySource, List<BsonValue>> splitKeys) {
+    range.split = Split.REQUESTED;
+    it.chunksSinceSplit = 0;
     reads.submit(
-        new Request<>(cuts, keys -> applyCuts(it, range, keys), failure -> range.cut = Cut.NONE));
+        new Request<>(
+            splitKeys, keys -> applySplit(it, range, keys), failure -> range.split = Split.NONE));
   }
 
-  private void applyCuts(CollectionSnapshot it, RangeSnapshot range, List<BsonValue> keys) {
-    range.cut = Cut.NONE;
+  private void applySplit(CollectionSnapshot it, RangeSnapshot range, List<BsonValue> keys) {
+    range.split = Split.NONE;
     if (it.ranges().contains(range)) {
-      it.cut(range, keys);
+      it.split(range, keys);
       progress.changed();
     }
   }
 
   /** Splits a remaining range again if readers are idle. */
   private void splitSlowRanges() {
-    if (reading >= plan.parallelism() || context.sink().needsOrderedSnapshots()) {
+    if (readingChunks >= plan.parallelism() || context.sink().needsOrderedSnapshots()) {
       return;
     }
     for (CollectionSnapshot each : progress.pending()) {
-      boolean cutting = false;
+      boolean splitting = false;
       for (RangeSnapshot range : each.ranges()) {
-        if (range.cut == Cut.WANTED && range.readAll) {
+        if (range.split == Split.WANTED && range.readAll) {
           // Cancel the planned split: the range was read to its end meanwhile.
-          range.cut = Cut.NONE;
+          range.split = Split.NONE;
         }
-        cutting |= range.cut != Cut.NONE;
-        if (range.cut == Cut.WANTED && range.windows.isEmpty()) {
+        splitting |= range.split != Split.NONE;
+        if (range.split == Split.WANTED && range.windows.isEmpty()) {
           Span unread = range.unread();
-          requestCut(
+          requestSplit(
               each, range, source -> source.cuts(each.namespace, unread, 2 * plan.parallelism()));
         }
       }
-      if (!cutting && each.chunksSinceCut >= CHUNKS_BEFORE_CUT) {
+      if (!splitting && each.chunksSinceSplit >= CHUNKS_BEFORE_SPLIT) {
         List<RangeSnapshot> left = each.ranges().stream().filter(range -> !range.readAll).toList();
         if (!left.isEmpty() && left.size() < plan.parallelism()) {
-          left.getFirst().cut = Cut.WANTED;
-          each.chunksSinceCut = 0;
+          left.getFirst().split = Split.WANTED;
+          each.chunksSinceSplit = 0;
         }
       }
     }
@@ -313,7 +316,8 @@ final class Prefetch {
     return held;
   }
 
-  private boolean open(CollectionSnapshot collection, Entry.Copyable facts, RangeSnapshot range) {
+  private boolean requestChunk(
+      CollectionSnapshot collection, Entry.Copyable facts, RangeSnapshot range) {
     long openedAt = rules.readFrom(watermarks);
     boolean exact = facts.exact() && !range.inexact;
     int bytes = collection.chunkBytes(context.memory());
@@ -328,27 +332,27 @@ final class Prefetch {
             collection.chunkRows(context.memory()),
             collection.copy().replaces());
     range.windows.addLast(window);
-    openedLast = collection.namespace;
-    reading++;
+    requestedLast = collection.namespace;
+    readingChunks++;
     readingBytes += bytes;
     Read read = new Read(window, chunk);
     if (!collection.sharesReader()) {
       submit(List.of(read));
       return true;
     }
-    int together = small.stream().mapToInt(it -> it.window().expectedBytes).sum();
-    if (small.size() == SMALL_CHUNKS_PER_FULL
+    int together = smallReads.stream().mapToInt(it -> it.window().expectedBytes).sum();
+    if (smallReads.size() == SMALL_CHUNKS_PER_REQUEST
         || together + bytes > CollectionSnapshot.CHUNK_BYTES) {
       submitSmall();
     }
-    small.add(read);
+    smallReads.add(read);
     return true;
   }
 
   private void submitSmall() {
-    if (!small.isEmpty()) {
-      submit(List.copyOf(small));
-      small.clear();
+    if (!smallReads.isEmpty()) {
+      submit(List.copyOf(smallReads));
+      smallReads.clear();
     }
   }
 
@@ -359,7 +363,7 @@ final class Prefetch {
             source -> source.readAll(chunks),
             outcomes -> {
               for (int i = 0; i < some.size(); i++) {
-                wasRead(some.get(i).window(), outcomes.get(i));
+                onChunkRead(some.get(i).window(), outcomes.get(i));
               }
             },
             failure -> failed(some, failure)));

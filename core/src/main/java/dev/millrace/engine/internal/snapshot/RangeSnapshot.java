@@ -27,13 +27,13 @@ final class RangeSnapshot {
   final Deque<ChunkWindow> windows = new ArrayDeque<>();
 
   /** No window opens while a split is pending. */
-  Cut cut = Cut.NONE;
+  Split split = Split.NONE;
 
   /** Whether the next read may use a later time, because the server no longer had the exact one. */
   boolean inexact;
 
   /** The state of a split of this range. */
-  enum Cut {
+  enum Split {
     NONE,
     /** The split waits until the open windows are emitted. */
     WANTED,
@@ -52,8 +52,8 @@ final class RangeSnapshot {
     return last != null && last.rows == null;
   }
 
-  boolean canOpen() {
-    return !readAll && cut == Cut.NONE && !isReading();
+  boolean canOpenWindow() {
+    return !readAll && split == Split.NONE && !isReading();
   }
 
   /** The unread part of the range. */

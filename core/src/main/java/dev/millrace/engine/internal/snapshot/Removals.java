@@ -67,7 +67,7 @@ final class Removals {
           it.namespace,
           kept.settings());
     }
-    it.note(it.copy().with(it.copy().recovery().withRemovalRequested(removes)));
+    it.update(it.copy().with(it.copy().recovery().withRemovalRequested(removes)));
     progress.changed();
   }
 

@@ -60,7 +60,7 @@ public final class Sequencer {
   private boolean batchMustEnd;
 
   /** The cluster time at which the open transactions end; {@link ClusterTime#NONE} without any. */
-  private long transaction = ClusterTime.NONE;
+  private long transactionEnd = ClusterTime.NONE;
 
   /** The time of the first event of the open transactions. */
   private long transactionBegan;
@@ -71,7 +71,7 @@ public final class Sequencer {
   private boolean chunkIsNext;
 
   /** Bytes of the stream since the last chunk. */
-  private long streamed;
+  private long bytesSinceChunk;
 
   /** The change that {@link #next} returned, until it is taken. */
   private @Nullable Change offered;
@@ -241,14 +241,14 @@ public final class Sequencer {
   private boolean beginNext() {
     if (run instanceof StreamRun ended) {
       run = null;
-      passed(ended.batch());
+      advancePastReply(ended.batch());
     }
     if (isInsideTransaction()) {
       if (ClusterTime.seconds(watermarks.emitted()) - ClusterTime.seconds(transactionBegan)
           < MAX_OVERLAP_SECONDS) {
-        return beginBatch();
+        return beginStreamRun();
       }
-      transaction = ClusterTime.NONE;
+      transactionEnd = ClusterTime.NONE;
       chunkIsNext = true;
       batchMustEnd = true;
     }
@@ -273,7 +273,7 @@ public final class Sequencer {
     }
     ChunkWindow ready = chunkIsNext ? snapshotter.ready() : null;
     chunkIsNext = false;
-    if (ready == null && !coordinator.defersEvents() && beginBatch()) {
+    if (ready == null && !coordinator.defersEvents() && beginStreamRun()) {
       return true;
     }
     if (ready == null) {
@@ -282,33 +282,34 @@ public final class Sequencer {
     if (ready == null) {
       return false;
     }
-    streamed = 0;
+    bytesSinceChunk = 0;
     run = new ChunkRun(ready);
     return true;
   }
 
-  private boolean beginBatch() {
+  private boolean beginStreamRun() {
     Batch batch = queue.poll();
     if (batch == null) {
       return false;
     }
     run = new StreamRun(batch, batch.changes());
     runIsNew = true;
-    streamed += batch.bytes();
-    chunkIsNext = streamed >= coordinator.context().memory().of(CollectionSnapshot.CHUNK_BYTES);
+    bytesSinceChunk += batch.bytes();
+    chunkIsNext =
+        bytesSinceChunk >= coordinator.context().memory().of(CollectionSnapshot.CHUNK_BYTES);
     return true;
   }
 
   /** Advances to the reply's own resume token, which is known only after its last event. */
-  private void passed(Batch batch) {
+  private void advancePastReply(Batch batch) {
     Position through = batch.through();
     if (through == null) {
       return;
     }
-    settleTaken();
+    advancePastLastEvent();
     takenThrough = through.compareTo(takenThrough) > 0 ? through : takenThrough;
     long frontier = batch.frontier();
-    watermarks.passed(frontier);
+    watermarks.advanceFrontier(frontier);
     covered = ClusterTime.later(covered, ClusterTime.before(frontier));
   }
 
@@ -352,15 +353,16 @@ public final class Sequencer {
     batchMustEnd = progress.isActive() && !(event instanceof Change.OnDocument);
     if (isAfterTransaction(event)) {
       transactionBegan = event.event().clusterTime();
-      transaction = ClusterTime.NONE;
+      transactionEnd = ClusterTime.NONE;
     }
     if (event.event().inTransaction() && run instanceof StreamRun stream) {
-      transaction = ClusterTime.later(transaction, stream.batch().transactionEnd(event.event()));
+      transactionEnd =
+          ClusterTime.later(transactionEnd, stream.batch().transactionEnd(event.event()));
     }
   }
 
   private boolean isAfterTransaction(Change.Streamed event) {
-    return ClusterTime.isAfter(event.event().clusterTime(), transaction);
+    return ClusterTime.isAfter(event.event().clusterTime(), transactionEnd);
   }
 
   /**
@@ -368,9 +370,9 @@ public final class Sequencer {
    * creates a collection is split at that event.
    */
   public boolean isInsideTransaction() {
-    return transaction != ClusterTime.NONE
+    return transactionEnd != ClusterTime.NONE
         && !batchMustEnd
-        && ClusterTime.isAfter(transaction, covered)
+        && ClusterTime.isAfter(transactionEnd, covered)
         && !(offered instanceof Change.Streamed next && isAfterTransaction(next));
   }
 
@@ -381,7 +383,7 @@ public final class Sequencer {
         && isAfterTransaction(event);
   }
 
-  private void settleTaken() {
+  private void advancePastLastEvent() {
     Change.Streamed newest = last;
     if (newest != null) {
       last = null;
@@ -394,7 +396,7 @@ public final class Sequencer {
   /** Returns the checkpoint that covers all emitted changes, and lets {@link #next} continue. */
   public Checkpoint checkpoint() {
     batchMustEnd = false;
-    settleTaken();
+    advancePastLastEvent();
     if (run instanceof ChunkRun chunk && chunk.unrecorded != null) {
       // A chunk can span batches. A restart must not repeat the rows of this batch.
       snapshotter.emittedThrough(chunk.window, chunk.unrecorded.id());
@@ -405,7 +407,7 @@ public final class Sequencer {
 
   /** The checkpoint covers all events up to this cluster time. */
   public long covered() {
-    settleTaken();
+    advancePastLastEvent();
     return covered;
   }
 
@@ -413,7 +415,7 @@ public final class Sequencer {
    * Copies the mark, with which a target identifies its last batch, from an acknowledged checkpoint
    * into the following ones.
    */
-  public void durable(Checkpoint checkpoint) {
+  public void adoptMark(Checkpoint checkpoint) {
     base = base.marked(checkpoint.mark());
   }
 

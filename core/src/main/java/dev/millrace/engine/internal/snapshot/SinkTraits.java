@@ -78,12 +78,12 @@ public final class SinkTraits {
     return sink.deadLetters();
   }
 
-  Map<Namespace, List<BsonValue>> rejected() {
+  Map<Namespace, List<BsonValue>> deadLettersToRetry() {
     return sink.rejected();
   }
 
   /** Fills the cache of {@link #copiesBeside} with one request. */
-  void askAhead(Stream<Namespace> collections) {
+  void preloadCopiesBeside(Stream<Namespace> collections) {
     Set<Namespace> unknown =
         collections.filter(it -> !copiesBeside.containsKey(it)).collect(Collectors.toSet());
     if (!unknown.isEmpty()) {

@@ -66,7 +66,7 @@ final class SnapshotCatalog {
   private final boolean copiedBefore;
 
   private boolean listingWanted = true;
-  private int begun;
+  private int generationCount;
 
   SnapshotCatalog(SnapshotContext context, CommitPoints commits, Predicate<Namespace> followed) {
     this.context = context;
@@ -82,7 +82,7 @@ final class SnapshotCatalog {
     // snapshot would repair the changes that it missed.
     List.copyOf(progress.all()).stream()
         .filter(each -> !followed.test(each.namespace))
-        .forEach(this::leave);
+        .forEach(this::markUnfollowed);
   }
 
   /** Returns whether a listing is needed, and clears the request for it. */
@@ -113,7 +113,7 @@ final class SnapshotCatalog {
 
   void listed(Listing listing) {
     if (!progress.isListed()) {
-      context.sink().askAhead(newIn(listing));
+      context.sink().preloadCopiesBeside(newIn(listing));
     }
     unreported.keepOnly(listing.collections().keySet());
     List<CollectionSnapshot> before = new ArrayList<>(progress.all());
@@ -121,15 +121,15 @@ final class SnapshotCatalog {
         .collections()
         .forEach((name, entry) -> {
           switch (entry) {
-            case Entry.NotCopyable no -> notCopyable(name, no.reason());
-            case Entry.Copyable yes -> copyable(name, yes, listing.time());
+            case Entry.NotCopyable no -> markNotCopyable(name, no.reason());
+            case Entry.Copyable yes -> onPresentInListing(name, yes, listing.time());
           }
         });
     for (CollectionSnapshot each : before) {
       if (!followed.test(each.namespace)) {
-        leave(each);
+        markUnfollowed(each);
       } else if (!(listing.collections().get(each.namespace) instanceof Entry.Copyable)) {
-        absent(each, listing.time());
+        onAbsentFromListing(each, listing.time());
       }
     }
     progress.raiseBarrier(listing.time());
@@ -148,7 +148,7 @@ final class SnapshotCatalog {
   }
 
   /** Marks a collection as no longer followed, so that a later snapshot sweeps its stale rows. */
-  private void leave(CollectionSnapshot it) {
+  private void markUnfollowed(CollectionSnapshot it) {
     if (it.copy().status() == Status.NOT_COPYABLE || it.copy().isFound()) {
       progress.forget(it.namespace);
     } else if (it.copy().status() != Status.LEFT) {
@@ -156,12 +156,12 @@ final class SnapshotCatalog {
     }
   }
 
-  private void notCopyable(Namespace name, String reason) {
+  private void markNotCopyable(Namespace name, String reason) {
     CollectionSnapshot it = progress.find(name);
     if (it != null && (it.copy().isPending() || it.copy().status() == Status.LEFT)) {
       // The name is now a view or does not exist, but the target may still have rows of a former
-      // collection with this name. Keep the recorded state, so that absent() can still remove those
-      // rows.
+      // collection with this name. Keep the recorded state, so that onAbsentFromListing() can
+      // still remove those rows.
       return;
     }
     if (it == null || it.copy().uuid() == null) {
@@ -174,26 +174,26 @@ final class SnapshotCatalog {
     }
   }
 
-  private void copyable(Namespace name, Entry.Copyable entry, long time) {
+  private void onPresentInListing(Namespace name, Entry.Copyable entry, long time) {
     CollectionSnapshot it = progress.find(name);
     if (it == null) {
       if (!progress.isListed() || unreported.sighted(name, entry.uuid(), time)) {
-        begin(name, entry, copiedBefore);
+        beginSnapshot(name, entry, copiedBefore);
       }
       return;
     }
     CollectionCopy copy = it.copy();
     if (copy.status() == Status.NOT_COPYABLE || copy.status() == Status.LEFT) {
-      begin(name, entry, true);
+      beginSnapshot(name, entry, true);
     } else if (context.suspended().isWaiting(name)) {
       // The collection is suspended, so its snapshot must wait.
       return;
     } else if (copy.isPending() && copy.uuid() == null) {
-      begin(name, entry, copy.replaces());
+      beginSnapshot(name, entry, copy.replaces());
     } else if (copy.isPending() && entry.uuid().equals(copy.uuid())) {
-      it.found(entry);
+      it.markPresent(entry);
       if (copy.estimated() < 0) {
-        it.note(copy.withEstimate(entry.rows()));
+        it.update(copy.withEstimate(entry.rows()));
         progress.changed();
       }
     } else if (copy.isPending()) {
@@ -201,14 +201,14 @@ final class SnapshotCatalog {
       // event. If the stream has passed the time at which this was noticed without such an event,
       // none will come, so begin a new snapshot.
       if (isMissingWithoutEvent(it, time)) {
-        begin(name, entry, true);
+        beginSnapshot(name, entry, true);
       } else {
-        it.missed(time);
+        it.markMissing(time);
       }
     }
   }
 
-  private void absent(CollectionSnapshot it, long time) {
+  private void onAbsentFromListing(CollectionSnapshot it, long time) {
     if (it.copy().isFound()) {
       // Only the target has this collection. Keep its rows, which may belong to another pipeline
       // that writes to the same target, and warn at the first listing.
@@ -230,7 +230,7 @@ final class SnapshotCatalog {
     if (isMissingWithoutEvent(it, time)) {
       removeRowsOfMissing(it.namespace);
     } else {
-      it.missed(time);
+      it.markMissing(time);
     }
   }
 
@@ -241,7 +241,7 @@ final class SnapshotCatalog {
         && ClusterTime.isAfter(listedAt, at);
   }
 
-  private void begin(Namespace name, Entry.Copyable entry, boolean replacesRows) {
+  private void beginSnapshot(Namespace name, Entry.Copyable entry, boolean replacesRows) {
     // Some targets need the reset and sweep markers even if no rows are known to be there. One case
     // is a table whose rows do not record when they were written: a sweep cannot recognize its
     // stale rows, so the reset must empty it first.
@@ -255,7 +255,7 @@ final class SnapshotCatalog {
             .withEstimate(entry.rows())
             .with(known == null ? Recovery.NONE : known.copy().recovery());
     if (!replaces) {
-      progress.become(name, removals.withoutOlderRows(copy)).found(entry);
+      progress.become(name, removals.withoutOlderRows(copy)).markPresent(entry);
       return;
     }
     if (known == null) {
@@ -266,7 +266,7 @@ final class SnapshotCatalog {
     } else {
       removals.warnIfRowsStay(name, copy);
     }
-    removals.reset(name, copy, () -> progress.become(name, copy).found(entry));
+    removals.reset(name, copy, () -> progress.become(name, copy).markPresent(entry));
   }
 
   /** Removes the rows of a collection that no longer exists, if no drop event will do so. */
@@ -279,15 +279,15 @@ final class SnapshotCatalog {
   }
 
   /** Whether the target must have this collection: it is followed, and is not a view. */
-  boolean concerns(Namespace name) {
+  boolean isReplicated(Namespace name) {
     CollectionSnapshot it = progress.find(name);
     return followed.test(name)
         && (it == null || it.copy().isPending() || it.copy().status() == Status.DONE);
   }
 
   /** Records that the target has skipped changes of a collection. */
-  void leftOut(Namespace name) {
-    if (concerns(name)) {
+  void onChangesSkipped(Namespace name) {
+    if (isReplicated(name)) {
       commits.withdraw("collection " + name + " is suspended");
     } else if (progress.find(name) == null) {
       progress.become(name, CollectionCopy.left(newGeneration()));
@@ -297,7 +297,7 @@ final class SnapshotCatalog {
   /** Marks a suspended collection as needing a new snapshot. */
   void suspend(Namespace name) {
     CollectionSnapshot it = progress.find(name);
-    if (!isToBegin(name)) {
+    if (!awaitsSnapshotStart(name)) {
       progress.become(
           name,
           it == null ? CollectionCopy.pending(null, newGeneration(), true) : it.copy().again());
@@ -305,7 +305,7 @@ final class SnapshotCatalog {
   }
 
   /** Whether a snapshot is needed, but its start was not announced to the target yet. */
-  boolean isToBegin(Namespace name) {
+  boolean awaitsSnapshotStart(Namespace name) {
     CollectionSnapshot it = progress.find(name);
     return it != null
         && it.copy().isPending()
@@ -314,9 +314,9 @@ final class SnapshotCatalog {
   }
 
   /** Requests a new snapshot that replaces the collection's rows. */
-  void again(CollectionSnapshot it) {
+  void requestNewSnapshot(CollectionSnapshot it) {
     context.suspended().tryNow(it.namespace);
-    if (isToBegin(it.namespace)) {
+    if (awaitsSnapshotStart(it.namespace)) {
       return;
     }
     progress.become(it.namespace, it.copy().again());
@@ -328,7 +328,8 @@ final class SnapshotCatalog {
     // Date the snapshot one increment of the cluster time before its earliest read. Otherwise the
     // sweep would remove the rows that were read at exactly that time as stale.
     return new Generation(
-        "%016X.%d.%d".formatted(since, progress.revision(), begun++), ClusterTime.before(since));
+        "%016X.%d.%d".formatted(since, progress.revision(), generationCount++),
+        ClusterTime.before(since));
   }
 
   private static Generation generationOf(Event event) {
@@ -347,7 +348,7 @@ final class SnapshotCatalog {
     }
     if (change instanceof Change.Renamed renamed
         && followed.test(renamed.to())
-        && !movesWhole(renamed)) {
+        && !renameMovesAllRows(renamed)) {
       commits.withdraw(
           "collection %s was renamed to %s".formatted(change.namespace(), renamed.to()));
     }
@@ -358,7 +359,7 @@ final class SnapshotCatalog {
    * previous name and moves them to the new one. False if those rows come from a collection with
    * another UUID, as when the resume position was set back to before the rename.
    */
-  private boolean movesWhole(Change.Renamed renamed) {
+  private boolean renameMovesAllRows(Change.Renamed renamed) {
     CollectionSnapshot from = progress.find(renamed.namespace());
     UUID moved = renamed.event().collectionUuid().orElse(null);
     return context.sink().movesRenamed()
@@ -377,15 +378,18 @@ final class SnapshotCatalog {
       case Change.Created created -> created(created);
       case Change.Dropped dropped -> {
         dropped(name, event);
-        dropped.renamedTo().filter(followed).ifPresent(to -> arrived(to, event, false));
+        dropped
+            .renamedTo()
+            .filter(followed)
+            .ifPresent(to -> onAppearedWithDocuments(to, event, false));
       }
       case Change.Renamed renamed -> {
-        boolean whole = movesWhole(renamed);
+        boolean targetHasAllRows = renameMovesAllRows(renamed);
         if (followed.test(name)) {
-          end(name, event, null);
+          markNoSnapshotNeeded(name, event, null);
         }
         if (followed.test(renamed.to())) {
-          arrived(renamed.to(), event, whole);
+          onAppearedWithDocuments(renamed.to(), event, targetHasAllRows);
         } else {
           progress.become(renamed.to(), CollectionCopy.left(generationOf(event)));
         }
@@ -393,7 +397,7 @@ final class SnapshotCatalog {
       case Change.DatabaseDropped gone -> {
         for (CollectionSnapshot each : List.copyOf(progress.all())) {
           if (each.namespace.database().equals(name.database())) {
-            end(each.namespace, event, null);
+            markNoSnapshotNeeded(each.namespace, event, null);
           }
         }
       }
@@ -416,11 +420,11 @@ final class SnapshotCatalog {
   private void created(Change.Created created) {
     Namespace name = created.namespace();
     if (needsSnapshot(created)) {
-      arrived(name, created.event(), false);
+      onAppearedWithDocuments(name, created.event(), false);
     } else if (created.contents() != Change.Created.Contents.NOT_REPLICATED) {
       createdEmpty(name, created.event());
     } else if (followed.test(name) && progress.find(name) == null) {
-      notCopyable(name, NO_STREAM);
+      markNotCopyable(name, NO_STREAM);
     }
   }
 
@@ -434,9 +438,9 @@ final class SnapshotCatalog {
       progress.become(name, CollectionCopy.pending(null, generationOf(event), true));
       listingWanted = true;
     } else if (it == null || !it.copy().isPending()) {
-      end(name, event, uuid);
+      markNoSnapshotNeeded(name, event, uuid);
     } else if (it.copy().uuid() != null && !uuid.equals(it.copy().uuid())) {
-      restart(it, uuid, event);
+      restartSnapshot(it, uuid, event);
     }
   }
 
@@ -462,9 +466,9 @@ final class SnapshotCatalog {
       // The event drops an earlier collection of this name, but the snapshot already reads the
       // newer one. The drop also removes the rows that the snapshot has delivered, so start it
       // again.
-      restart(it, it.copy().uuid(), event);
+      restartSnapshot(it, it.copy().uuid(), event);
     } else if (followed.test(name)) {
-      end(name, event, null);
+      markNoSnapshotNeeded(name, event, null);
     }
   }
 
@@ -480,7 +484,7 @@ final class SnapshotCatalog {
   }
 
   /** Cancels any snapshot of this name: from here on, events deliver all its documents. */
-  private void end(Namespace name, Event event, @Nullable UUID uuid) {
+  private void markNoSnapshotNeeded(Namespace name, Event event, @Nullable UUID uuid) {
     if (isLeftToCatchUp(name, event)) {
       return;
     }
@@ -492,7 +496,7 @@ final class SnapshotCatalog {
     progress.raiseBarrier(event.clusterTime());
   }
 
-  private void restart(CollectionSnapshot it, @Nullable UUID uuid, Event event) {
+  private void restartSnapshot(CollectionSnapshot it, @Nullable UUID uuid, Event event) {
     Entry.Copyable facts = it.facts();
     CollectionCopy next =
         new CollectionCopy(
@@ -506,18 +510,18 @@ final class SnapshotCatalog {
             it.copy().estimated());
     CollectionSnapshot now = progress.become(it.namespace, next);
     if (facts != null && facts.uuid().equals(uuid)) {
-      now.found(facts);
+      now.markPresent(facts);
     }
     progress.raiseBarrier(event.clusterTime());
   }
 
-  private void arrived(Namespace name, Event event, boolean whole) {
+  private void onAppearedWithDocuments(Namespace name, Event event, boolean targetHasAllRows) {
     if (isLeftToCatchUp(name, event)) {
       return;
     }
     UUID uuid = event.collectionUuid().orElse(null);
-    if (whole) {
-      end(name, event, uuid);
+    if (targetHasAllRows) {
+      markNoSnapshotNeeded(name, event, uuid);
       return;
     }
     // The target may have stale rows, so the snapshot ends with a sweep.
@@ -527,7 +531,7 @@ final class SnapshotCatalog {
   }
 
   /** Requests a snapshot of a collection that has an event, but is not in the catalog. */
-  void unknown(Namespace name) {
+  void onUnknownCollection(Namespace name) {
     if (followed.test(name)) {
       commits.withdraw("collection " + name + " needs a snapshot");
       progress.become(name, CollectionCopy.pending(null, newGeneration(), copiedBefore));

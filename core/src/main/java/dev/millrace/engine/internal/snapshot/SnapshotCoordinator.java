@@ -72,7 +72,7 @@ public final class SnapshotCoordinator {
     requests = new OperatorRequests(context, catalog, reads, followed);
     retries =
         new DeadLetterRetries(
-            context.sink(), (name, ids) -> requests.ask(new CopyRequest.Renew(name, ids)));
+            context.sink(), (name, ids) -> requests.submit(new CopyRequest.Renew(name, ids)));
     // Use short polls right away. The first snapshot row waits until the stream has passed the time
     // of this start, and a poll reports a new position only when it ends.
     queue.hurry(progress.isActive());
@@ -142,7 +142,7 @@ public final class SnapshotCoordinator {
     if (progress.isAnyPending()) {
       commits.withdraw("a snapshot is not complete");
     }
-    if (snapshotter.isSettled() && !requests.isScopeChanging()) {
+    if (snapshotter.hasCurrentListing() && !requests.isScopeChanging()) {
       commits.advance(covered, now);
       if (requests.isCatchingUp() && !ClusterTime.isAfter(context.watermarks().anchor(), covered)) {
         updateView(now);
@@ -160,7 +160,7 @@ public final class SnapshotCoordinator {
     }
     // Use short polls during a listing too, or a long poll would delay the snapshots that follow
     // it.
-    queue.hurry(waits || !snapshotter.isSettled());
+    queue.hurry(waits || !snapshotter.hasCurrentListing());
     if (now - viewUpdatedAt >= UPDATE_VIEW_EVERY
         || progress.isConsistent() != view.commit().consistent()) {
       updateView(now);

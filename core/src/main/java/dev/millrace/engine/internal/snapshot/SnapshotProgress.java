@@ -56,7 +56,7 @@ final class SnapshotProgress {
 
   SnapshotProgress(CopyState start) {
     active = start.active();
-    start.collections().forEach((name, copy) -> enter(new CollectionSnapshot(name, copy)));
+    start.collections().forEach((name, copy) -> updateIndexes(new CollectionSnapshot(name, copy)));
     listed = start.listed();
     barrier = start.barrier();
     committed = start.committed();
@@ -97,7 +97,7 @@ final class SnapshotProgress {
       return state.collections();
     }
     Map<Namespace, CollectionCopy> copies = new TreeMap<>();
-    collections.forEach((name, windows) -> copies.put(name, windows.copy()));
+    collections.forEach((name, snapshot) -> copies.put(name, snapshot.copy()));
     return copies;
   }
 
@@ -145,10 +145,10 @@ final class SnapshotProgress {
   }
 
   /** The UUIDs of non-empty collections with a complete snapshot; none after the scope changed. */
-  Map<Namespace, UUID> copied() {
+  Map<Namespace, UUID> completedUuids() {
     Map<Namespace, UUID> copied = new HashMap<>();
-    collections.forEach((name, windows) -> {
-      CollectionCopy copy = windows.copy();
+    collections.forEach((name, snapshot) -> {
+      CollectionCopy copy = snapshot.copy();
       UUID uuid = copy.uuid();
       if (listed
           && uuid != null
@@ -176,38 +176,38 @@ final class SnapshotProgress {
   /** Records that the missed changes of a collection were emitted up to this position. */
   void narrowGap(Namespace name, Position through) {
     CollectionSnapshot it = Objects.requireNonNull(find(name));
-    it.note(it.copy().behind(new Gap(Objects.requireNonNull(gap(name)).uuid(), through)));
+    it.update(it.copy().behind(new Gap(Objects.requireNonNull(gap(name)).uuid(), through)));
     changed();
   }
 
-  private void enter(CollectionSnapshot windows) {
-    if (windows.copy().recovery().gap() == null) {
-      withGap.remove(windows.namespace);
+  private void updateIndexes(CollectionSnapshot snapshot) {
+    if (snapshot.copy().recovery().gap() == null) {
+      withGap.remove(snapshot.namespace);
     } else {
-      withGap.add(windows.namespace);
+      withGap.add(snapshot.namespace);
     }
-    collections.put(windows.namespace, windows);
-    if (windows.copy().isPending()) {
-      pending.put(windows.namespace, windows);
-      mayHoldStream.put(windows.namespace, windows);
+    collections.put(snapshot.namespace, snapshot);
+    if (snapshot.copy().isPending()) {
+      pending.put(snapshot.namespace, snapshot);
+      mayHoldStream.put(snapshot.namespace, snapshot);
     } else {
-      pending.remove(windows.namespace);
-      mayHoldStream.remove(windows.namespace);
+      pending.remove(snapshot.namespace);
+      mayHoldStream.remove(snapshot.namespace);
     }
   }
 
   /** Begins or ends the snapshot of a collection. */
   CollectionSnapshot become(Namespace namespace, CollectionCopy copy) {
-    CollectionSnapshot windows = collections.get(namespace);
-    if (windows == null) {
-      windows = new CollectionSnapshot(namespace, copy);
+    CollectionSnapshot snapshot = collections.get(namespace);
+    if (snapshot == null) {
+      snapshot = new CollectionSnapshot(namespace, copy);
     } else {
-      windows.become(copy);
+      snapshot.become(copy);
     }
-    enter(windows);
+    updateIndexes(snapshot);
     changed();
     redefined.put(namespace, revision);
-    return windows;
+    return snapshot;
   }
 
   void forget(Namespace namespace) {

@@ -99,7 +99,7 @@ final class Snapshotter {
     if (listing != Listing.REQUESTED && announcements.isEmpty() && catalog.takeListingWanted()) {
       listing = Listing.REQUESTED;
       long after = rules.readFrom(watermarks);
-      Map<Namespace, UUID> copied = progress.copied();
+      Map<Namespace, UUID> copied = progress.completedUuids();
       reads.submit(
           new Request<>(
               source -> new Listed(source.shards(), source.list(after, copied)),
@@ -114,7 +114,7 @@ final class Snapshotter {
   }
 
   /** Whether the collections were listed since the start, and no further listing is running. */
-  boolean isSettled() {
+  boolean hasCurrentListing() {
     return listing == Listing.KNOWN;
   }
 
@@ -304,7 +304,7 @@ final class Snapshotter {
     }
     CollectionSnapshot collection = progress.find(change.namespace());
     if (collection == null) {
-      catalog.unknown(change.namespace());
+      catalog.onUnknownCollection(change.namespace());
     } else if (collection.hasWindows()) {
       collection.changedKeys.note(CanonicalKey.of(one.id()), change.event().clusterTime());
     }

@@ -70,10 +70,10 @@ final class SuspendedCollections {
    * The repair has not begun.
    *
    * @param until the end of the pause, in nanoseconds
-   * @param behind the cluster time of the table's newest possible row. A snapshot must begin after
-   *     it, or its sweep could leave stale rows
+   * @param newestRowTime the cluster time of the table's newest possible row. A snapshot must begin
+   *     after it, or its sweep could leave stale rows
    */
-  private record Waiting(long pause, long until, long behind) implements State {}
+  private record Waiting(long pause, long until, long newestRowTime) implements State {}
 
   /** The batch with this revision ends the suspension, so that the collection can catch up. */
   private record Resuming(long pause, long revision) implements State {}
@@ -119,16 +119,16 @@ final class SuspendedCollections {
       starting = false;
       return;
     }
-    newlyReported.forEach(catalog::leftOut);
+    newlyReported.forEach(catalog::onChangesSkipped);
     newlyReported.clear();
     long now = nanoClock.getAsLong();
     for (Namespace name : reported.keySet()) {
-      if (isReportCurrent(name) && catalog.concerns(name)) {
-        rejected(name, catalog, now);
+      if (isReportCurrent(name) && catalog.isReplicated(name)) {
+        scheduleRepair(name, catalog, now);
       }
     }
     Map<Namespace, State> next = new HashMap<>();
-    states.forEach((name, state) -> next.put(name, after(name, state, now, durable)));
+    states.forEach((name, state) -> next.put(name, nextState(name, state, now, durable)));
     states.putAll(next);
     states.values().removeIf(state -> isForgotten(state, now));
     starting = false;
@@ -141,9 +141,9 @@ final class SuspendedCollections {
     return progress.redefinedAt(name) <= revision;
   }
 
-  private void rejected(Namespace name, SnapshotCatalog catalog, long now) {
+  private void scheduleRepair(Namespace name, SnapshotCatalog catalog, long now) {
     State state = states.get(name);
-    if (state instanceof Trying && catalog.isToBegin(name)) {
+    if (state instanceof Trying && catalog.awaitsSnapshotStart(name)) {
       return;
     }
     if (state instanceof Resuming resuming
@@ -179,17 +179,18 @@ final class SuspendedCollections {
         .orElse(null);
   }
 
-  private State after(Namespace name, State state, long now, DurableState durable) {
+  private State nextState(Namespace name, State state, long now, DurableState durable) {
     boolean isLeftOut = reported.containsKey(name) || !isReportCurrent(name);
     return switch (state) {
       // End the suspension only after a stored checkpoint has the position to catch up from. The
       // target deletes its bookmark when the suspension ends, so a crash would otherwise lose that
       // position.
       case Waiting waiting when progress.gap(name) != null ->
-          isOver(waiting, now) && durable.copy().revision() >= gapRevision
+          isPauseOver(waiting, now) && durable.copy().revision() >= gapRevision
               ? resume(waiting)
               : state;
-      case Waiting waiting when (!isLeftOut || isOver(waiting, now)) && isPassed(waiting) ->
+      case Waiting waiting
+          when (!isLeftOut || isPauseOver(waiting, now)) && canSweepAllStaleRows(waiting) ->
           new Trying(waiting.pause());
       case Resuming resuming when !reported.containsKey(name) -> new Trying(resuming.pause());
       case Trying trying when !isLeftOut && !isPending(name) -> {
@@ -224,14 +225,14 @@ final class SuspendedCollections {
     return revision >= copyRevision && isResumed(name);
   }
 
-  private static boolean isOver(Waiting waiting, long now) {
+  private static boolean isPauseOver(Waiting waiting, long now) {
     return now - waiting.until() >= 0;
   }
 
   /** Whether the sweep of a snapshot that begins now would reach every stale row. */
-  private boolean isPassed(Waiting waiting) {
+  private boolean canSweepAllStaleRows(Waiting waiting) {
     long since = ClusterTime.before(rules.readFrom(watermarks));
-    return watermarks.isAnchored() && !ClusterTime.isAfter(waiting.behind(), since);
+    return watermarks.isAnchored() && !ClusterTime.isAfter(waiting.newestRowTime(), since);
   }
 
   private boolean isPending(Namespace name) {
@@ -246,7 +247,8 @@ final class SuspendedCollections {
   /** Ends the pause, because a snapshot was requested. */
   void tryNow(Namespace name) {
     if (states.get(name) instanceof Waiting waiting) {
-      states.put(name, new Waiting(waiting.pause(), nanoClock.getAsLong(), waiting.behind()));
+      states.put(
+          name, new Waiting(waiting.pause(), nanoClock.getAsLong(), waiting.newestRowTime()));
     } else if (progress.gap(name) != null) {
       states.put(name, new Waiting(FIRST_PAUSE, nanoClock.getAsLong(), watermarks.frontier()));
     }
@@ -261,7 +263,9 @@ final class SuspendedCollections {
   boolean waitsForStream() {
     long now = nanoClock.getAsLong();
     for (State state : states.values()) {
-      if (state instanceof Waiting waiting && isOver(waiting, now) && !isPassed(waiting)) {
+      if (state instanceof Waiting waiting
+          && isPauseOver(waiting, now)
+          && !canSweepAllStaleRows(waiting)) {
         return true;
       }
     }

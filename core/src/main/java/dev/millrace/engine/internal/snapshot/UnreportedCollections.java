@@ -35,7 +35,7 @@ final class UnreportedCollections {
       sightings.put(name, new Sighting(uuid, listedAt));
       return false;
     }
-    return isPassed(first);
+    return hasStreamPassed(first);
   }
 
   /** Forgets the collections that a listing lacks. */
@@ -60,10 +60,10 @@ final class UnreportedCollections {
       return false;
     }
     sightings.keySet().removeIf(name -> progress.find(name) != null);
-    return sightings.values().stream().anyMatch(this::isPassed);
+    return sightings.values().stream().anyMatch(this::hasStreamPassed);
   }
 
-  private boolean isPassed(Sighting it) {
+  private boolean hasStreamPassed(Sighting it) {
     return ClusterTime.isAfter(watermarks.frontier(), it.time());
   }
 }

@@ -35,7 +35,7 @@ final class Watermarks {
     frontier = ClusterTime.later(frontier, time);
   }
 
-  void passed(long time) {
+  void advanceFrontier(long time) {
     frontier = ClusterTime.later(frontier, time);
   }
 

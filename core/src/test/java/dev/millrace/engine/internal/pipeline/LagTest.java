@@ -142,7 +142,7 @@ class LagTest {
 
   @Test
   void countsFromThePositionWhereAStartResumes() {
-    lag.resumes(Position.of("82%08X000000012B0229".formatted(now.getEpochSecond() - 7_200)));
+    lag.resumesFrom(Position.of("82%08X000000012B0229".formatted(now.getEpochSecond() - 7_200)));
     lag.became(new PipelineState.Stopped(AWAY));
     assertThat(lag.seconds()).isEqualTo(7_200);
   }
@@ -195,7 +195,7 @@ class LagTest {
 
   @Test
   void anOldIdlePositionIsNoLagAtAStart() {
-    lag.resumes(ago(7_200));
+    lag.resumesFrom(ago(7_200));
     answer();
     assertThat(lag.seconds()).isEqualTo(-1);
     lag.waiting(ago(3).clusterTime());
@@ -204,7 +204,7 @@ class LagTest {
 
   @Test
   void anOldPositionIsLagIfTheStreamDoesNotGetPastIt() {
-    lag.resumes(ago(7_200));
+    lag.resumesFrom(ago(7_200));
     pass(10);
     answer();
     assertThat(lag.seconds()).isEqualTo(7_210);
@@ -215,7 +215,7 @@ class LagTest {
     catchUp();
     lag.became(new PipelineState.Retrying(AWAY, Duration.ofSeconds(5)));
     pass(5);
-    lag.resumes(ago(7_200));
+    lag.resumesFrom(ago(7_200));
     lag.became(RUNNING);
     assertThat(lag.seconds()).isEqualTo(5);
     lag.waiting(ago(7_000).clusterTime());

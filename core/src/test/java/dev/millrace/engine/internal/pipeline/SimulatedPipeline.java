@@ -127,7 +127,7 @@ public final class SimulatedPipeline {
   public Next failed(Failure failure) {
     PipelineParts opened = parts;
     DeliverStage.Reached came = opened == null ? null : opened.deliverer().reached();
-    if (leadershipTerm.resumes()) {
+    if (leadershipTerm.hasRunBefore()) {
       ranBefore();
     }
     if (fault.stopsFor(failure)) {
@@ -144,7 +144,7 @@ public final class SimulatedPipeline {
   }
 
   public CompletableFuture<Void> request(CopyRequest request) {
-    CompletableFuture<Void> answer = parts().coordinator().requests().ask(request);
+    CompletableFuture<Void> answer = parts().coordinator().requests().submit(request);
     parts().queue().wake();
     return answer;
   }

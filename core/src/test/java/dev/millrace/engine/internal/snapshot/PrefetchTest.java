@@ -50,7 +50,10 @@ class PrefetchTest {
             new SinkTraits(new Fakes.Remembering().open(), EnumSet.allOf(Operation.class)),
             new SnapshotRules(),
             nanos::get);
-    context.progress().pending().forEach(it -> it.found(new Entry.Copyable(ANY_UUID, true, 1, 50)));
+    context
+        .progress()
+        .pending()
+        .forEach(it -> it.markPresent(new Entry.Copyable(ANY_UUID, true, 1, 50)));
     return context;
   }
 

@@ -39,7 +39,7 @@ class UnreportedCollectionsTest {
   }
 
   private void streamReaches(int tick) {
-    context.watermarks().passed(time(tick));
+    context.watermarks().advanceFrontier(time(tick));
   }
 
   private static Event event(Operation operation, int tick) {
