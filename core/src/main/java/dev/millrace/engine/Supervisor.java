@@ -164,7 +164,10 @@ public final class Supervisor implements AutoCloseable {
     return pipeline == null ? List.of() : pipeline.opened().sink().postponedChanges();
   }
 
-  /** The progress of the snapshots, or that of this leader's last run. */
+  /**
+   * The progress of the snapshots. While the pipeline is not running, it is that of this leader's
+   * last run.
+   */
   public CopyView copy() {
     Pipeline pipeline = running;
     return pipeline == null ? lastCopyView : pipeline.copy();
@@ -465,7 +468,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void become(PipelineState next) {
-    // Successive attempts count as one outage.
+    // Keep the time across successive attempts to start, so that they show as one outage.
     if (!next.name().equals(state.name()) && !(isTrying(next) && isTrying(state))) {
       since = Instant.now();
     }

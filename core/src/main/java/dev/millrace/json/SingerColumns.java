@@ -292,7 +292,7 @@ public final class SingerColumns {
     return switch (type) {
       case BsonBytes.NULL, BsonBytes.UNDEFINED -> null;
       case BsonBytes.INT32, BsonBytes.INT64 -> Type.INTEGER;
-      // JSON has no NaN and no infinity.
+      // JSON has no NaN and no infinity, so these need a type that is written as text.
       case BsonBytes.DOUBLE ->
           Double.isFinite(Double.longBitsToDouble(BsonBytes.readInt64(bson, offset, limit)))
               ? Type.NUMBER
@@ -337,7 +337,7 @@ public final class SingerColumns {
   /** Appends the schema, and records that the target now knows all columns. */
   void write(JsonBuffer out) {
     if (!byField.containsKey(KEY)) {
-      // Targets create the key column before they receive a record.
+      // Declare the key even without a document: targets create its column before any record.
       create(KEY, Type.TEXT);
     }
     out.ascii("{\"type\": \"object\", \"properties\": {");

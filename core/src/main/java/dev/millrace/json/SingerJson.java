@@ -356,7 +356,7 @@ public final class SingerJson {
     if (Double.isFinite(value)) {
       Numbers.append(value, out);
     } else {
-      // JSON has no NaN and no infinity.
+      // JSON has no NaN and no infinity, so write them as text.
       out.ascii('"').ascii(Double.toString(value)).ascii('"');
     }
   }

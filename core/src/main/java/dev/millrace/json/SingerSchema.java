@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
  * The JSON Schema of a Singer stream, derived from the documents. It has two modes:
  *
  * <ul>
- *   <li>It describes only the times and fractions, and the objects and arrays that contain them. It
- *       only grows, and each field also accepts any other value ({@code anyOf: [… , {}]}). So every
- *       record fits the current schema and all later ones.
+ *   <li>It describes only times and fractions (doubles and decimals), and the objects and arrays
+ *       that contain them. It only grows, and each field also accepts any other value ({@code
+ *       anyOf: [… , {}]}). So every record fits the current schema and all later ones.
  *   <li>It gives every field {@link SingerColumns one type}, for targets that create columns from
  *       the schema.
  * </ul>
@@ -166,7 +166,7 @@ public final class SingerSchema {
 
     /**
      * An object or array is written to the schema only once it contains a time or a fraction. If a
-     * field has both, they appear in the order in which that happened.
+     * field has both an object and an array, the first to contain such a value is written first.
      */
     private boolean objectShown;
 

@@ -54,6 +54,7 @@ public record Checkpoint(
     return new Checkpoint(position, next, deployment, scope, mark, copy, settings);
   }
 
+  /** Returns a copy with another {@link #mark}. */
   public Checkpoint marked(String next) {
     return new Checkpoint(position, term, deployment, scope, next, copy, settings);
   }

@@ -100,6 +100,7 @@ public record CollectionCopy(
     return left(Generation.NONE);
   }
 
+  /** Whether the collection is known only from its rows in the target: see {@link #found}. */
   public boolean isFound() {
     return status == Status.LEFT && generation.equals(Generation.NONE);
   }

@@ -28,7 +28,7 @@ import org.bson.io.ByteBufferBsonInput;
  *
  * <p>Here each such byte becomes an unpaired surrogate from U+DC80 to U+DCFF, which valid UTF-8
  * never yields. Extended JSON keeps these. The driver does not restore the bytes, so a command or
- * filter with an {@code _id} must pass {@link #encode}.
+ * filter with an {@code _id} must be converted with {@link #encode}.
  */
 public final class ExactBson {
   private static final int ESCAPE = 0xdc00;

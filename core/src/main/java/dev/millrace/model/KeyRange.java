@@ -18,6 +18,7 @@ public record KeyRange(
   /** The range of all {@code _id}s. */
   public static final KeyRange ALL = new KeyRange(null, null, null, false);
 
+  /** Returns this range, delivered up to this {@code _id}; null leaves {@code done} unchanged. */
   public KeyRange through(@Nullable BsonValue last, boolean isComplete) {
     return new KeyRange(from, to, last == null ? done : last, isComplete);
   }

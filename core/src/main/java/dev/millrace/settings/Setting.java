@@ -74,6 +74,7 @@ public final class Setting<T> {
     return value(key, description, t -> Optional.of(t).filter(x -> !x.isBlank()), expected);
   }
 
+  /** Creates a setting that is true or false. */
   public static Setting<Boolean> truth(String key, String description) {
     return value(key, description, Values::truth, Values.TRUTH);
   }

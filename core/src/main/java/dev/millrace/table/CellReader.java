@@ -25,7 +25,10 @@ public final class CellReader {
    */
   private static final int CACHED_FIELDS = 1 << 12;
 
-  /** PostgreSQL's {@code timestamptz} ranges from 4713 BC to the year 294276. */
+  /**
+   * The range of times that fit a column. It is that of PostgreSQL's {@code timestamptz}: 4713 BC
+   * to the year 294276.
+   */
   private static final long FIRST_MILLIS = Instant.parse("-4713-11-24T00:00:00Z").toEpochMilli();
 
   private static final long LAST_MILLIS =
@@ -215,7 +218,8 @@ public final class CellReader {
   private Cell cell(String name, byte type, byte[] bson, int at, int end) {
     return switch (type) {
       case BsonBytes.STRING, BsonBytes.SYMBOL, BsonBytes.JAVASCRIPT -> {
-        // PostgreSQL cannot store a NUL in text, and SQLite's functions treat it as the end.
+        // Text with a NUL fits no column: PostgreSQL cannot store it, and SQLite's functions treat
+        // the NUL as the end.
         Utf8Text text = BsonBytes.hasNul(bson, at, end) ? null : Utf8Text.ofBson(bson, at, end);
         yield new Cell(name, ColumnType.TEXT, text);
       }

@@ -31,8 +31,8 @@ public record ColumnRules(
   private static final int MAX_LEVELS = 20;
 
   /**
-   * The highest {@code max_columns}. PostgreSQL allows 1,600 columns and SQLite 2,000, which
-   * include other columns and dropped ones.
+   * The highest {@code max_columns}. It is below PostgreSQL's limit of 1,600 and SQLite's of 2,000,
+   * to leave room for columns without a field, and for dropped ones, which PostgreSQL still counts.
    */
   private static final int MOST_COLUMNS = 1_200;
 

@@ -46,7 +46,8 @@ public record DataMark(String place, long written) {
   /**
    * Chooses the checkpoint to resume from. That is {@code own} if it supersedes {@code stored}, or
    * if its mark counts fewer transactions, as after a restore or on a lagging standby. The marks
-   * are not compared if {@code stored} has none, because a user or a first start has set it.
+   * are not compared if {@code stored} has none, as after {@code position set} or at the first
+   * start.
    *
    * @param own the checkpoint that the target keeps with its rows
    * @param stored the checkpoint from the pipeline's checkpoint store

@@ -32,7 +32,7 @@ public final class RowKey {
   public static Function<RawValue, String> within(int maxBytes, Predicate<String> storable) {
     return id -> {
       String key = CanonicalKey.of(id);
-      // A Java char takes one to three bytes in UTF-8.
+      // A Java char takes at most three bytes in UTF-8, so a short key fits without measuring.
       boolean fits = key.length() <= maxBytes / 3 || utf8(key).length <= maxBytes;
       return fits && storable.test(key) ? key : hashed(key);
     };

@@ -48,7 +48,7 @@ public final class MemoryBudget {
   private final List<MemoryShare> shares = new ArrayList<>();
   private long reservedBytes;
 
-  /** The bytes for all flexible buffers. */
+  /** The bytes for all flexible buffers: those whose limits the user has not set. */
   private double available;
 
   private double guaranteedFraction = 1;
@@ -148,8 +148,8 @@ public final class MemoryBudget {
   }
 
   /**
-   * The memory that one busy pipeline may borrow: an equal part, or less if the others still occupy
-   * it.
+   * The fraction of its full buffers that a busy pipeline may use. It is the same for all busy
+   * pipelines, but lower while others still occupy the memory.
    */
   private double fractionWithBorrowing(MemoryShare borrower) {
     double forBusy = available;

@@ -18,7 +18,7 @@ import org.bson.json.JsonParseException;
  * @param position the target has all documents and all changes of the collection up to here
  */
 public record Bookmark(String generation, Position position) {
-  /** The text if only a snapshot can repair the collection. */
+  /** Stored instead of a bookmark if only a snapshot can repair the collection. */
   public static final String NONE = "";
 
   /**

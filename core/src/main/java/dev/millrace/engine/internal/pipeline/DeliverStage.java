@@ -228,8 +228,9 @@ public final class DeliverStage implements Stage {
   }
 
   /**
-   * Whether the next change has an error that a retry cannot fix. An operator may skip a change
-   * that always fails, so all changes before it must be sent.
+   * Whether the next change has an error that a retry cannot fix. The changes before it must then
+   * be sent, even in the middle of a transaction, or an operator who skips the failing change would
+   * lose them too.
    */
   private boolean hasPermanentFailure() {
     MillraceException e = failure;
@@ -241,8 +242,9 @@ public final class DeliverStage implements Stage {
     while (failure == null && (!isFull() || continuesTransaction())) {
       Change next;
       try {
-        // Wait for looked-up documents only if necessary: under a steady load, some lookup is
-        // always running.
+        // The source may still be looking up the documents of the next updates. Wait for them only
+        // if the batch is empty or inside a transaction. Under a steady load some lookup is always
+        // running, so waiting for each would delay the batch until it is full.
         next = sequencer.next(filling.changes() == 0 || sequencer.isInsideTransaction());
         if (next == null) {
           return;

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
  * The queue from the reading thread to the delivering thread, limited in bytes. While it is full,
  * reading pauses. An empty queue accepts a batch of any size.
  */
-@SuppressWarnings("WaitNotInLoop") // The loop is in Pipeline.run.
+@SuppressWarnings("WaitNotInLoop") // Pipeline.run repeats the wait after an early wake-up.
 final class EventQueue implements StreamInput {
   private static final long LONG_POLL_MILLIS = 1_000;
 

@@ -60,7 +60,7 @@ public final class HistoryWatch {
     }
   }
 
-  /** Thread-safe. */
+  /** Ends {@link #run}. Thread-safe. */
   public void stop() {
     stopped.countDown();
   }

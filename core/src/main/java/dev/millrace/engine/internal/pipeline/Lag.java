@@ -82,8 +82,8 @@ final class Lag {
   /** Records the cluster time of the oldest change that the target lacks. */
   synchronized void waiting(long clusterTime) {
     if (resumedAt != null) {
-      // The lag may grow here: a target that was restored from a backup lacks changes that it once
-      // had.
+      // Forget how far earlier starts got: a target that was restored from a backup lacks changes
+      // that it once had.
       reached = null;
       resumedAt = null;
     }
@@ -169,8 +169,8 @@ final class Lag {
       return began == null || now - began < 1_000 ? -1 : seconds(now - began);
     }
     long seconds = seconds(now + aheadMillis - from);
-    // An old stored position need not mean lag, because some targets save rarely while idle. Wait
-    // for the stream to show it.
+    // An old stored position need not mean lag, because some targets save rarely while idle. Report
+    // the lag as unknown until the stream shows whether changes wait.
     return seconds > RECENT_SECONDS && !hasFailed && isRecent(resumedAt) ? -1 : seconds;
   }
 

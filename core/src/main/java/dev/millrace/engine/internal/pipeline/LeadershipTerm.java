@@ -66,8 +66,8 @@ public final class LeadershipTerm {
    * <p>If the first fence finds a term that the store never issued, the store was lost or restored
    * from a backup. The term is then raised above the target's.
    *
-   * @param acceptsDataLoss whether all collections get a new snapshot, so that the target may have
-   *     lost data
+   * @param acceptsDataLoss whether to accept a target that has lost data, because all collections
+   *     get a new snapshot
    * @return the term and the checkpoint to resume from
    * @throws MillraceException {@code Fenced} if a newer leader has taken over
    */

@@ -37,7 +37,10 @@ public final class MetricsRecorder {
   private volatile @Nullable Position delivered;
   private volatile @Nullable Position saved;
 
-  /** Where the next start would resume. Unlike {@link #delivered}, it is always stored. */
+  /**
+   * Where the next start would resume. It can be before {@link #delivered}, which also advances
+   * without a batch or a save.
+   */
   private volatile @Nullable Position resumable;
 
   public MetricsRecorder() {

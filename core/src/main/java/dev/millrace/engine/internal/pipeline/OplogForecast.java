@@ -102,7 +102,7 @@ final class OplogForecast {
       return bySize(position);
     }
     // If the oplog is far above its size limit, another rule controls it, such as a minimum
-    // retention that the user may not read.
+    // retention that Millrace has no privilege to read. Then only the cuts give an estimate.
     return filled > 1 + LARGEST_CUT_FRACTION
         ? byCuts(position)
         : Math.min(bySize(position), byCuts(position));

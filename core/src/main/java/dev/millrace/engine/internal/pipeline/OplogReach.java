@@ -8,8 +8,8 @@ import java.util.concurrent.TimeUnit;
  */
 final class OplogReach {
   /**
-   * The greatest age of a saved position. A start after a crash, and a comparison, must scan the
-   * oplog from there.
+   * The greatest age of a saved position. It limits how much oplog a start after a crash, or a
+   * comparison of source and target, must scan.
    */
   private static final long LONGEST_SECONDS = TimeUnit.MINUTES.toSeconds(15);
 

@@ -71,7 +71,7 @@ public record PipelineStart(
       boolean historyLost = beginning == Beginning.AFTER_LOST_HISTORY;
       Begun begun = leadershipTerm.acquireAndFence(store, sink, historyLost);
       Optional<Checkpoint> stored = begun.checkpoint();
-      // The status shows the position even if the source cannot be opened.
+      // Record the position now, so that the status shows it even if the source cannot be opened.
       stored.ifPresent(checkpoint -> metrics.resumesFrom(checkpoint.position()));
       CopyState copy = copyState(plan, stored, sink, historyLost);
       Source source =

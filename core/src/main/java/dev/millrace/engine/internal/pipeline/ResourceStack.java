@@ -41,7 +41,7 @@ final class ResourceStack implements AutoCloseable {
     try {
       resource.close();
     } catch (Exception e) {
-      // No stored data depends on a clean close.
+      // The error is harmless: no stored data depends on a clean close.
       LOG.debug("error while closing a connection", e);
     }
   }

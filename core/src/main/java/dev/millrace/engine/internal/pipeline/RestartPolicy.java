@@ -21,7 +21,8 @@ public final class RestartPolicy {
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 
   /**
-   * The longest pause after a denied access. Some servers lock a user after many wrong passwords.
+   * The longest pause after a denied access. It is longer than the usual one, because some servers
+   * lock a user after many wrong passwords.
    */
   private static final Duration LONGEST_WITHOUT_ACCESS = Duration.ofSeconds(30);
 
@@ -107,7 +108,7 @@ public final class RestartPolicy {
       case Failure.Fenced fenced -> lead.prevails() ? takeBack(fenced) : new Next.Stop(fenced);
       case Failure.Outdated outdated -> new Next.Stop(outdated);
       case Failure.Fatal fatal when (hadAccess || retriesDeniedAccess) && isAboutAccess(fatal) -> {
-        // A change of passwords or privileges may be in progress.
+        // Retry, because a change of passwords or privileges may be in progress.
         pause =
             progress != null && progress.delivered()
                 ? FIRST_PAUSE

@@ -204,7 +204,7 @@ final class SaveStage implements Stage {
   }
 
   @Override
-  @SuppressWarnings("WaitNotInLoop") // The loop is in Pipeline.run.
+  @SuppressWarnings("WaitNotInLoop") // Pipeline.run repeats the wait after an early wake-up.
   public void awaitWork() throws InterruptedException {
     synchronized (monitor) {
       if (drained()) {

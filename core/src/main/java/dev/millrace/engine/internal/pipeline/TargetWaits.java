@@ -46,7 +46,10 @@ final class TargetWaits {
     }
   }
 
-  /** Measures every method of an interface. A proxy cannot miss one that is added later. */
+  /**
+   * Measures every method of an interface. It uses a proxy, so that methods that are added later
+   * are measured too.
+   */
   <T> T measuring(Class<T> type, T inner) {
     return type.cast(
         Proxy.newProxyInstance(

@@ -45,7 +45,10 @@ final class CatchUp {
   private final ReplayStream stream;
   private State state = new Closed();
 
-  /** Since when the two streams are near each other, in nanoseconds; null if they are not. */
+  /**
+   * Since when the replay has been within {@link #NEAR_SECONDS} of the pipeline's stream, in
+   * nanoseconds; null if it is not.
+   */
   private @Nullable Long nearSince;
 
   /** The revision of the snapshot progress after the last replayed event. */
@@ -135,8 +138,8 @@ final class CatchUp {
   }
 
   /**
-   * Reads a page of the replay. Runs on the reader's thread. No error of this stream may stop the
-   * other collections.
+   * Reads a page of the replay. Runs on the reader's thread. It returns an error as {@link Failed},
+   * because throwing it could stop the other collections too.
    */
   private State read(Set<Namespace> names, Position after, long maxBytes) {
     try {

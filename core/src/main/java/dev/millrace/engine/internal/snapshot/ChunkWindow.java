@@ -33,8 +33,8 @@ final class ChunkWindow {
   @Nullable Rows rows;
 
   /**
-   * The time of the newest event when the rows arrived. Only tests use it, to simulate a wrong
-   * merge rule.
+   * The time of the newest event that was in a batch when the rows arrived. Only tests use it, to
+   * simulate a wrong merge rule.
    */
   long arrivedAt;
 

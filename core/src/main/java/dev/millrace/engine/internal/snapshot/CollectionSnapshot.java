@@ -181,8 +181,8 @@ final class CollectionSnapshot {
   }
 
   /**
-   * Whether this collection is read together with other small ones. An error ends all reads that
-   * share a reader, so after one each collection is read alone.
+   * Whether this collection is read together with other small ones. An error fails all reads that
+   * share a request, so a collection whose read has failed is read alone from then on.
    */
   boolean sharesReader() {
     return !hasFailed && isSmall(facts());

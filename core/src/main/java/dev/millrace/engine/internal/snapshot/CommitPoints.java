@@ -97,7 +97,7 @@ final class CommitPoints {
       return;
     }
     publishedAt = now;
-    // Events after this point were delivered already, so they need another point.
+    // If events after this point were delivered already, they need another point.
     hasNewData = ClusterTime.isAfter(newestEventTime, time);
     if (!publishesToTarget()) {
       progress.commit(time);

@@ -79,10 +79,12 @@ public final class DurableState {
     return delivered;
   }
 
+  /** The snapshot progress from which a restart would resume. */
   CopyState copy() {
     return newest().checkpoint().copy();
   }
 
+  /** The cluster time up to which the durable checkpoint covers all events. */
   long covered() {
     return newest().covered();
   }

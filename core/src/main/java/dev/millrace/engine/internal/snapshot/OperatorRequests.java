@@ -68,8 +68,8 @@ public final class OperatorRequests {
   }
 
   /**
-   * Completes a refresh request once its documents are stored. It raises the revision of the
-   * snapshot progress, which identifies the checkpoint to wait for.
+   * Completes a request once everything that was put into batches so far is stored. It raises the
+   * revision of the snapshot progress, which identifies the checkpoint to wait for.
    */
   private void completeAfterNextCheckpoint(CompletableFuture<Void> answer) {
     progress.changed();
@@ -236,7 +236,10 @@ public final class OperatorRequests {
             failure -> {}));
   }
 
-  /** An error, such as a missing privilege, fails only the request and not the pipeline. */
+  /**
+   * Lists the source's collections. An error, such as a missing privilege, fails only the request
+   * and not the pipeline.
+   */
   private static Set<Namespace> existing(CopySource source, Submission it) {
     try {
       return source.existing();

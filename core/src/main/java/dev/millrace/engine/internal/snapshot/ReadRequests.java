@@ -81,7 +81,7 @@ public final class ReadRequests {
   }
 
   /** Waits for a request. May return early. */
-  @SuppressWarnings("WaitNotInLoop") // The loop is in Pipeline.run.
+  @SuppressWarnings("WaitNotInLoop") // Pipeline.run repeats the wait after an early wake-up.
   public void await(boolean ofChunks, long millis) throws InterruptedException {
     Queue<Request<?>> queue = ofChunks ? chunks : others;
     synchronized (queue) {

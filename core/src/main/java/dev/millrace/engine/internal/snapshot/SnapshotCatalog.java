@@ -77,7 +77,7 @@ final class SnapshotCatalog {
     this.followed = followed;
     this.unreported = new UnreportedCollections(context);
     this.copiedBefore = progress.barrier() != ClusterTime.NONE;
-    // Mark the collections that are no longer followed now, not at the next listing. If an operator
+    // Mark unfollowed collections at once, without waiting for the next listing. If an operator
     // added one again before that listing, it would look as if it had always been followed, and no
     // snapshot would repair the changes that it missed.
     List.copyOf(progress.all()).stream()

@@ -30,7 +30,10 @@ final class SnapshotProgress {
   private final boolean active;
   private final Map<Namespace, CollectionSnapshot> collections = new TreeMap<>();
 
-  /** The collections with an incomplete snapshot. Kept apart, because each step looks at them. */
+  /**
+   * The collections with an incomplete snapshot. They have their own map, so that the delivering
+   * thread need not search all collections at each step.
+   */
   private final NavigableMap<Namespace, CollectionSnapshot> pending = new TreeMap<>();
 
   private final Map<Namespace, CollectionSnapshot> mayHoldStream = new TreeMap<>();
@@ -41,7 +44,10 @@ final class SnapshotProgress {
   private final Map<Namespace, Long> redefined = new HashMap<>();
 
   private boolean listed;
+
+  /** The earliest cluster time that a commit point may have. */
   private long barrier;
+
   private long committed;
   private boolean consistent;
   private CopyState.Edits edits;
@@ -144,7 +150,11 @@ final class SnapshotProgress {
     return mayHoldStream.values();
   }
 
-  /** The UUIDs of non-empty collections with a complete snapshot; none after the scope changed. */
+  /**
+   * The UUIDs of non-empty collections with a complete snapshot, whose sizes need not be read when
+   * the source's collections are listed. Empty until the current selection of collections has been
+   * listed once.
+   */
   Map<Namespace, UUID> completedUuids() {
     Map<Namespace, UUID> copied = new HashMap<>();
     collections.forEach((name, snapshot) -> {

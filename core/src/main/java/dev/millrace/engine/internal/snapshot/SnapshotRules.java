@@ -83,7 +83,10 @@ public class SnapshotRules {
     return window.range.windows.peekFirst() == window;
   }
 
-  /** A cheap test before {@link #commitPoint}. */
+  /**
+   * Whether a commit point is possible at all. If not, the caller need not build the arguments of
+   * {@link #commitPoint}.
+   */
   boolean mayCommit(boolean anyPending) {
     return !anyPending;
   }

@@ -43,6 +43,7 @@ final class Watermarks {
     anchor = time;
   }
 
+  /** Whether this start has read Z. Snapshots wait until it has. */
   boolean isAnchored() {
     return anchor != ClusterTime.NONE;
   }
