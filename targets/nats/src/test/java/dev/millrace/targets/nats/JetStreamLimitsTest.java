@@ -8,6 +8,7 @@ import dev.millrace.lab.NatsServer;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Operation;
 import dev.millrace.testing.Patience;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
@@ -15,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -152,6 +154,63 @@ class JetStreamLimitsTest extends JetStreamFixture {
     assertThat(reader.info().getStreamState().getFirstSequence()).isGreaterThan(batchSize);
     assertThat(deltas).isGreaterThan(batches / 2);
     assertThat(sink().fence(FIRST, Optional.empty())).contains(stored);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "5, -1, -1, 20, 1",
+    "-1, 100000, -1, 20, 30000",
+    // An update replaces the earlier one, whose header has the checkpoint.
+    "-1, -1, 1, 20, 1",
+    "-1, -1, 3, 20, 1",
+    // Each dead letter is followed by a $state message, which replaces the earlier one.
+    "-1, -1, 1, 500, 1100000"
+  })
+  void resumesAfterTheLastBatchWhateverTheStreamHasEvicted(
+      long maxMessages, long maxBytes, long maxPerSubject, int collections, int textLength)
+      throws Exception {
+    limited = kind().shared();
+    reader()
+        .make(
+            StreamConfiguration.builder()
+                .subjects(stream + ".>")
+                .maxMessages(maxMessages)
+                .maxBytes(maxBytes)
+                .maxMessagesPerSubject(maxPerSubject));
+    JetStreamSink sink = started();
+    Checkpoint saved =
+        Samples.start(FIRST).with(JetStreamCopyCases.manyCollections(1, collections));
+    String text = "x".repeat(textLength);
+
+    for (int i = 1; i <= 7; i++) {
+      Checkpoint sent =
+          deliver(sink, saved, Samples.upsert(i, Operation.UPDATE, new BsonInt32(1), "docs", text));
+
+      Checkpoint resumed = sink().fence(FIRST, Optional.of(saved)).orElseThrow();
+      assertThat(resumed.position()).isEqualTo(sent.position());
+      saved = sent;
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"-1, 1", "2000000, -1"})
+  void doesNotRepeatALargeCheckpointThatALimitedStreamKeeps(long maxBytes, long maxPerSubject)
+      throws Exception {
+    limited = kind().shared();
+    StreamReader reader = reader();
+    reader.make(
+        StreamConfiguration.builder()
+            .subjects(stream + ".>")
+            .maxBytes(maxBytes)
+            .maxMessagesPerSubject(maxPerSubject));
+    JetStreamSink sink = started();
+    Checkpoint stored = Samples.start(FIRST).with(JetStreamCopyCases.manyCollections(1));
+
+    for (Change.Streamed insert : inserts(1, 5)) {
+      stored = deliver(sink, stored, insert);
+    }
+
+    assertThat(reader.header(reader.last(), "Millrace-Copy-At")).contains("2");
   }
 
   private void deliversADeadLetterAmongOthers() throws Exception {

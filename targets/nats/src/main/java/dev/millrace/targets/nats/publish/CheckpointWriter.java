@@ -9,6 +9,7 @@ import dev.millrace.targets.nats.stream.DeltaLimits;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /** Adds the checkpoint to a batch: as a header of its last message, or as a separate message. */
 public final class CheckpointWriter {
@@ -45,14 +46,16 @@ public final class CheckpointWriter {
    * @param messages not empty
    */
   MessageBatch batchOf(List<OutgoingMessage> messages, Checkpoint checkpoint) {
-    SerializedCheckpoint state =
-        delta(messages, checkpoint).orElseGet(() -> withoutDelta(checkpoint));
+    return shortest(checkpoint, state -> attach(messages, state));
+  }
+
+  private MessageBatch attach(List<OutgoingMessage> messages, SerializedCheckpoint state) {
     // A dead letter may be deleted later, so it must not carry the checkpoint.
     boolean lastCanCarry = !subjects.isDeadLetter(messages.getLast().subject());
     if (lastCanCarry && fitsInHeader(messages, state)) {
       return new MessageBatch(messages, state, MessageBatch.CheckpointLocation.HEADER);
     }
-    if (lastCanCarry && !checkpoint.copy().active()) {
+    if (lastCanCarry && !state.checkpoint().copy().active()) {
       // Without snapshots, the checkpoint can be omitted: the id of the last event is the resume
       // position. Consumers of such a pipeline do not expect a separate checkpoint message.
       return new MessageBatch(messages, state, MessageBatch.CheckpointLocation.NOWHERE);
@@ -64,26 +67,40 @@ public final class CheckpointWriter {
 
   /** Returns a batch that contains only a checkpoint message. */
   MessageBatch checkpointOnly(Checkpoint checkpoint) {
-    SerializedCheckpoint state =
-        delta(List.of(), checkpoint).orElseGet(() -> SerializedCheckpoint.whole(checkpoint));
-    return new MessageBatch(List.of(message(state)), state, MessageBatch.CheckpointLocation.BODY);
+    return shortest(
+        checkpoint,
+        state ->
+            new MessageBatch(List.of(message(state)), state, MessageBatch.CheckpointLocation.BODY));
   }
 
-  private Optional<SerializedCheckpoint> delta(
-      List<OutgoingMessage> messages, Checkpoint checkpoint) {
+  /**
+   * Builds a batch whose checkpoint refers to the last complete one, if the stream will keep that
+   * message. Otherwise the batch gets a complete checkpoint.
+   */
+  private MessageBatch shortest(
+      Checkpoint checkpoint, Function<SerializedCheckpoint, MessageBatch> toBatch) {
+    Optional<MessageBatch> referring =
+        delta(checkpoint).or(() -> withoutUnchangedProgress(checkpoint)).map(toBatch);
+    if (referring.isPresent() && writePosition.keepsBaseAfter(referring.get(), deltaLimits)) {
+      return referring.get();
+    }
+    writePosition.forgetBase();
+    return toBatch.apply(SerializedCheckpoint.whole(checkpoint));
+  }
+
+  private Optional<SerializedCheckpoint> delta(Checkpoint checkpoint) {
     return writePosition
-        .base(deltaLimits, messages)
+        .base()
         .flatMap(base ->
             base.deltaTo(checkpoint, 0)
                 .map(it -> SerializedCheckpoint.ofDelta(base.offset(), checkpoint, it)));
   }
 
-  private SerializedCheckpoint withoutDelta(Checkpoint checkpoint) {
-    return writePosition
-            .storedProgress()
-            .canBeReferencedFor(checkpoint.copy(), writePosition.sequence(), System.nanoTime())
-        ? SerializedCheckpoint.withProgressAt(writePosition.storedProgress().sequence(), checkpoint)
-        : SerializedCheckpoint.whole(checkpoint);
+  private Optional<SerializedCheckpoint> withoutUnchangedProgress(Checkpoint checkpoint) {
+    return Optional.of(writePosition.storedProgress())
+        .filter(it ->
+            it.canBeReferencedFor(checkpoint.copy(), writePosition.sequence(), System.nanoTime()))
+        .map(it -> SerializedCheckpoint.withProgressAt(it.sequence(), checkpoint));
   }
 
   private boolean fitsInHeader(List<OutgoingMessage> messages, SerializedCheckpoint state) {

@@ -81,11 +81,7 @@ record MessageBatch(
 
   /** Returns an upper bound for the storage that the server needs for this batch. */
   long storageBytes() {
-    return state.json().length + storageBytes(messages);
-  }
-
-  static long storageBytes(List<OutgoingMessage> messages) {
-    long bytes = 0;
+    long bytes = state.json().length;
     for (OutgoingMessage message : messages) {
       bytes += message.bytes() + CheckpointWriter.HEADER_OVERHEAD_BYTES;
     }

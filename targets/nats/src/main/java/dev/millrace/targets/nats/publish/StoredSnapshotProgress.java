@@ -15,8 +15,7 @@ public record StoredSnapshotProgress(
   /** A checkpoint up to this size is always written in full. */
   private static final int SMALL_BYTES = 2_048;
 
-  // How far back a checkpoint may refer. These limits are far below a stream's usual retention, so
-  // that the referenced message has not expired when it is needed.
+  // How far back a checkpoint may refer. The stream's DeltaLimits can be lower.
   static final long MAX_REFERENCE_MESSAGES = 10_000;
   private static final long MAX_REFERENCE_AGE_NANOS = Duration.ofMinutes(1).toNanos();
 

@@ -4,7 +4,6 @@ import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.checkpoint.internal.DeltaBase;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
-import dev.millrace.targets.nats.message.OutgoingMessage;
 import dev.millrace.targets.nats.stream.DeltaLimits;
 import dev.millrace.targets.nats.stream.LeftoverRange;
 import dev.millrace.targets.nats.stream.StreamMark;
@@ -30,10 +29,12 @@ public final class WritePosition {
    */
   private @Nullable DeltaBase base;
 
+  // The message with the last complete checkpoint, even if that is too small for deltas.
+  private String baseSubject = "";
   private long baseAtNanos;
+  private long baseBytes;
 
-  /** The storage that the message with {@link #base} and all later messages take. */
-  private long bytesFromBase;
+  private long bytesAfterBase;
 
   /**
    * @param maxMessageBytes the size limit of a message in bytes, including headers
@@ -93,7 +94,7 @@ public final class WritePosition {
   /** Remembers the snapshot progress of a stored batch, if the batch's last message carries it. */
   void recordStored(MessageBatch batch) {
     SerializedCheckpoint state = batch.state();
-    bytesFromBase += batch.storageBytes();
+    bytesAfterBase += batch.storageBytes();
     if (batch.checkpointLocation() == MessageBatch.CheckpointLocation.NOWHERE) {
       return;
     }
@@ -101,7 +102,9 @@ public final class WritePosition {
     if (state.isWhole()) {
       int bytes = state.json().length;
       baseAtNanos = System.nanoTime();
-      bytesFromBase = batch.from(batch.size() - 1).storageBytes();
+      baseSubject = batch.messages().getLast().subject();
+      baseBytes = batch.from(batch.size() - 1).storageBytes();
+      bytesAfterBase = 0;
       base =
           CheckpointDelta.isLarge(checkpoint) ? new DeltaBase(checkpoint, sequence(), bytes) : null;
       storedProgress =
@@ -111,17 +114,29 @@ public final class WritePosition {
     }
   }
 
-  /**
-   * Returns the complete checkpoint that a delta, written with the messages {@code next}, may refer
-   * to. Empty if there is none, or the stream's retention limits could delete its message soon.
-   */
-  Optional<DeltaBase> base(DeltaLimits limits, List<OutgoingMessage> next) {
-    return Optional.ofNullable(base)
-        .filter(it ->
-            sequence() - it.offset() < StoredSnapshotProgress.MAX_REFERENCE_MESSAGES
-                && sequence() - it.offset() + next.size() < limits.messages()
-                && bytesFromBase + MessageBatch.storageBytes(next) < limits.bytes()
-                && System.nanoTime() - baseAtNanos < limits.ageNanos());
+  Optional<DeltaBase> base() {
+    return Optional.ofNullable(base);
+  }
+
+  /** Whether the stream will keep the message to which the checkpoint of this batch refers. */
+  boolean keepsBaseAfter(MessageBatch next, DeltaLimits limits) {
+    long messagesAfterBase = sequence() - next.state().baseSequence();
+    boolean mayReplaceBase =
+        limits.hasLimitPerSubject()
+            && next.messages().stream().anyMatch(it -> it.subject().equals(baseSubject));
+    return !mayReplaceBase
+        && messagesAfterBase < StoredSnapshotProgress.MAX_REFERENCE_MESSAGES
+        && limits.keepsBase(
+            baseBytes,
+            messagesAfterBase + next.size(),
+            bytesAfterBase + next.storageBytes(),
+            System.nanoTime() - baseAtNanos);
+  }
+
+  /** Lets no checkpoint refer to an earlier message until another complete one is stored. */
+  void forgetBase() {
+    base = null;
+    storedProgress = StoredSnapshotProgress.found(storedProgress.copy());
   }
 
   /**

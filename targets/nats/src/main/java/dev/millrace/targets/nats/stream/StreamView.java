@@ -103,15 +103,16 @@ public record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   /**
-   * Returns how far back a checkpoint delta (only the differences from an earlier, complete
-   * checkpoint) may refer, so that the stream still has that earlier message. This is a tenth of
-   * each retention limit, which leaves room for a later batch that is stored only in part. No
-   * deltas are allowed with a limit per subject, or a retention other than {@code limits}, because
-   * the earlier message could then be deleted at any time.
+   * Returns how far back a checkpoint may refer to an earlier message. A retention other than
+   * {@code limits} allows no reference, because it can delete that message at any time.
    */
   public DeltaLimits deltaLimits() {
-    return limit("max_msgs_per_subject") == Long.MAX_VALUE && retention().equals("limits")
-        ? new DeltaLimits(limit("max_msgs") / 10, limit("max_bytes") / 10, limit("max_age") / 10)
+    return retention().equals("limits")
+        ? new DeltaLimits(
+            limit("max_msgs"),
+            limit("max_bytes"),
+            limit("max_age"),
+            limit("max_msgs_per_subject") < Long.MAX_VALUE)
         : DeltaLimits.NONE;
   }
 
