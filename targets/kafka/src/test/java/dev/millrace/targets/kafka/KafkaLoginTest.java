@@ -18,6 +18,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Probe;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Parcel;
@@ -352,6 +353,18 @@ class KafkaLoginTest {
 
       await().atMost(Patience.LIMIT).ignoreExceptions().untilAsserted(ask::run);
     }
+  }
+
+  @Test
+  void theProbeDetectsAFrozenBroker() {
+    Probe probe = config("millrace", "of-millrace").probe();
+    server.pause();
+    try {
+      assertThat(probe.answers()).isFalse();
+    } finally {
+      server.resume();
+    }
+    await().atMost(Patience.LIMIT).until(probe::answers);
   }
 
   @Test

@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka.client;
 
 import dev.millrace.internal.net.ConnectionProblem;
+import dev.millrace.internal.net.TlsHello;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
@@ -19,9 +20,9 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * Checks whether any broker is reachable. Without TLS, the broker must answer {@code ApiVersions},
- * which needs no login; the operating system accepts connections even for a frozen broker. With
- * TLS, the probe only opens a TCP connection, so it does not detect a frozen broker.
+ * Checks whether any broker answers {@code ApiVersions}, or the start of a TLS handshake. Neither
+ * needs a login. Connecting is not enough, because the operating system accepts connections even
+ * for a frozen broker.
  */
 public final class KafkaProbe implements Probe {
   private static final short API_VERSIONS = 18;
@@ -50,7 +51,7 @@ public final class KafkaProbe implements Probe {
     List<ConnectionProblem> problems = new ArrayList<>();
     for (String server : config.servers()) {
       try {
-        requestApiVersions(server);
+        requireAnswer(server);
         return Optional.empty();
       } catch (SocketTimeoutException e) {
         problems.addFirst(ConnectionProblem.SILENT);
@@ -61,15 +62,17 @@ public final class KafkaProbe implements Probe {
     return problems.stream().findFirst();
   }
 
-  private void requestApiVersions(String server) throws IOException {
+  private void requireAnswer(String server) throws IOException {
     int colon = server.lastIndexOf(':');
+    String host = server.substring(0, colon);
     int port = Integer.parseInt(server.substring(colon + 1));
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(server.substring(0, colon), port), TIMEOUT_MILLIS);
+      socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS);
+      socket.setSoTimeout(TIMEOUT_MILLIS);
       if (usesTls()) {
+        TlsHello.exchange(socket, host);
         return;
       }
-      socket.setSoTimeout(TIMEOUT_MILLIS);
       DataOutputStream out =
           new DataOutputStream(new BufferedOutputStream(socket.getOutputStream()));
       // Length, API key, API version, correlation id, and a null client id.
