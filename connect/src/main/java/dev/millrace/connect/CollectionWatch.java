@@ -77,7 +77,7 @@ final class CollectionWatch implements AutoCloseable {
     OffsetStorageReader offsets = context.offsetStorageReader();
     Pointer.CatchAll catchAll =
         Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
-    if (catchAll == null && isReplacing(offsets)) {
+    if (catchAll == null && hasOffsetOfReplacedConnector(offsets)) {
       // The replaced connector has one offset for all collections, so start with one task. The
       // periodic rebalancing adds tasks later if the load requires them.
       return one;
@@ -135,7 +135,7 @@ final class CollectionWatch implements AutoCloseable {
     return new DividedCollections(boundaries);
   }
 
-  private boolean isReplacing(OffsetStorageReader offsets) {
+  private boolean hasOffsetOfReplacedConnector(OffsetStorageReader offsets) {
     return plan.predecessor().filter(it -> offsets.offset(it.partition()) != null).isPresent();
   }
 

@@ -98,7 +98,7 @@ final class MillraceConfig {
           .define(
               FULL_DOCUMENT,
               ConfigDef.Type.STRING,
-              word(FullDocument.LOOKUP),
+              configValue(FullDocument.LOOKUP),
               oneOf(FullDocument.class),
               Importance.LOW,
               "The document of an update. lookup: the current one. post_image: the one that MongoDB"
@@ -135,7 +135,7 @@ final class MillraceConfig {
           .define(
               VALUE,
               ConfigDef.Type.STRING,
-              word(ValueForm.EVENT),
+              configValue(ValueForm.EVENT),
               oneOf(ValueForm.class),
               Importance.HIGH,
               "event: change events. document: documents, so that a compacted topic is a table.",
@@ -160,7 +160,7 @@ final class MillraceConfig {
           .define(
               JSON,
               ConfigDef.Type.STRING,
-              word(JsonMode.RELAXED),
+              configValue(JsonMode.RELAXED),
               oneOf(JsonMode.class),
               Importance.MEDIUM,
               "With format=json. relaxed or canonical: MongoDB Extended JSON. plain: JSON without"
@@ -173,7 +173,7 @@ final class MillraceConfig {
           .define(
               HEADERS,
               ConfigDef.Type.STRING,
-              word(HeaderForm.PLAIN),
+              configValue(HeaderForm.PLAIN),
               oneOf(HeaderForm.class),
               Importance.LOW,
               "plain: operation, namespace and version. cloudevents: the attributes of CloudEvents"
@@ -266,7 +266,7 @@ final class MillraceConfig {
     return COLLECTION_CODES.contains(finding.code()) ? COLLECTIONS : URI;
   }
 
-  private static String word(Enum<?> constant) {
+  private static String configValue(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 
@@ -285,12 +285,14 @@ final class MillraceConfig {
 
   private static <E extends Enum<E>> Choice recommender(Class<E> type) {
     return new Choice(
-        Arrays.stream(type.getEnumConstants()).<Object>map(MillraceConfig::word).toList());
+        Arrays.stream(type.getEnumConstants()).<Object>map(MillraceConfig::configValue).toList());
   }
 
   private static <E extends Enum<E>> ConfigDef.Validator oneOf(Class<E> type) {
     return ConfigDef.ValidString.in(
-        Arrays.stream(type.getEnumConstants()).map(MillraceConfig::word).toArray(String[]::new));
+        Arrays.stream(type.getEnumConstants())
+            .map(MillraceConfig::configValue)
+            .toArray(String[]::new));
   }
 
   private static <E extends Enum<E>> E choice(AbstractConfig config, String key, Class<E> type) {

@@ -82,7 +82,7 @@ record EventQuery(BsonDocument query) {
     for (String name : path.split("\\.", -1)) {
       value = value instanceof BsonDocument parent ? parent.get(name) : null;
     }
-    return FieldCondition.holds(condition, value) ? ALL : NONE;
+    return FieldCondition.isMet(condition, value) ? ALL : NONE;
   }
 
   /**

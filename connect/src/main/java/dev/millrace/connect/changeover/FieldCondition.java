@@ -21,7 +21,7 @@ final class FieldCondition {
    * @throws IllegalArgumentException if the condition is unsupported. That depends only on the
    *     condition and on whether the field is missing
    */
-  static boolean holds(BsonValue condition, @Nullable BsonValue value) {
+  static boolean isMet(BsonValue condition, @Nullable BsonValue value) {
     if (!(condition instanceof BsonDocument operators)
         || operators.isEmpty()
         || !operators.getFirstKey().startsWith("$")) {
@@ -36,7 +36,7 @@ final class FieldCondition {
             case "$ne" -> !isEqual(operand, value);
             case "$in" -> isIn(operand, value);
             case "$nin" -> !isIn(operand, value);
-            case "$not" -> !holds(operand, value);
+            case "$not" -> !isMet(operand, value);
             case "$exists" -> Subset.isTrue(operand) == (value != null);
             case "$regex" -> matches(regex(operand, operators), value);
             case "$options" -> true;

@@ -28,8 +28,8 @@ final class DebeziumFormat implements RecordFormat {
   /** The size in bytes of an empty BSON array. */
   private static final int EMPTY_ARRAY_BYTES = 5;
 
-  private static final long MICROS = 1_000;
-  private static final long NANOS = 1_000_000;
+  private static final long MICROS_PER_MILLI = 1_000;
+  private static final long NANOS_PER_MILLI = 1_000_000;
 
   private final Options options;
   private final InstantSource clock;
@@ -170,8 +170,8 @@ final class DebeziumFormat implements RecordFormat {
         .put("name", options.server())
         .put("ts_ms", millis)
         .put("db", namespace.database())
-        .put("ts_us", millis * MICROS)
-        .put("ts_ns", millis * NANOS)
+        .put("ts_us", millis * MICROS_PER_MILLI)
+        .put("ts_ns", millis * NANOS_PER_MILLI)
         .put("collection", namespace.collection());
   }
 

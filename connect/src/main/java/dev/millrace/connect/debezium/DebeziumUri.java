@@ -50,10 +50,10 @@ final class DebeziumUri {
         more.add(option + "=" + values.text(key));
       }
     });
-    return more.length() == 0 ? uri : with(uri, more.toString());
+    return more.length() == 0 ? uri : withOptions(uri, more.toString());
   }
 
-  private static String with(String uri, String options) {
+  private static String withOptions(String uri, String options) {
     if (uri.contains("?")) {
       return uri + "&" + options;
     }

@@ -109,7 +109,7 @@ final class HeartbeatRecord extends SourceRecord {
   }
 
   /** Whether this is a placeholder, which discards the changes that a transform makes to it. */
-  boolean ignoresNext() {
+  boolean isPlaceholder() {
     return next != null;
   }
 

@@ -138,7 +138,7 @@ public final class Heartbeats {
       Map<Shape, List<Shape>> before = new EnumMap<>(Shape.class);
       for (Shape shape : Shape.values()) {
         if (step.apply(sample(List.of(shape))) instanceof HeartbeatRecord result) {
-          if (!result.ignoresNext()) {
+          if (!result.isPlaceholder()) {
             List<Shape> all = new ArrayList<>(List.of(shape));
             all.addAll(passing.values().iterator().next());
             before.put(shape, all);
@@ -161,12 +161,12 @@ public final class Heartbeats {
             .formatted(
                 step.name(),
                 step.predicate() == null
-                    ? exemption(step.name(), topic)
+                    ? exemptionAdvice(step.name(), topic)
                     : "Change its predicate so that the transform skips the topic `%s`."
                         .formatted(topic)));
   }
 
-  private static String exemption(String transform, String topic) {
+  private static String exemptionAdvice(String transform, String topic) {
     return ("To exempt them, add `heartbeat` to `predicates`, and set"
             + " predicates.heartbeat.type=org.apache.kafka.connect.transforms.predicates.TopicNameMatches,"
             + " predicates.heartbeat.pattern=%2$s, transforms.%1$s.predicate=heartbeat and"
@@ -212,6 +212,6 @@ public final class Heartbeats {
             : "a transform routed a heartbeat to the topic `%s`.".formatted(written.topic());
     return Optional.of(
         "MR-CONFIG: %s Each transform must let heartbeats pass. %s"
-            .formatted(what, exemption("NAME", record.topic())));
+            .formatted(what, exemptionAdvice("NAME", record.topic())));
   }
 }

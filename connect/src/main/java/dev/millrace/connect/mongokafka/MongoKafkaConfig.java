@@ -65,16 +65,16 @@ public final class MongoKafkaConfig {
   private static final String OFFSET_NAME = "offset.partition.name";
 
   private static final String FORMATTERS = "com.mongodb.kafka.connect.source.json.formatter.";
-  private static final Map<String, JsonText> TEXTS =
+  private static final Map<String, JsonText> JSON_BY_FORMATTER =
       Map.of(
           FORMATTERS + "DefaultJson", JsonText.STRICT,
           FORMATTERS + "ExtendedJson", JsonText.EXTENDED,
           FORMATTERS + "SimplifiedJson", JsonText.SIMPLIFIED);
 
-  private static final String NO_SIZES = "Millrace chooses sizes and waits by itself";
-  private static final String NO_COPY_SETTINGS =
+  private static final String WHY_NO_SIZES = "Millrace chooses sizes and waits by itself";
+  private static final String WHY_NO_COPY_SETTINGS =
       "Millrace reads snapshots in ranges, and chooses their number by itself";
-  private static final String NO_SKIPPING =
+  private static final String WHY_NO_SKIPPING =
       "Millrace never skips a change. The task stops at a record that it cannot write";
 
   private static final KnownKeys KEYS = keys();
@@ -102,7 +102,7 @@ public final class MongoKafkaConfig {
     return new CapturePlan(
             source(values, match, snapshot),
             snapshot,
-            first(values),
+            startFrom(values),
             format(values, match),
             new CapturePlan.Heartbeat(
                 values.text(HEARTBEAT_TOPIC),
@@ -132,7 +132,7 @@ public final class MongoKafkaConfig {
     return !mode.isEmpty() ? mode : values.is(OLD_COPY) ? "copy_existing" : "latest";
   }
 
-  private static StartFrom first(Values values) {
+  private static StartFrom startFrom(Values values) {
     return startMode(values).equals("timestamp") && !values.text(START_TIME).isEmpty()
         ? new StartFrom.At(values.parsed(START_TIME, MongoKafkaConfig::time))
         : new StartFrom.Now();
@@ -209,7 +209,7 @@ public final class MongoKafkaConfig {
   }
 
   private static MongoKafkaFormat format(Values values, EventMatch match) {
-    JsonText text = Objects.requireNonNull(TEXTS.get(values.text(FORMATTER)));
+    JsonText text = Objects.requireNonNull(JSON_BY_FORMATTER.get(values.text(FORMATTER)));
     Contents contents =
         !values.is(DOCUMENTS_ONLY)
             ? Contents.EVENTS
@@ -346,7 +346,7 @@ public final class MongoKafkaConfig {
             "copy.existing.namespace.regex",
             "remove it, and choose the collections with `collection` or `pipeline`")
         .ignored(
-            NO_COPY_SETTINGS,
+            WHY_NO_COPY_SETTINGS,
             "startup.mode.copy.existing.max.threads",
             "startup.mode.copy.existing.queue.size",
             "startup.mode.copy.existing.allow.disk.use",
@@ -356,13 +356,13 @@ public final class MongoKafkaConfig {
         .number(HEARTBEAT, 0L, "How often an idle connector stores its position.")
         .text(HEARTBEAT_TOPIC, "__mongodb_heartbeats", "Where heartbeats go.")
         .text(OFFSET_NAME, "", "The name of the stored offset.")
-        .ignored(NO_SIZES, "poll.max.batch.size", "poll.await.time.ms")
+        .ignored(WHY_NO_SIZES, "poll.max.batch.size", "poll.await.time.ms")
         .ignored(
             "the worker follows it where it converts records. Millrace itself never skips a change",
             "errors.tolerance",
             "errors.log.enable")
         .ignored(
-            NO_SKIPPING,
+            WHY_NO_SKIPPING,
             "errors.deadletterqueue.topic.name",
             "mongo.errors.tolerance",
             "mongo.errors.log.enable",

@@ -120,13 +120,13 @@ public record Resumption(
   public static Resumption of(Stored stored) {
     Set<Namespace> snapshotRequests = new HashSet<>();
     Set<String> ids = new HashSet<>();
-    boolean isAnyNew = false;
+    boolean hasNewCollection = false;
     for (Namespace name : stored.names()) {
       Pointer pointer = stored.pointer(name);
       if (Pointer.SNAPSHOT_AGAIN.equals(pointer)) {
         snapshotRequests.add(name);
       } else if (pointer == null || !stored.runs().containsKey(pointer.run())) {
-        isAnyNew = true;
+        hasNewCollection = true;
       } else {
         ids.add(pointer.run());
       }
@@ -138,7 +138,7 @@ public record Resumption(
       return new Resumption(
           Optional.empty(), Optional.empty(), DeliveredChanges.NONE, snapshotRequests);
     }
-    if (ids.size() == 1 && snapshotRequests.isEmpty() && !isAnyNew) {
+    if (ids.size() == 1 && snapshotRequests.isEmpty() && !hasNewCollection) {
       String id = ids.iterator().next();
       Run run = stored.runs().get(id);
       if (run != null && run.checkpoint().scope().equals(stored.scope())) {
@@ -146,14 +146,14 @@ public record Resumption(
             Optional.of(id), Optional.of(run.checkpoint()), run.delivered(), snapshotRequests);
       }
     }
-    return merged(stored, snapshotRequests, isAnyNew);
+    return merged(stored, snapshotRequests, hasNewCollection);
   }
 
   private static Resumption merged(
-      Stored stored, Set<Namespace> snapshotRequests, boolean isAnyNew) {
+      Stored stored, Set<Namespace> snapshotRequests, boolean hasNewCollection) {
     Map<Namespace, Position> positions = new HashMap<>();
     Map<Namespace, CollectionCopy> copies = new TreeMap<>();
-    CheckpointMerger merger = new CheckpointMerger(!isAnyNew && snapshotRequests.isEmpty());
+    CheckpointMerger merger = new CheckpointMerger(!hasNewCollection && snapshotRequests.isEmpty());
     for (Namespace name : stored.names()) {
       Run run = stored.run(name);
       if (run == null) {
@@ -177,17 +177,17 @@ public record Resumption(
     }
     snapshotRequests.forEach(
         name -> copies.put(name, CollectionCopy.pending(null, Generation.NONE, true)));
-    Checkpoint first = merger.first();
+    Checkpoint oldest = merger.oldest();
     DeliveredChanges delivered =
         new DeliveredChanges(
-            first.position(), positions, catchAll == null ? null : catchAll.catchAllPosition());
+            oldest.position(), positions, catchAll == null ? null : catchAll.catchAllPosition());
     Position end = delivered.end();
     CopyState copy =
-        merger.copies
+        merger.takesSnapshots
             ? new CopyState(
                 true,
                 merger.revision + 1,
-                merger.listed,
+                merger.hasListedCollections,
                 copies,
                 merger.barrier,
                 merger.committed,
@@ -198,45 +198,45 @@ public record Resumption(
         Optional.empty(),
         Optional.of(
             new Checkpoint(
-                first.position(), merger.term, first.deployment(), stored.scope(), "", copy)),
-        end == null || end.compareTo(first.position()) <= 0
-            ? new DeliveredChanges(first.position(), Map.of(), null)
+                oldest.position(), merger.term, oldest.deployment(), stored.scope(), "", copy)),
+        end == null || end.compareTo(oldest.position()) <= 0
+            ? new DeliveredChanges(oldest.position(), Map.of(), null)
             : delivered,
         snapshotRequests);
   }
 
   /** Combines the checkpoints of several runs. */
   private static final class CheckpointMerger {
-    private @Nullable Checkpoint first;
+    private @Nullable Checkpoint oldest;
     private Term term = Term.NONE;
-    private boolean listed;
-    private boolean copies;
+    private boolean hasListedCollections;
+    private boolean takesSnapshots;
     private long revision;
     private long barrier;
     private long committed;
 
-    CheckpointMerger(boolean listed) {
-      this.listed = listed;
+    CheckpointMerger(boolean hasListedCollections) {
+      this.hasListedCollections = hasListedCollections;
     }
 
     void add(Run run) {
       Checkpoint it = run.checkpoint();
-      if (first == null || it.position().compareTo(first.position()) < 0) {
-        first = it;
+      if (oldest == null || it.position().compareTo(oldest.position()) < 0) {
+        oldest = it;
       }
       term = it.term().compareTo(term) > 0 ? it.term() : term;
-      copies |= it.copy().active();
-      listed &= run.hasListedCollections();
+      takesSnapshots |= it.copy().active();
+      hasListedCollections &= run.hasListedCollections();
       revision = Math.max(revision, it.copy().revision());
       barrier = ClusterTime.later(barrier, it.copy().barrier());
       committed = ClusterTime.later(committed, it.copy().committed());
     }
 
-    Checkpoint first() {
-      if (first == null) {
+    Checkpoint oldest() {
+      if (oldest == null) {
         throw new IllegalStateException("no run to merge");
       }
-      return first;
+      return oldest;
     }
   }
 }

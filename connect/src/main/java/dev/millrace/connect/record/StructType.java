@@ -111,7 +111,7 @@ final class StructType {
   private String freeName(String key, BsonValue value) {
     String fieldName = key;
     while (names.contains(fieldName)) {
-      fieldName += "_" + ValueType.word(value);
+      fieldName += "_" + ValueType.kindName(value);
     }
     return fieldName;
   }

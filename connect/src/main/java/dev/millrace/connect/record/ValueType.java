@@ -76,7 +76,7 @@ record ValueType(Kind kind, @Nullable StructType object, @Nullable ValueType ele
         && value.asBinary().getData().length == 16;
   }
 
-  static String word(BsonValue value) {
+  static String kindName(BsonValue value) {
     return kind(value).name().toLowerCase(Locale.ROOT);
   }
 

@@ -86,11 +86,11 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     if (resumption == null) {
       SourceOpener mongo = new MongoSourceOpener(source);
       try (CopySource reader = mongo.copying(CopyState.Edits.NONE)) {
-        String text = ResumedOpener.scope(source.scopeOf(CopyState.Edits.NONE));
+        String scopeText = ResumedOpener.scope(source.scopeOf(CopyState.Edits.NONE));
         switch (scope) {
-          case TaskCollections it -> load(it, text, reader);
+          case TaskCollections it -> load(it, scopeText, reader);
           case PipelineScope.OfRange it ->
-              load(new RangeOffsets(it.divided(), it.range(), offsets), text, reader);
+              load(new RangeOffsets(it.divided(), it.range(), offsets), scopeText, reader);
         }
       }
     }
@@ -98,12 +98,12 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     return new Begun(last.map(Checkpoint::term).orElse(Term.NONE).next(), last);
   }
 
-  private void load(RangeOffsets range, String text, CopySource reader) {
-    Resumption found = range.resumption(text);
+  private void load(RangeOffsets range, String scopeText, CopySource reader) {
+    Resumption found = range.resumption(scopeText);
     begin(found, run -> range.initialEntries(run, found, reader.now()));
   }
 
-  private void load(TaskCollections collections, String text, CopySource reader) {
+  private void load(TaskCollections collections, String scopeText, CopySource reader) {
     Pointer.CatchAll catchAll = readCatchAll();
     Set<Namespace> names = names(collections, reader, catchAll);
     Map<Namespace, Pointer> pointers = pointers(names);
@@ -118,13 +118,13 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
             new Resumption.Stored(
                 names,
                 collections.isCatchAll(),
-                text,
+                scopeText,
                 pointers,
                 catchAll,
                 RunEntries.read(offsets, runs)));
     boolean isFirst = stored.checkpoint().isEmpty() && pointers.isEmpty() && catchAll == null;
-    Resumption found = isFirst ? ofPredecessor(text, reader).orElse(stored) : stored;
-    begin(found, run -> entries(collections, run, found, names, catchAll, reader.now()));
+    Resumption found = isFirst ? ofPredecessor(scopeText, reader).orElse(stored) : stored;
+    begin(found, run -> initialEntries(collections, run, found, names, catchAll, reader.now()));
   }
 
   private Pointer.@Nullable CatchAll readCatchAll() {
@@ -209,7 +209,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
    * Resumes from the offset of the replaced connector. No snapshot is needed: that connector had
    * completed its own, and the change stream contains everything that came later.
    */
-  private Optional<Resumption> ofPredecessor(String text, CopySource reader) {
+  private Optional<Resumption> ofPredecessor(String scopeText, CopySource reader) {
     return plan.predecessor()
         .flatMap(it -> {
           Map<String, Object> offset = offsets.offset(it.partition());
@@ -217,7 +217,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
         })
         .map(position -> {
           CopyState copied = plan.snapshot() ? allCopied(reader) : CopyState.NONE;
-          return Resumption.at(new Checkpoint(position, Term.NONE, "", text, "", copied));
+          return Resumption.at(new Checkpoint(position, Term.NONE, "", scopeText, "", copied));
         });
   }
 
@@ -236,7 +236,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
         true, none.revision(), true, copied, none.barrier(), none.committed(), false, none.edits());
   }
 
-  private List<Entry> entries(
+  private List<Entry> initialEntries(
       TaskCollections collections,
       String run,
       Resumption found,

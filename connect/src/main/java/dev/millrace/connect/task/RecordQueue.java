@@ -59,7 +59,7 @@ final class RecordQueue {
    * The entry with the newest resume position that was attached to a record; null before the first.
    * The worker may not have stored it yet.
    */
-  private @Nullable Entry stored;
+  private @Nullable Entry lastAttached;
 
   /** Whether {@link #last} is newer than the offset of the newest record. */
   private boolean hasAdvanced;
@@ -119,12 +119,12 @@ final class RecordQueue {
       advance(through);
       return;
     }
-    if (stored == null) {
+    if (lastAttached == null) {
       // All records of a batch but the last carry the previous batch's offset. The first batch has
       // no previous one, so store the start position first.
       batches.add(new Batch(heartbeats(), 0));
     }
-    Entry before = Objects.requireNonNull(stored);
+    Entry before = Objects.requireNonNull(lastAttached);
     last = through;
     hasAdvanced = false;
     List<Entry> entries = takePendingEntries();
@@ -148,7 +148,7 @@ final class RecordQueue {
       throw new IllegalStateException("the run has not begun");
     }
     List<Entry> entries = run.of(checkpoint);
-    stored = entries.get(entries.size() - 1);
+    lastAttached = entries.get(entries.size() - 1);
     return entries;
   }
 
@@ -220,7 +220,7 @@ final class RecordQueue {
    */
   synchronized List<SourceRecord> poll() {
     long now = nanoClock.getAsLong();
-    boolean isDue = hasAdvanced && (stored == null || now - polledAt >= heartbeatNanos);
+    boolean isDue = hasAdvanced && (lastAttached == null || now - polledAt >= heartbeatNanos);
     if (closed || (batches.isEmpty() && !isDue)) {
       return List.of();
     }
@@ -236,7 +236,8 @@ final class RecordQueue {
       // A transform may drop the record that carries the batch's offset. Repeat the offset in a
       // heartbeat, or a restart would deliver the batch again.
       records.add(
-          heartbeats.of(Objects.requireNonNull(stored), Objects.requireNonNull(last).position()));
+          heartbeats.of(
+              Objects.requireNonNull(lastAttached), Objects.requireNonNull(last).position()));
     }
     bytes = 0;
     notifyAll();

@@ -18,7 +18,7 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 public final class TaskPipelines implements AutoCloseable {
   private final Semaphore arrived = new Semaphore(0);
   private final List<TaskPipeline> pipelines = new ArrayList<>();
-  private int last;
+  private int lastPolled;
 
   /**
    * Starts the pipelines.
@@ -59,8 +59,8 @@ public final class TaskPipelines implements AutoCloseable {
     do {
       arrived.drainPermits();
       for (int i = 0; i < pipelines.size(); i++) {
-        last = (last + 1) % pipelines.size();
-        List<SourceRecord> records = pipelines.get(last).poll();
+        lastPolled = (lastPolled + 1) % pipelines.size();
+        List<SourceRecord> records = pipelines.get(lastPolled).poll();
         if (!records.isEmpty()) {
           return records;
         }

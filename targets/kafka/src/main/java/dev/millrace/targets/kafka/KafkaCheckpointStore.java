@@ -179,7 +179,7 @@ final class KafkaCheckpointStore implements CheckpointStore {
     return replaceState(now -> now.hasTerm() ? now : StateTopic.State.lost(ownTerm));
   }
 
-  private StateTopic.State newest(Term ownTerm) {
+  private StateTopic.State readStateOfTerm(Term ownTerm) {
     StateTopic.State found = translatingErrors("reading the resume position from", this::readState);
     requireTerm(ownTerm, found);
     return found;
@@ -221,7 +221,7 @@ final class KafkaCheckpointStore implements CheckpointStore {
   @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
     if (!isWrittenBySink(checkpoint)) {
-      Optional<Checkpoint> stored = newest(checkpoint.term()).checkpoint();
+      Optional<Checkpoint> stored = readStateOfTerm(checkpoint.term()).checkpoint();
       Continuity.require(stored, checkpoint.mark(), config.where());
       if (stored.isEmpty() || checkpoint.supersedes(stored.get())) {
         write("saving the resume position to", state.saved(checkpoint, stored));

@@ -49,12 +49,12 @@ public final class JetStreamCheck {
           .orElseGet(() -> admin.creationError(config.replicas()))
           .or(() -> forbidden(config, session, trial))
           .map(error -> Finding.fault(error.failure()))
-          .ifPresentOrElse(findings::add, () -> findings.add(found(config, session, stream)));
+          .ifPresentOrElse(findings::add, () -> findings.add(summary(config, session, stream)));
       stream.flatMap(it -> ignoredReplicas(config, it)).ifPresent(findings::add);
       if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE)) {
         findings.add(notAtomic(session, stream));
       } else if (stream.isPresent() && !stream.get().isAtomic() && !admin.mayChange()) {
-        findings.add(staysNotAtomic(config));
+        findings.add(mayNotEnableAtomic(config));
       }
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
@@ -116,14 +116,14 @@ public final class JetStreamCheck {
             .at("sink.replicas"));
   }
 
-  private static Finding staysNotAtomic(NatsTarget config) {
+  private static Finding mayNotEnableAtomic(NatsTarget config) {
     return Finding.warning(
         "MR-NATS-NOT-ATOMIC",
         "stream %s does not allow atomic batches, and the NATS user of Millrace may not change the stream, so a failure can leave part of a transaction in it. To prevent this: `nats stream edit %s --allow-batch`"
             .formatted(config.stream(), config.stream()));
   }
 
-  private static Finding found(
+  private static Finding summary(
       NatsTarget config, NatsSession session, Optional<StreamView> stream) {
     return Finding.ok(
         "nats-server %s at %s, stream %s %s"

@@ -187,7 +187,7 @@ public final class KafkaErrors {
             .formatted(
                 topic,
                 config.where(),
-                allow(
+                aclAdvice(
                     config,
                     "--operation Read --operation Write --operation Describe --topic " + topic)),
         e);
@@ -195,13 +195,13 @@ public final class KafkaErrors {
 
   private static String permission(KafkaSettings config, AuthorizationException forbidden) {
     return forbidden instanceof TransactionalIdAuthorizationException
-        ? allow(
+        ? aclAdvice(
             config,
             "--operation Write --operation Describe --transactional-id " + config.stateTopic())
         : "`kafka-acls.sh` adds permissions";
   }
 
-  private static String allow(KafkaSettings config, String what) {
+  private static String aclAdvice(KafkaSettings config, String what) {
     return "Allow it: `kafka-acls.sh --bootstrap-server %s --add --allow-principal User:NAME %s`"
         .formatted(config.servers().getFirst(), what);
   }

@@ -84,10 +84,11 @@ public abstract class RecordMaker {
   /** As {@link #streamed}, for a document that was read at the cluster time {@code at}. */
   final Outgoing.OfDocument read(
       Change.OnDocument change, String operation, long at, boolean hasValue) {
-    return document(change, operation, afterAll(at), at, hasValue ? json.toByteArray() : null);
+    return document(
+        change, operation, versionOfRowReadAt(at), at, hasValue ? json.toByteArray() : null);
   }
 
-  private String afterAll(long time) {
+  private String versionOfRowReadAt(long time) {
     if (time != snapshotReadAt) {
       snapshotReadAt = time;
       snapshotVersion = RowVersion.afterAll(time);

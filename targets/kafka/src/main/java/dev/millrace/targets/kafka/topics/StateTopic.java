@@ -183,7 +183,7 @@ public final class StateTopic {
             .filter(it -> term(it).equals(term))
             .isPresent();
     Optional<Checkpoint> latest =
-        saved.or(() -> checkpoint).map(it -> advanced(it, last.get(IDLE)));
+        saved.or(() -> checkpoint).map(it -> withIdlePosition(it, last.get(IDLE)));
     return new State(
         term,
         latest,
@@ -220,7 +220,7 @@ public final class StateTopic {
                 .map(it -> it.with(base.map(Checkpoint::copy).orElse(CopyState.NONE))));
   }
 
-  private Checkpoint advanced(
+  private Checkpoint withIdlePosition(
       Checkpoint checkpoint, @Nullable ConsumerRecord<byte[], byte[]> idle) {
     return Optional.ofNullable(idle)
         .map(this::parse)

@@ -94,7 +94,7 @@ public final class TopicRecovery {
       TopicWarnings warnings)
       throws ExecutionException, InterruptedException {
     Optional<TopicChange> change = TopicChange.of(config, recorded, survey);
-    change.ifPresent(it -> react(configuredName, it, recorded.name()));
+    change.ifPresent(it -> warnAndPlanSnapshots(configuredName, it, recorded.name()));
     TopicFacts now = survey.found().get(recorded.name());
     if (now == null) {
       change.ifPresent(deleted -> topics.remove(configuredName));
@@ -116,7 +116,7 @@ public final class TopicRecovery {
     }
   }
 
-  private void react(String configuredName, TopicChange change, String topic) {
+  private void warnAndPlanSnapshots(String configuredName, TopicChange change, String topic) {
     Set<Namespace> affected = collections.getOrDefault(configuredName, Set.of());
     if (change == TopicChange.GROWN) {
       LOG.warn(

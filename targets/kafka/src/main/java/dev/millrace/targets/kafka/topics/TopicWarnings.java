@@ -44,13 +44,13 @@ public final class TopicWarnings {
           Finding.warning(
               "MR-KAFKA-RETENTION",
               "Kafka will DELETE %s from topic %s, because its `cleanup.policy` contains `delete`. To prevent it: `%s`"
-                  .formatted(contents(topic), topic, compaction(topic))));
+                  .formatted(describeContents(topic), topic, compactionCommand(topic))));
     } else if (now.settings().isEmpty() && now.removed() > before.removed()) {
       warnings.add(
           Finding.warning(
               "MR-KAFKA-RETENTION",
               "Kafka has deleted %s from topic %s, and Millrace may not read its settings. Make it compacted: `%s`. Then run `millrace snapshot`"
-                  .formatted(contents(topic), topic, compaction(topic))));
+                  .formatted(describeContents(topic), topic, compactionCommand(topic))));
     }
     if (!config.isInternal(topic)
         && now.partitions() > before.partitions()
@@ -71,19 +71,21 @@ public final class TopicWarnings {
         && config.partitions() != before.partitions()
         && config.partitions() != topic.partitions()) {
       ignored.add(
-          existsWith(topic, topic.partitions(), "fill new topics with another `sink.topic`")
+          ignoredForExistingTopic(
+                  topic, topic.partitions(), "fill new topics with another `sink.topic`")
               .at("sink.partitions"));
     }
     if (config.replicas() > 0 && config.replicas() != topic.replicas()) {
       ignored.add(
-          existsWith(
+          ignoredForExistingTopic(
                   topic, topic.replicas(), "change the topic with `kafka-reassign-partitions.sh`")
               .at("sink.replicas"));
     }
     return ignored;
   }
 
-  private static IgnoredSetting existsWith(TopicFacts topic, int number, String otherwise) {
+  private static IgnoredSetting ignoredForExistingTopic(
+      TopicFacts topic, int number, String otherwise) {
     return IgnoredSetting.because(
         "topic %s already exists with %d".formatted(topic.name(), number),
         "Set it to %d, or %s".formatted(number, otherwise));
@@ -105,14 +107,14 @@ public final class TopicWarnings {
             .formatted(topic, configuredName));
   }
 
-  private String contents(String topic) {
+  private String describeContents(String topic) {
     if (topic.equals(config.stateTopic())) {
       return "the resume position";
     }
     return config.isInternal(topic) ? "dead letters" : "documents";
   }
 
-  private String compaction(String topic) {
+  private String compactionCommand(String topic) {
     return config.alterCommand(topic, "cleanup.policy=compact");
   }
 }

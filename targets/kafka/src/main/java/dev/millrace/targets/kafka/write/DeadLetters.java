@@ -55,8 +55,8 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
       switch (record) {
         case Outgoing.OfDocument it ->
             accepted(changes, it.document().namespace(), List.of(it.document().id()));
-        case Outgoing.OfCollection it -> follow(changes, it.collection());
-        case Outgoing.Tombstones it -> follow(changes, it.collection());
+        case Outgoing.OfCollection it -> applyCollectionChange(changes, it.collection());
+        case Outgoing.Tombstones it -> applyCollectionChange(changes, it.collection());
         case Outgoing.Unwritten it -> {}
         case Outgoing.Rejected it -> rejected(changes, List.of(it.letter()), any -> it.isRetry());
       }
@@ -65,7 +65,7 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
     return changes;
   }
 
-  private void follow(Changes changes, CollectionChange change) {
+  private void applyCollectionChange(Changes changes, CollectionChange change) {
     switch (change) {
       case CollectionChange.None it -> {}
       case CollectionChange.Reset it -> {}
@@ -81,7 +81,7 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
   @Override
   protected Map<Namespace, Long> countStored(Changes changes) {
     return changes
-        .result()
+        .afterCommit()
         .collect(Collectors.groupingBy(DeadLetter::namespace, Collectors.counting()));
   }
 
@@ -108,12 +108,12 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
 
   @Override
   protected void deleteAll(Changes changes, Namespace collection) {
-    changes.resultOf(collection).forEach(letter -> changes.remove(letter.address()));
+    changes.afterCommit(collection).forEach(letter -> changes.remove(letter.address()));
   }
 
   @Override
   protected void deleteOlder(Changes changes, Namespace collection, String version) {
-    for (DeadLetter it : changes.resultOf(collection)) {
+    for (DeadLetter it : changes.afterCommit(collection)) {
       boolean isRead = it.change().equals("read");
       String rowVersion = isRead ? RowVersion.afterAll(it.time()) : RowVersion.digits(it.time());
       if (rowVersion.compareTo(version) < 0) {
@@ -124,7 +124,7 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
 
   @Override
   protected void move(Changes changes, Namespace from, Namespace to) {
-    for (DeadLetter letter : changes.resultOf(from)) {
+    for (DeadLetter letter : changes.afterCommit(from)) {
       changes.remove(letter.address());
       put(changes, List.of(LoggedDeadLetters.renamed(letter, to)));
     }
@@ -146,13 +146,13 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
       return changed.values().stream().flatMap(Optional::stream);
     }
 
-    private Stream<DeadLetter> result() {
+    private Stream<DeadLetter> afterCommit() {
       return Stream.concat(
           stored.values().stream().filter(it -> !changed.containsKey(it.address())), written());
     }
 
-    private List<DeadLetter> resultOf(Namespace collection) {
-      return result().filter(it -> it.namespace().equals(collection)).toList();
+    private List<DeadLetter> afterCommit(Namespace collection) {
+      return afterCommit().filter(it -> it.namespace().equals(collection)).toList();
     }
 
     /** Returns the collections that get new dead letters. */

@@ -82,7 +82,7 @@ public final class KafkaSink implements DeadLetterSink, SuspendingSink, Recoveri
   private volatile @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable WriterState writerState;
   private @Nullable TopicWatch watch;
-  private Map<String, Long> retriedLimits = Map.of();
+  private Map<String, Long> sizeLimitsAtLastRetry = Map.of();
 
   /** The change of a topic that requires a restart of the pipeline; null if there is none. */
   private volatile @Nullable MillraceException restartReason;
@@ -314,10 +314,10 @@ public final class KafkaSink implements DeadLetterSink, SuspendingSink, Recoveri
     // Begin another round of dead letter retries only if a topic's size limit has changed. Nothing
     // else can make Kafka accept an unchanged document.
     Map<String, Long> limits = knownLimits(deadLetters.collections());
-    if (!retriedLimits.entrySet().containsAll(limits.entrySet())) {
+    if (!sizeLimitsAtLastRetry.entrySet().containsAll(limits.entrySet())) {
       retries.beginPass();
     }
-    retriedLimits = limits;
+    sizeLimitsAtLastRetry = limits;
     return retries.isPassComplete()
         ? Map.of()
         : retries.next(deadLetters::page, suspended().keySet());

@@ -133,7 +133,7 @@ final class WritableRecords {
   private boolean acceptsDrop(Namespace name) throws ExecutionException, InterruptedException {
     suspended.end(name);
     boolean isAccepted = accepts(name);
-    if (!isWritten(config.topics().of(name))) {
+    if (!isOpen(config.topics().of(name))) {
       suspended.end(name);
     }
     return isAccepted;
@@ -177,7 +177,7 @@ final class WritableRecords {
         && config.value() == ValueForm.DOCUMENT;
   }
 
-  private boolean isWritten(String topic) {
+  private boolean isOpen(String topic) {
     return topics.all().containsKey(topic);
   }
 }

@@ -33,7 +33,7 @@ public sealed interface LastMessage {
       return baseSequence == sequence;
     }
 
-    public WithCheckpoint with(WithCheckpoint whole) {
+    public WithCheckpoint completedFrom(WithCheckpoint whole) {
       Checkpoint completed =
           delta
               .map(it -> it.applyTo(whole.checkpoint))

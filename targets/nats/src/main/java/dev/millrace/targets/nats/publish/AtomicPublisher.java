@@ -187,7 +187,7 @@ public final class AtomicPublisher implements Publisher {
   private StagedBatch stage(StagedBatch staged, List<OutgoingMessage> messages) {
     for (int i = staged.count(); i < messages.size(); i++) {
       OutgoingMessage message = messages.get(i);
-      begin(message, staged.id(), i + 1);
+      beginHeaders(message, staged.id(), i + 1);
       if (i == 0) {
         headers.put(MessageHeader.EXPECTED_SEQUENCE, staged.expectedEnd());
       }
@@ -201,7 +201,7 @@ public final class AtomicPublisher implements Publisher {
     int count = batch.size();
     stage(staged, batch.messages().subList(0, count - 1));
     OutgoingMessage last = batch.get(count - 1);
-    begin(last, staged.id(), count);
+    beginHeaders(last, staged.id(), count);
     headers
         .put(MessageHeader.BATCH_COMMIT, "1")
         .put(MessageHeader.BATCH_AFTER, staged.expectedEnd());
@@ -209,7 +209,7 @@ public final class AtomicPublisher implements Publisher {
     return session.publishForReply(last.subject(), headers.end(), last.body());
   }
 
-  private void begin(OutgoingMessage message, String batchId, int batchSequence) {
+  private void beginHeaders(OutgoingMessage message, String batchId, int batchSequence) {
     headers
         .begin()
         .putId(message)

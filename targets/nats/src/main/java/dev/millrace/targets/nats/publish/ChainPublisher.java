@@ -66,7 +66,7 @@ public final class ChainPublisher implements Publisher {
   private long publishFrom(MessageBatch batch, int from) {
     long first = session.nextNumber();
     for (int i = from; i < batch.size(); i++) {
-      begin(batch.get(i), writePosition.sequence() + i - from);
+      beginHeaders(batch.get(i), writePosition.sequence() + i - from);
       if (i > from) {
         headers.put(MessageHeader.EXPECTED_ID, batch.get(i - 1).id());
       }
@@ -119,11 +119,11 @@ public final class ChainPublisher implements Publisher {
     int duplicates = dropped;
     boolean isLastDropped = dropped > 0;
     for (int i = from; i < batch.size(); i++) {
-      begin(batch.get(i), writePosition.sequence());
+      beginHeaders(batch.get(i), writePosition.sequence());
       Reply reply = session.reply(publish(batch, i));
       while (reply.isError()) {
         skipServerMessages(reply);
-        begin(batch.get(i), writePosition.sequence());
+        beginHeaders(batch.get(i), writePosition.sequence());
         reply = session.reply(publish(batch, i));
       }
       isLastDropped = reply.isDuplicate();
@@ -161,7 +161,7 @@ public final class ChainPublisher implements Publisher {
     boolean isMovedByServer =
         view.filter(it -> it.mark().isOfSameStream(writePosition.mark()))
             .filter(it -> it.mark().sequence() > writePosition.sequence())
-            .filter(it -> admin.isWrittenByServer(it, writePosition.sequence()))
+            .filter(it -> admin.hasOnlyServerMessagesAfter(it, writePosition.sequence()))
             .isPresent();
     if (!isMovedByServer) {
       throw refused(rejection);
@@ -179,7 +179,7 @@ public final class ChainPublisher implements Publisher {
     }
   }
 
-  private void begin(OutgoingMessage message, long expected) {
+  private void beginHeaders(OutgoingMessage message, long expected) {
     headers.begin().putId(message).put(MessageHeader.EXPECTED_SEQUENCE, expected);
   }
 

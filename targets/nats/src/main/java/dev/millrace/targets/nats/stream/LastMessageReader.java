@@ -75,7 +75,7 @@ public final class LastMessageReader {
     }
     return admin.message(state.baseSequence()) instanceof LastMessage.WithCheckpoint base
             && base.isWhole()
-        ? Optional.of(state.with(base))
+        ? Optional.of(state.completedFrom(base))
         : Optional.empty();
   }
 

@@ -282,7 +282,7 @@ public final class StreamAdmin {
    * deletes the oldest message first, so it cannot have deleted them. If {@code ours} is missing
    * too, the result is false.
    */
-  public boolean isWrittenByServer(StreamView view, long ours) {
+  public boolean hasOnlyServerMessagesAfter(StreamView view, long ours) {
     long last = view.mark().sequence();
     long existing = 0;
     for (long next = ours + 1; next <= last; next += fetchSize()) {
