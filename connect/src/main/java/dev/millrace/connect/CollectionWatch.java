@@ -124,7 +124,8 @@ final class CollectionWatch implements AutoCloseable {
     Map<Namespace, List<BsonValue>> boundaries = new HashMap<>();
     for (Namespace name : large) {
       Span all = new Span(null, null, null);
-      // A sample may have the same key twice.
+      // The boundaries come from a random sample. Remove repeated ones, which would give empty
+      // ranges.
       List<BsonValue> keys =
           source.cuts(name, all, parts.getOrDefault(name, 1)).stream().distinct().toList();
       if (!keys.isEmpty()) {

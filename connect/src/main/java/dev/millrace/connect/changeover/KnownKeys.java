@@ -132,7 +132,8 @@ public final class KnownKeys {
   public KnownKeys refused(String name, String advice, String... acceptedValues) {
     definition.define(
         name,
-        // A validation response shows the value unless the type is PASSWORD.
+        // Use the type PASSWORD for a secret, or Connect's validation response would show the
+        // value.
         name.endsWith("Password") ? ConfigDef.Type.PASSWORD : ConfigDef.Type.STRING,
         null,
         new Refusal(advice, List.of(acceptedValues)),

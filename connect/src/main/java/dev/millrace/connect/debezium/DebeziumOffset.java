@@ -42,7 +42,7 @@ record DebeziumOffset(String server) implements CapturePlan.Predecessor {
         : Position.of(new RawBsonDocument(Base64.getDecoder().decode(token)));
   }
 
-  /** Builds the high-water resume token of a cluster time. */
+  /** Builds a resume token that names only a cluster time, not an event. */
   private static Position atTime(int seconds, int order) {
     return Position.of("82%08X%08X2B0229296E04".formatted(seconds, order));
   }

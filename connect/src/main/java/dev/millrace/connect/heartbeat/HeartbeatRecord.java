@@ -80,7 +80,7 @@ final class HeartbeatRecord extends SourceRecord {
       List<Shape> shapes) {
     HeartbeatRecord record = new HeartbeatRecord(entry, topic, destination, key, value, null, null);
     for (Shape shape : shapes.reversed()) {
-      // TimestampRouter requires a timestamp.
+      // Set a timestamp, because Kafka's TimestampRouter transform fails without one.
       record =
           new HeartbeatRecord(
               entry,

@@ -93,7 +93,7 @@ public final class Heartbeats {
         return Optional.empty();
       }
     }
-    // A compacted topic rejects records without a key.
+    // A heartbeat must keep its key, because a compacted topic rejects records without one.
     boolean isWritable =
         record.key() != null
             && keys.accepts(record.keySchema())

@@ -70,7 +70,8 @@ public final class RunEntries {
   /** Returns the entries that store a checkpoint. The last one contains the position. */
   public List<Entry> of(Checkpoint checkpoint) {
     List<Entry> entries = new ArrayList<>(2);
-    // Checkpoints share the map until it changes, so this comparison is mostly free.
+    // This comparison is usually cheap: while the snapshot progress is unchanged, checkpoints share
+    // one map object.
     boolean isChanged = !checkpoint.copy().collections().equals(collections);
     collections = checkpoint.copy().collections();
     if (isChanged) {

@@ -53,8 +53,8 @@ final class RecordSink implements Sink {
   }
 
   /**
-   * Returns the collections that get a new snapshot on request. Consumers may still hold documents
-   * from an earlier snapshot that no longer exist.
+   * Returns the collections that get a new snapshot on request. They count as already present in
+   * the target, because consumers may hold documents from an earlier snapshot that no longer exist.
    */
   @Override
   public Set<Namespace> collections() {

@@ -26,7 +26,7 @@ final class TaskPipeline implements AutoCloseable {
   private static final long TRANSACTION_BYTES = 16L << 20;
   private static final Duration SAVE_EVERY = Duration.ofSeconds(1);
 
-  /** The worker gives a task 5 s to end. */
+  /** Must stay below the 5 s that the worker gives a task to stop. */
   private static final Duration STOP_WITHIN = Duration.ofSeconds(3);
 
   /** The engine reports an idle position only this often, so more heartbeats would add nothing. */

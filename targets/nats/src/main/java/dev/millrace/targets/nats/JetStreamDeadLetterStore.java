@@ -109,7 +109,10 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
     return letters;
   }
 
-  /** Returns at most one, because JetStream returns only the last message for a wildcard. */
+  /**
+   * Returns at most one dead letter, because JetStream returns only the last message for a
+   * wildcard.
+   */
   @Override
   public List<DeadLetter> newest(int limit) {
     return store

@@ -147,8 +147,8 @@ public final class TopicReader implements AutoCloseable {
 
   /**
    * Returns the last record of each key near the end of a partition. Skips tombstones and records
-   * without a key, so a deleted key can still appear with its earlier value. Reads further back
-   * until it has enough keys, or has read the whole partition.
+   * without a key: this is for the state topic, where Millrace never deletes its state. Reads
+   * further back until it has enough keys, or has read the whole partition.
    *
    * @param enough whether the keys found so far are sufficient
    */

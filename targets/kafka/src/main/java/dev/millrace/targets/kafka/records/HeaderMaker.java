@@ -44,7 +44,7 @@ public final class HeaderMaker {
     return switch (form) {
       case PLAIN -> List.of(header("operation", operation), header(NAMESPACE, name), order);
       case CLOUDEVENTS -> {
-        // CloudEvents does not allow an empty subject.
+        // Without a namespace, use "pipeline": CloudEvents does not allow an empty subject.
         String subject = id.isEmpty() ? (name.isEmpty() ? "pipeline" : name) : name + "/" + id;
         yield List.of(
             SPECIFICATION,

@@ -24,7 +24,7 @@ public sealed interface Outgoing {
    * A record of one document. Its key determines the partition.
    *
    * @param value null for a tombstone
-   * @param document from which a dead letter is made if Kafka rejects the record
+   * @param document describes the change, for the dead letter if Kafka rejects the record
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record OfDocument(

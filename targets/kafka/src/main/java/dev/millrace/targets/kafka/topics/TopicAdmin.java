@@ -147,7 +147,7 @@ public final class TopicAdmin {
 
   private Optional<TopicFacts> foundIn(TopicSurvey survey, String topic) {
     if (survey.found().isEmpty() && survey.missing().isEmpty()) {
-      // Without permission, Kafka does not even reveal whether the topic exists.
+      // Neither found nor missing means no permission: Kafka then hides whether the topic exists.
       throw KafkaErrors.forbidden(config, topic, null);
     }
     return Optional.ofNullable(survey.found().get(topic));

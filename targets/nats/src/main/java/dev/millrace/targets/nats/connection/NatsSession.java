@@ -548,7 +548,7 @@ public final class NatsSession implements AutoCloseable {
     @Override
     public void exceptionOccurred(Connection connection, Exception e) {
       exception = e;
-      // An exception without a message adds no information.
+      // Keep the previous error text if this exception has no message.
       if (e.getMessage() != null) {
         last =
             " (%s)%s"

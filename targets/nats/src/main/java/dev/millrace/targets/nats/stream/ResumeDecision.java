@@ -69,9 +69,9 @@ public final class ResumeDecision {
   }
 
   /**
-   * Resumes after a partial batch: one that the server stored only in part, and that so has no
-   * usable checkpoint. The snapshot progress comes from the newest checkpoint in the stream or the
-   * store, so later snapshot rows are read again, which is harmless. The events that the batch
+   * Resumes after a partial batch: one that the server stored only in part, and that therefore has
+   * no usable checkpoint. The snapshot progress comes from the newest checkpoint in the stream or
+   * the store, so later snapshot rows are read again, which is harmless. The events that the batch
    * stored are skipped.
    */
   private Optional<Checkpoint> fromPartialBatch(LastMessage.Partial partial) {
