@@ -62,7 +62,7 @@ public final class PostgresCodes implements CodeSection {
             "MR-POSTGRES-PRIVILEGE",
             Reaction.RETRIES,
             "The user lacks a privilege, or row-level security can hide rows from it.",
-            "Run the `GRANT` or `CREATE POLICY` of the message. Millrace continues by itself."),
+            "Run the `GRANT`, `ALTER TABLE` or `CREATE POLICY` of the message. Millrace continues by itself."),
         new Code(
             "MR-POSTGRES-COLUMNS",
             Reaction.STOPS,

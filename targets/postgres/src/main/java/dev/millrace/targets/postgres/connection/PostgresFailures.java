@@ -50,6 +50,12 @@ public final class PostgresFailures {
 
   private static final Pattern QUOTED = Pattern.compile("\".*\"", Pattern.DOTALL);
 
+  public static final String OWNERSHIP_ADVICE =
+      "Run ALTER TABLE … OWNER TO … with Millrace's user, for the table and each of its partitions";
+
+  private static final String GRANT_ADVICE =
+      "For a table, run GRANT SELECT, INSERT, UPDATE, DELETE ON … TO …; for a schema, GRANT USAGE, CREATE ON SCHEMA … TO …; if the schema does not exist, GRANT CREATE ON DATABASE … TO …";
+
   private PostgresFailures() {}
 
   public static String state(SQLException e) {
@@ -127,6 +133,14 @@ public final class PostgresFailures {
     return null;
   }
 
+  /**
+   * Whether only the table's owner may run the statement. This reads the text, because the SQLSTATE
+   * is the same as for a missing grant.
+   */
+  public static boolean needsOwner(SQLException e) {
+    return state(e).equals("42501") && reason(e).contains("must be owner");
+  }
+
   public static MillraceException of(SQLException e, String doing, String name) {
     String failed = "%s %s failed: ".formatted(doing, name);
     String answer = " (%s)".formatted(reason(e));
@@ -179,7 +193,8 @@ public final class PostgresFailures {
               failed
                   + "the user lacks a privilege"
                   + answer
-                  + ". If the schema does not exist, run GRANT CREATE ON DATABASE … TO …; otherwise, run GRANT USAGE, CREATE ON SCHEMA … TO …",
+                  + ". "
+                  + (needsOwner(e) ? OWNERSHIP_ADVICE : GRANT_ADVICE),
               e);
       case "XX001", "XX002" ->
           Failure.fatal("MR-POSTGRES-CORRUPT", failed + "the database is damaged" + answer, e);

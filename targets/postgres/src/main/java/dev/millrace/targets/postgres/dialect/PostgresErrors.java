@@ -2,14 +2,19 @@ package dev.millrace.targets.postgres.dialect;
 
 import static dev.millrace.targets.postgres.rows.Identifiers.quote;
 
+import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlErrors;
 import dev.millrace.sql.database.TableError;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 
 /** Interprets PostgreSQL's errors for the SQL sink. */
 record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
+  /** Keeps a message readable if a table has hundreds of partitions. */
+  private static final int MAX_STATEMENTS = 20;
+
   @Override
   public TableError classify(SQLException e) {
     return PostgresFailures.classify(e);
@@ -26,6 +31,9 @@ record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
     String user = quote(connection.getMetaData().getUserName());
     if (RowPolicies.isViolated(failure)) {
       return RowPolicies.remedy(dialect.quoted(table), user);
+    }
+    if (PostgresFailures.needsOwner(failure)) {
+      return ownershipRemedy(connection, table);
     }
     return switch (PostgresFailures.state(failure)) {
       case "42501" ->
@@ -45,5 +53,23 @@ record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
               .formatted(dialect.quoted(table));
       default -> "";
     };
+  }
+
+  /** Names the partitions too, because they keep their owner when their table gets a new one. */
+  private String ownershipRemedy(Connection connection, String table) throws SQLException {
+    List<String> statements =
+        Queries.texts(
+            connection,
+            """
+            SELECT format('ALTER TABLE %s.%I OWNER TO %I', relnamespace::regnamespace, relname, current_user)
+            FROM pg_class, to_regclass(?) root
+            WHERE (oid = root OR oid IN (SELECT relid FROM pg_partition_tree(root)))
+              AND NOT pg_has_role(relowner, 'USAGE')
+            ORDER BY oid
+            """,
+            dialect.quoted(table));
+    return statements.isEmpty() || statements.size() > MAX_STATEMENTS
+        ? PostgresFailures.OWNERSHIP_ADVICE
+        : "Run " + String.join("; ", statements);
   }
 }
