@@ -34,11 +34,11 @@ import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
@@ -75,7 +75,7 @@ public final class Checks {
     }
   }
 
-  /** Checks that the HTTP port is free, or used by an instance with the same pipelines. */
+  /** Checks that the HTTP port is free, or used by an instance that runs these pipelines. */
   public Finding http() {
     HttpConfig http = config.http();
     try {
@@ -90,11 +90,10 @@ public final class Checks {
 
   private Finding checkPortOwner(HttpConfig http, MillraceException inUse) {
     try {
-      return RunningInstance.of(http).pipelines().filter(this::hasSamePipelines).isPresent()
-          ? Finding.ok(
-              "Millrace is already running pipelines with these names and sources, on port "
-                  + http.port())
-          : Finding.fault(inUse.failure());
+      return RunningInstance.of(http)
+          .pipelines()
+          .flatMap(running -> compareWith(running, http.port()))
+          .orElseGet(() -> Finding.fault(inUse.failure()));
     } catch (MillraceException unverified) {
       String both =
           inUse.failure().message() + ". If it is Millrace: " + unverified.failure().message();
@@ -102,14 +101,26 @@ public final class Checks {
     }
   }
 
-  private boolean hasSamePipelines(JsonNode running) {
-    Set<String> reported = new HashSet<>();
+  /** Empty if the running instance has none of the configured pipelines, and so is unrelated. */
+  private Optional<Finding> compareWith(JsonNode running, int port) {
+    Map<String, String> reported = new HashMap<>();
     running.forEach(
-        it -> reported.add(it.path("name").asString("") + " " + it.path("source").asString("")));
-    return reported.equals(
+        it -> reported.put(it.path("name").asString(""), it.path("source").asString("")));
+    Map<String, String> configured =
         config.pipelines().stream()
-            .map(it -> it.name() + " " + it.source().summary())
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toMap(PipelineConfig::name, it -> it.source().summary()));
+    if (Collections.disjoint(reported.keySet(), configured.keySet())) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        reported.equals(configured)
+            ? Finding.ok(
+                "Millrace is already running pipelines with these names and sources, on port "
+                    + port)
+            : Finding.warning(
+                "MR-HTTP-PORT",
+                "Millrace is already running on port %d, but its pipelines or collections differ from these. If you have edited its file, run `millrace reload`; a second instance needs another http.port"
+                    .formatted(port)));
   }
 
   /** Checks the source, and that the pipeline can resume from its stored position. */

@@ -181,7 +181,7 @@ class CheckCommandTest {
   }
 
   @Test
-  void reportsATakenPortUnlessThisVeryConfigurationRuns() throws IOException {
+  void reportsATakenPortUnlessItsOwnPipelinesRun() throws IOException {
     String sink = SQLITE.formatted(folder.resolve("shop.db"));
     HttpServer other =
         HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -199,6 +199,13 @@ class CheckCommandTest {
       assertThat(running.url()).contains(String.valueOf(port));
       assertThat(check(sink, "").out())
           .contains("already running pipelines with these names", "ready to run");
+
+      String added =
+          "  - {name: added, source: {uri: '%s', database: %s}, sink: {type: stdout}}"
+              .formatted(Lab.mongo().uri(), database);
+      assertThat(check(sink, added).out())
+          .contains("`millrace reload`", "ready to run")
+          .doesNotContain("stop the process");
     }
   }
 
