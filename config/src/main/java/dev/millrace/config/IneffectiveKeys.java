@@ -34,7 +34,7 @@ final class IneffectiveKeys {
     IgnoredUriParts.of(
             written.uri().reveal(),
             name -> written.database().filter(name::equals).isPresent(),
-            "source.database",
+            written.database().isPresent() ? "source.database" : "source.databases",
             "source.collections")
         .forEach(part -> source.ignored("uri", part));
     if (written.fullDocument() != pipeline.source().fullDocument()) {

@@ -110,6 +110,7 @@ class NoSettingIsIgnoredTest {
       textBlock =
           """
           stdout   | source.database=other | the database in
+          stdout   | source.databases=all | `source.databases` chooses
           stdout   | source.uri='mongodb://localhost/shop.users' | the collection in
           stdout   | source.uri='mongodb://localhost/shop?readconcernlevel=local' | `readConcernLevel`
           stdout   | source.uri='mongodb://a:hunter2@localhost/shop'; source.user=b; source.password=c | the login in

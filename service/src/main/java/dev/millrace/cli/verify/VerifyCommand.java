@@ -140,6 +140,11 @@ public final class VerifyCommand implements Callable<Integer> {
       console.out().println(report.json());
       throw refusal;
     }
-    report.repaired(verification.countRepaired(report.found().differing()));
+    long repaired = verification.countRepaired(report.found().differing());
+    report.repaired(repaired);
+    int differing = report.found().differing().size();
+    if (differing > 0) {
+      console.err().printf("rows repaired: %,d of %,d%n", repaired, differing);
+    }
   }
 }

@@ -171,7 +171,7 @@ public record PipelineStart(
   }
 
   private static String newSnapshotWarning(String collections) {
-    return "Millrace takes a new snapshot of %s and then DELETES documents from the target that do not match the new filter (unless it reports MR-ROWS-KEPT)"
+    return "Millrace takes a new snapshot of %s and then DELETES documents from the target that the source lacks or a filter excludes (unless it reports MR-ROWS-KEPT)"
         .formatted(collections);
   }
 
