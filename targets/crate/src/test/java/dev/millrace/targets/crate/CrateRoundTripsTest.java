@@ -92,6 +92,17 @@ class CrateRoundTripsTest extends CrateFixture {
     }
   }
 
+  @Test
+  void readsTheCatalogOnceForANewTable() {
+    try (HttpClient http = CrateHttp.connections(Patience.LIMIT);
+        ReplayedCrate gateway = new ReplayedCrate(asked -> LiveCrate.forward(http, asked))) {
+      Sink sink = fenced(crate.config(gateway.node(), TableOptions.USUAL));
+      gateway.asked.clear();
+      deliver(sink, source.insert(ORDERS, doc(1, "a")));
+      assertThat(gateway.asked).filteredOn(it -> it.has("SELECT database_name")).hasSize(1);
+    }
+  }
+
   /** In CrateDB 5.7, these values never get a column. */
   @Test
   void writesDocumentsWithEmptyValuesInOneRequest() {

@@ -1,5 +1,7 @@
 package dev.millrace.targets.crate;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableName;
@@ -51,6 +53,16 @@ class CrateSharedSchemaTest extends CrateFixture {
     }
 
     assertSeparateTables();
+  }
+
+  @Test
+  void takesANameThatTheOtherPipelineHasFreedMeanwhile() {
+    Sink other = otherPipeline();
+    deliver(other, source.insert(RIVAL, doc(1, "archive")));
+    Sink sink = started();
+    deliver(other, source.drop(RIVAL));
+    deliver(sink, source.insert(ORDERS, doc(1, "shop")));
+    assertThat(crate.tableOf(ORDERS)).contains("orders");
   }
 
   @Test

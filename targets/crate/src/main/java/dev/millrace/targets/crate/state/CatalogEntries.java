@@ -98,6 +98,10 @@ public final class CatalogEntries {
    * chooses again.
    */
   public String claim(TableName configured, Namespace namespace) {
+    if (isTaken(TableNames.sanitized(configured.of(namespace)), namespace)) {
+      // Another pipeline may have freed the name since the last read.
+      reloadNames();
+    }
     while (true) {
       String name = freeName(configured, namespace);
       client.run(

@@ -121,7 +121,7 @@ public final class CrateCatalog {
   }
 
   private RowWriter openTable(Namespace namespace) {
-    if (!hasName(namespace)) {
+    if (entries.of(namespace).isPresent() && !hasName(namespace)) {
       entries.reloadNames();
     }
     String name = nameOf(namespace);
