@@ -59,6 +59,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   /** Longer keys are hashed. CrateDB allows about 30,000 bytes, but stores a key several times. */
   private static final int KEY_BYTES = 2_000;
 
+  private final String pipeline;
   private final CrateClient client;
   private final StateTable state;
   private final CommitTable commits;
@@ -81,6 +82,7 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   private Optional<String> dataId = Optional.empty();
 
   private CrateSink(CrateTarget config, String pipeline) {
+    this.pipeline = pipeline;
     this.client = new CrateClient(config.settings());
     this.state = new StateTable(client, config.schema(), pipeline);
     this.commits = new CommitTable(client, config.schema(), pipeline, state);
@@ -141,14 +143,17 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
     }
     String marked = state.raise(term);
     commits.create();
-    tables.load();
+    tables.load(pipeline);
     deadLetters.load();
     suspended.load();
     dataId = Optional.of(marked);
     stored.ifPresent(checkpoint ->
         checkpoint.copy().collections().keySet().forEach(tables::requireConfiguredName));
     stored.ifPresent(checkpoint -> tables.reviewNames(checkpoint.copy().collections().keySet()));
-    Set<Namespace> missing = stored.isPresent() ? tables.withMissingTables() : Set.of();
+    Set<Namespace> missing =
+        stored
+            .map(it -> tables.withMissingTables(it.copy().collections().keySet()))
+            .orElse(Set.of());
     MissingTables missingTables = new MissingTables(client.name(), "MR-CRATE-TABLE-GONE");
     return stored
         .map(checkpoint -> missingTables.leftOut(missing, checkpoint, ""))

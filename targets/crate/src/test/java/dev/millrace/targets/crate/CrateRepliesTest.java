@@ -31,6 +31,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -387,8 +388,9 @@ class CrateRepliesTest {
             nobody().settings(),
             new RejectedDocuments(
                 OnMisfit.TEXT.policy(), new DeadLetters(asking, "doc", "pipeline")));
-    catalog.load();
-    assertThatThrownBy(catalog::withMissingTables).hasMessageContaining("MR-CRATE-AWAY");
+    catalog.load("pipeline");
+    assertThatThrownBy(() -> catalog.withMissingTables(Set.of()))
+        .hasMessageContaining("MR-CRATE-AWAY");
   }
 
   @Test

@@ -80,7 +80,7 @@ class CrateSharedSchemaTest extends CrateFixture {
   void checksAClaimAgainThatACrashHasLeft() {
     deliver(otherPipeline(), source.insert(RIVAL, doc(1, "archive")));
     crate.run(
-        "INSERT INTO %s VALUES ('shop', 'orders', 'orders', '', 'claim')"
+        "INSERT INTO %s (database_name, collection_name, table_name, arrived, pending) VALUES ('shop', 'orders', 'orders', '', 'claim')"
             .formatted(crate.quoted("millrace_collections")));
 
     deliver(started(), source.insert(ORDERS, doc(1, "shop")));

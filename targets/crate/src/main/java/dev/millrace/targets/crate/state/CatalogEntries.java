@@ -13,11 +13,13 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /**
  * Reads and writes {@code millrace_collections}, and keeps its rows in memory. All pipelines of a
- * schema share this table, so a pipeline must {@link #claim} a name before it creates a table.
+ * schema share this table, so a pipeline must {@link #claim} a name before it creates a table. The
+ * pipeline that last wrote an entry is its owner.
  */
 public final class CatalogEntries {
   public static final String NAME = "millrace_collections";
@@ -36,11 +38,17 @@ public final class CatalogEntries {
   private final String table;
   private final Map<Namespace, CatalogEntry> entries = new LinkedHashMap<>();
 
+  /** All rows as last read or written, including claims and the new rows of other pipelines. */
+  private final Map<Namespace, CatalogEntry> latestRows = new HashMap<>();
+
+  /** The pipeline that owns each entry, except those that an older Millrace wrote. */
+  private final Map<Namespace, String> owners = new HashMap<>();
+
   /**
-   * The table name in each row, including claims and rows that other pipelines have added since the
-   * start.
+   * The pipeline that writes. Empty for a reader, which skips the owners, because an older table
+   * lacks their column.
    */
-  private final Map<Namespace, String> names = new HashMap<>();
+  private String pipeline = "";
 
   public CatalogEntries(CrateClient client, String schema) {
     this.client = client;
@@ -48,18 +56,30 @@ public final class CatalogEntries {
     this.table = CrateTable.quoted(schema, NAME);
   }
 
-  public void load() {
+  /** Creates or extends the table, so that this pipeline can write to it, and reads it. */
+  public void load(String pipeline) {
+    this.pipeline = pipeline;
     client.run(
         "creating",
         NAME,
         """
         CREATE TABLE IF NOT EXISTS %s (
           database_name TEXT, collection_name TEXT, table_name TEXT, arrived TEXT, pending TEXT,
-          PRIMARY KEY (database_name, collection_name))
+          pipeline TEXT, PRIMARY KEY (database_name, collection_name))
         CLUSTERED INTO 1 SHARDS
         """
             .formatted(table));
+    if (!hasOwnerColumn()) {
+      client.run(
+          "adding a column to", NAME, "ALTER TABLE %s ADD COLUMN pipeline TEXT".formatted(table));
+    }
     read();
+  }
+
+  private boolean hasOwnerColumn() {
+    String select =
+        "SELECT 1 FROM information_schema.columns WHERE table_schema = ? AND table_name = ? AND column_name = 'pipeline'";
+    return !client.run("reading the columns of", NAME, select, schema, NAME).rows().isEmpty();
   }
 
   /** Like {@link #load}, but does not create a missing table. */
@@ -87,8 +107,8 @@ public final class CatalogEntries {
   /** Whether the name is reserved, or belongs to another collection than this one. */
   public boolean isTaken(String name, Namespace collection) {
     return TableNames.isReserved(name)
-        || names.entrySet().stream()
-            .anyMatch(it -> it.getValue().equals(name) && !it.getKey().equals(collection));
+        || latestRows.entrySet().stream()
+            .anyMatch(it -> it.getValue().occupies(name) && !it.getKey().equals(collection));
   }
 
   /**
@@ -135,10 +155,13 @@ public final class CatalogEntries {
 
   /** Returns a copy of the table names of all pipelines, including those that are only claimed. */
   public Map<Namespace, String> names() {
-    return new HashMap<>(names);
+    Map<Namespace, String> names = new HashMap<>();
+    latestRows.forEach((collection, row) -> names.put(collection, row.table()));
+    return names;
   }
 
-  private void read() {
+  public void read() {
+    owners.clear();
     Map<Namespace, CatalogEntry> rows = readRows();
     rows.values().removeIf(it -> it.pending().equals(CLAIM));
     entries.clear();
@@ -151,17 +174,21 @@ public final class CatalogEntries {
         client.run(
             "reading from",
             NAME,
-            "SELECT database_name, collection_name, table_name, arrived, pending FROM %s ORDER BY 1, 2 LIMIT %d"
-                .formatted(table, MAX_COLLECTIONS));
+            "SELECT database_name, collection_name, table_name, arrived, pending, %s FROM %s ORDER BY 1, 2 LIMIT %d"
+                .formatted(pipeline.isEmpty() ? "NULL" : "pipeline", table, MAX_COLLECTIONS));
     client.rememberExistingTable(NAME);
     Map<Namespace, CatalogEntry> rows = new LinkedHashMap<>();
     for (JsonNode row : reply.rows().values()) {
+      Namespace collection = new Namespace(row.get(0).asString(), row.get(1).asString());
+      if (row.hasNonNull(5)) {
+        owners.put(collection, row.get(5).asString());
+      }
       rows.put(
-          new Namespace(row.get(0).asString(), row.get(1).asString()),
+          collection,
           new CatalogEntry(row.get(2).asString(), row.get(3).asString(), row.get(4).asString()));
     }
-    names.clear();
-    rows.forEach((collection, row) -> names.put(collection, row.table()));
+    latestRows.clear();
+    latestRows.putAll(rows);
     return rows;
   }
 
@@ -174,6 +201,25 @@ public final class CatalogEntries {
     return Optional.ofNullable(entries.get(namespace));
   }
 
+  public boolean isOwn(Namespace namespace) {
+    return pipeline.equals(owners.get(namespace));
+  }
+
+  /** False also if the entry has no owner yet. */
+  public boolean belongsToAnotherPipeline(Namespace namespace) {
+    return owners.containsKey(namespace) && !isOwn(namespace);
+  }
+
+  /** Returns the entries whose unfinished drop or rename affects the collection's table. */
+  public Map<Namespace, CatalogEntry> pendingOnTableOf(Namespace namespace) {
+    CatalogEntry entry = entries.get(namespace);
+    return entry == null
+        ? Map.of()
+        : entries.entrySet().stream()
+            .filter(it -> it.getValue().isPending() && it.getValue().occupies(entry.table()))
+            .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
+  }
+
   public boolean hasTable(String name) {
     return entries.values().stream().anyMatch(entry -> entry.table().equals(name));
   }
@@ -183,19 +229,22 @@ public final class CatalogEntries {
         "writing to",
         NAME,
         """
-        INSERT INTO %s (database_name, collection_name, table_name, arrived, pending)
-        VALUES (?, ?, ?, ?, ?)
+        INSERT INTO %s (database_name, collection_name, table_name, arrived, pending, pipeline)
+        VALUES (?, ?, ?, ?, ?, ?)
         ON CONFLICT (database_name, collection_name) DO UPDATE SET
-          table_name = excluded.table_name, arrived = excluded.arrived, pending = excluded.pending
+          table_name = excluded.table_name, arrived = excluded.arrived, pending = excluded.pending,
+          pipeline = excluded.pipeline
         """
             .formatted(table),
         namespace.database(),
         namespace.collection(),
         entry.table(),
         entry.renameVersion(),
-        entry.pending());
+        entry.pending(),
+        pipeline);
     entries.put(namespace, entry);
-    names.put(namespace, entry.table());
+    latestRows.put(namespace, entry);
+    owners.put(namespace, pipeline);
   }
 
   public void remove(Namespace namespace) {
@@ -206,6 +255,7 @@ public final class CatalogEntries {
         namespace.database(),
         namespace.collection());
     entries.remove(namespace);
-    names.remove(namespace);
+    latestRows.remove(namespace);
+    owners.remove(namespace);
   }
 }

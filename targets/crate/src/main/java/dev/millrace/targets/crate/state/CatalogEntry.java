@@ -28,6 +28,15 @@ public record CatalogEntry(String table, String renameVersion, String pending) {
     return new CatalogEntry(table, renameVersion, "");
   }
 
+  /** Whether the table has this name, or had it before a rename that is still unfinished. */
+  public boolean occupies(String name) {
+    return table.equals(name) || pending.equals(FROM + name);
+  }
+
+  public boolean isPending() {
+    return !pending.isEmpty();
+  }
+
   public boolean isDropping() {
     return pending.equals(DROP);
   }

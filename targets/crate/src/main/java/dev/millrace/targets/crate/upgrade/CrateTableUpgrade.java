@@ -34,6 +34,7 @@ import java.util.stream.Collectors;
  */
 public final class CrateTableUpgrade implements TableUpgrade {
   private final CrateSettings config;
+  private final String pipeline;
   private final CrateClient client;
   private final StateTable state;
   private final CatalogEntries entries;
@@ -50,6 +51,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
       CrateSettings config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
     this.retypes = retypes;
     this.config = config;
+    this.pipeline = pipeline;
     this.client = new CrateClient(config);
     this.state = new StateTable(client, config.schema(), pipeline);
     this.entries = new CatalogEntries(client, config.schema());
@@ -177,7 +179,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
       CatalogEntry move = moves.remove(part.namespace());
       if (move != null) {
         // Another pipeline may have taken the name while the rows were rewritten.
-        entries.reloadNames();
+        entries.load(pipeline);
         if (entries.isTaken(move.table(), part.namespace())) {
           throw nameInUse(move.movingFrom(), move.table());
         }

@@ -30,7 +30,9 @@ import org.slf4j.LoggerFactory;
  * millrace_collections}. If the configured name is taken, the table gets the database as a prefix.
  *
  * <p>CrateDB cannot change a table and its entry atomically. So the {@link CatalogEntry} records a
- * drop or rename first, and a start completes it.
+ * drop or rename first, and the next start of the same pipeline completes it. Other pipelines of
+ * the schema must not: the owner may do so at the same time, and then fill a new table with that
+ * name.
  */
 public final class CrateCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(CrateCatalog.class);
@@ -61,18 +63,34 @@ public final class CrateCatalog {
     this.userTables = new UserTables(client, config.schema());
   }
 
-  /** Reads the catalog, and completes interrupted drops and renames. */
-  public void load() {
-    entries.load();
-    for (Map.Entry<Namespace, CatalogEntry> each : entries.all().entrySet()) {
-      CatalogEntry entry = each.getValue();
-      if (entry.isDropping()) {
-        remove(each.getKey());
-      } else if (!entry.movingFrom().isEmpty()) {
-        finishMove(each.getKey(), entry);
-      }
-    }
+  /** Reads the catalog, and completes the pipeline's interrupted drops and renames. */
+  public void load(String pipeline) {
+    entries.load(pipeline);
+    entries
+        .all()
+        .forEach((collection, entry) -> {
+          if (!entries.belongsToAnotherPipeline(collection)) {
+            finishPendingStep(collection, entry);
+          }
+        });
     clearForeignTables();
+  }
+
+  private void finishPendingStep(Namespace namespace, CatalogEntry entry) {
+    if (entry.isDropping()) {
+      remove(namespace);
+    } else if (!entry.movingFrom().isEmpty()) {
+      finishMove(namespace, entry);
+    }
+  }
+
+  /** Completes the drop or rename that a former pipeline of this collection has left unfinished. */
+  private void finishInheritedSteps(Namespace namespace) {
+    if (!entries.pendingOnTableOf(namespace).isEmpty()) {
+      // That pipeline may have completed it since the last read.
+      entries.read();
+      entries.pendingOnTableOf(namespace).forEach(this::finishPendingStep);
+    }
   }
 
   /**
@@ -110,7 +128,9 @@ public final class CrateCatalog {
    */
   boolean hasName(Namespace namespace) {
     return open.containsKey(namespace)
-        || (entries.of(namespace).isPresent() && config.tables().name().isOfEachCollection());
+        || (entries.of(namespace).isPresent()
+            && config.tables().name().isOfEachCollection()
+            && entries.pendingOnTableOf(namespace).isEmpty());
   }
 
   /** As {@link #rows}, and includes the table in the next {@link #refresh}. */
@@ -121,6 +141,7 @@ public final class CrateCatalog {
   }
 
   private RowWriter openTable(Namespace namespace) {
+    finishInheritedSteps(namespace);
     if (entries.of(namespace).isPresent() && !hasName(namespace)) {
       entries.reloadNames();
     }
@@ -131,8 +152,9 @@ public final class CrateCatalog {
     if (columnsOf(name).isEmpty()) {
       createTable(namespace, name);
     }
-    if (entries.of(namespace).filter(entry -> entry.table().equals(name)).isEmpty()) {
-      entries.put(namespace, CatalogEntry.of(name));
+    Optional<CatalogEntry> recorded = entries.of(namespace).filter(it -> it.table().equals(name));
+    if (recorded.isEmpty() || !entries.isOwn(namespace)) {
+      entries.put(namespace, recorded.orElse(CatalogEntry.of(name)));
     }
     return writer(namespace, name, config.tables().softDeletes());
   }
@@ -285,12 +307,18 @@ public final class CrateCatalog {
     return entries.all().keySet();
   }
 
-  /** The collections whose tables another program has dropped. */
-  public Set<Namespace> withMissingTables() {
+  /**
+   * The pipeline's collections whose tables another program has dropped.
+   *
+   * @param followed the collections in its checkpoint, which count whichever pipeline owns them
+   */
+  public Set<Namespace> withMissingTables(Set<Namespace> followed) {
     Set<String> existing = existingTables();
     Set<Namespace> found = new TreeSet<>(Comparator.comparing(Namespace::toString));
     for (Map.Entry<Namespace, CatalogEntry> each : entries.all().entrySet()) {
-      if (!existing.contains(each.getValue().table())) {
+      if (!existing.contains(each.getValue().table())
+          && (followed.contains(each.getKey())
+              || !entries.belongsToAnotherPipeline(each.getKey()))) {
         found.add(each.getKey());
       }
     }
@@ -303,6 +331,7 @@ public final class CrateCatalog {
    * {@code on_drop: keep}.
    */
   void drop(Namespace namespace, String version) {
+    finishInheritedSteps(namespace);
     if (config.tables().keepOnDrop()
         || entries.of(namespace).isEmpty()
         || isReplacedAfter(namespace, version)) {
@@ -343,7 +372,7 @@ public final class CrateCatalog {
 
   void dropDatabase(String database, String version) {
     for (Namespace namespace : List.copyOf(entries.all().keySet())) {
-      if (namespace.database().equals(database)) {
+      if (namespace.database().equals(database) && !entries.belongsToAnotherPipeline(namespace)) {
         drop(namespace, version);
       }
     }
@@ -357,6 +386,8 @@ public final class CrateCatalog {
    * the old table, which is dropped because the renamed one has them already.
    */
   void rename(Namespace from, Namespace to, String version) {
+    finishInheritedSteps(from);
+    finishInheritedSteps(to);
     if (isRenamedAlready(to, version)) {
       if (!config.tables().keepOnDrop()) {
         remove(from);
