@@ -7,7 +7,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The target's settings, as the packages below the public {@code CrateTarget} receive them.
+ * The settings of {@code CrateTarget} for its subpackages. They cannot use that record, because it
+ * depends on them.
  *
  * @param indexesFields whether new tables get an indexed column for each field of the documents
  * @param renamesForeignTables whether an existing table without the required key is renamed instead

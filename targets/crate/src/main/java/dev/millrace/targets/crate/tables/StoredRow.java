@@ -3,6 +3,7 @@ package dev.millrace.targets.crate.tables;
 /**
  * The current state of a stored row, whether or not it is refreshed.
  *
- * @param sequence its {@code _seq_no}. A conditional write compares this and {@code _primary_term}
+ * @param sequence its {@code _seq_no}
+ * @param term its {@code _primary_term}; a conditional write compares both to detect a change
  */
 public record StoredRow(String version, long sequence, long term) {}

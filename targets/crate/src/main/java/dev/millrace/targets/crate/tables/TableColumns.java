@@ -17,7 +17,8 @@ import tools.jackson.databind.JsonNode;
  *
  * @param topLevel the top-level columns, by name
  * @param key the primary key; empty unless it is {@code oid}, alone or with generated columns
- * @param losesEmptyValues whether the server is older than 5.10; see {@code EmptyValues}
+ * @param losesEmptyValues whether the server drops nulls and new empty arrays, as it does before
+ *     5.10
  */
 public record TableColumns(
     Map<String, Column> topLevel, List<String> key, boolean losesEmptyValues) {

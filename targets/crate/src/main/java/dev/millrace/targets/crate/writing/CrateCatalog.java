@@ -179,8 +179,10 @@ public final class CrateCatalog {
 
   /**
    * Returns the name of the collection's table: the one in the catalog, or else a newly reserved
-   * one. If the configuration names another, unused table without {@code {collection}}, returns
-   * that name instead, or throws if the table in the catalog still exists.
+   * one.
+   *
+   * <p>If the user has changed {@code sink.table} to a free name without {@code {collection}}, this
+   * throws while the old table exists, and afterwards returns the new name.
    */
   private String nameOf(Namespace namespace) {
     Optional<String> recorded = entries.of(namespace).map(CatalogEntry::table);

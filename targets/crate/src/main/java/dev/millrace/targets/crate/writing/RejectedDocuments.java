@@ -18,7 +18,7 @@ public final class RejectedDocuments {
   private final DeadLetters deadLetters;
   private final LackingValues lacking = new LackingValues();
 
-  /** The values of {@code on_misfit}. */
+  /** Repeats {@code OnMisfit}, whose package depends on this one. */
   public enum Policy {
     TEXT,
     DEAD_LETTER,

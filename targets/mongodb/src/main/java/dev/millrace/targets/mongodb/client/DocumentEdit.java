@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param document the full document if the base is {@code WHOLE} or {@code LITERAL}, else null
  * @param updates MongoDB update documents, in order
- * @param version the document's version, as {@link dev.millrace.table.RowVersion} writes it
+ * @param version a {@link dev.millrace.table.RowVersion}, which orders the document's changes
  * @param isRetry whether its only change is the automatic retry of a dead letter
  */
 public record DocumentEdit(

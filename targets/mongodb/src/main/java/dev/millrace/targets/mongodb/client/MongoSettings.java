@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The target's settings, as the packages below the public {@code MongoTarget} receive them. That
- * record describes each one.
+ * The settings of {@code MongoTarget}, which describes each one, for its subpackages. They cannot
+ * use that record, because it depends on them.
  */
 public record MongoSettings(
     Secret uri,

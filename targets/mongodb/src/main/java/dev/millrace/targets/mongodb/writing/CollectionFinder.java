@@ -27,7 +27,8 @@ final class CollectionFinder {
   private final boolean omitsEmpty;
 
   /**
-   * @param omitsEmpty whether to leave out empty collections, which may still need their indexes
+   * @param omitsEmpty whether to leave out empty collections, so that the caller looks each up
+   *     separately and creates its indexes
    */
   CollectionFinder(TargetClient target, boolean omitsEmpty) {
     this.target = target;
