@@ -1,5 +1,6 @@
 package dev.millrace.table;
 
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import java.util.List;
@@ -41,6 +42,16 @@ public interface DeclaredTypes extends AutoCloseable {
 
   /** False if the pipeline is known to read no collection of this database. */
   default boolean readsDatabase(String name) {
+    return true;
+  }
+
+  /**
+   * False if the pipeline is known not to replicate this collection. Its table may then belong to
+   * another pipeline.
+   *
+   * @param edits the collections that an operator has added to the configured ones, or removed
+   */
+  default boolean replicates(Namespace namespace, CopyState.Edits edits) {
     return true;
   }
 

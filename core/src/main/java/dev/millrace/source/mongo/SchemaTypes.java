@@ -2,6 +2,7 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
@@ -153,6 +154,11 @@ public final class SchemaTypes implements DeclaredTypes {
   @Override
   public boolean readsDatabase(String name) {
     return source.scope().includesDatabase(name);
+  }
+
+  @Override
+  public boolean replicates(Namespace namespace, CopyState.Edits edits) {
+    return source.scope().edited(edits).includes(namespace);
   }
 
   @Override

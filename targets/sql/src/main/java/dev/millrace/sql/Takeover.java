@@ -106,7 +106,7 @@ final class Takeover {
         resumeFrom.map(it -> without(droppedByUser, it).marked(batches.mark())), layout, opened);
   }
 
-  /** Returns the collections whose tables a user has dropped. */
+  /** Returns this pipeline's collections whose tables a user has dropped. */
   private Set<Namespace> reviewTables(
       Connection connection, Catalog opened, Optional<Checkpoint> inTarget) throws SQLException {
     TableInventory.Findings found = opened.inventory().findUnversionedAndDropped();
@@ -116,6 +116,8 @@ final class Takeover {
     }
     Set<Namespace> droppedByUser = found.droppedByUser();
     opened.markForRecreation(droppedByUser);
+    inTarget.ifPresent(
+        checkpoint -> droppedByUser.removeIf(it -> !opened.isReplicated(it, checkpoint)));
     if (!droppedByUser.isEmpty()) {
       commits.withdraw(connection, "a table no longer exists");
     }
@@ -184,6 +186,7 @@ final class Takeover {
       return;
     }
     Map<Namespace, String> ownTables = tables.parts().names().ofPipeline(inTarget.get());
+    ownTables.keySet().removeIf(it -> !tables.isReplicated(it, inTarget.get()));
     if (before.isPresent()) {
       // A suspended table may need new columns under the changed settings. Only a snapshot fills
       // these, not a replay of its missed changes.

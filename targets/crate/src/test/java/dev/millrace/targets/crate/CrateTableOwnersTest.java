@@ -152,10 +152,12 @@ class CrateTableOwnersTest extends CrateFixture {
       assertThat(view.collections()).contains(ORDERS);
     }
 
-    deliver(started(), source.insert(ORDERS, doc(2, "b")));
-    assertThat(crate.tables()).doesNotContain("items");
     deliver(otherPipeline(crate.config()), source.dropDatabase("shop"));
+    deliver(started(), source.insert(ORDERS, doc(2, "b")));
 
+    assertThat(crate.tables()).doesNotContain("items");
     assertHolds(ORDERS, doc(1, "a"), doc(2, "b"));
+    deliver(started(), source.dropDatabase("shop"));
+    assertThat(crate.tables()).doesNotContain("orders");
   }
 }

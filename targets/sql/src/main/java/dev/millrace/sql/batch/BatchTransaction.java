@@ -348,7 +348,7 @@ public final class BatchTransaction {
     settle();
     List<Namespace> childrenFirst =
         tables.known().keySet().stream()
-            .filter(it -> it.database().equals(drop.database()))
+            .filter(it -> it.database().equals(drop.database()) && tables.isReplicated(it, through))
             .sorted(Comparator.comparingInt(currentKeys()::level).reversed())
             .toList();
     for (Namespace name : childrenFirst) {

@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -330,6 +331,14 @@ public final class Catalog {
 
   boolean awaitsRecreation(Namespace namespace) {
     return droppedByUser.contains(namespace);
+  }
+
+  /**
+   * Whether this pipeline replicates the collection. The catalog also lists those of other
+   * pipelines.
+   */
+  public boolean isReplicated(Namespace collection, Checkpoint checkpoint) {
+    return parts().config().columns().declared().replicates(collection, checkpoint.copy().edits());
   }
 
   /** All collections with their tables' names. */

@@ -372,9 +372,10 @@ public final class CrateCatalog {
     }
   }
 
+  /** Leaves tables without a recorded owner to the drop events of their collections. */
   void dropDatabase(String database, String version) {
     for (Namespace namespace : List.copyOf(entries.all().keySet())) {
-      if (namespace.database().equals(database) && !entries.belongsToAnotherPipeline(namespace)) {
+      if (namespace.database().equals(database) && entries.isOwn(namespace)) {
         drop(namespace, version);
       }
     }
