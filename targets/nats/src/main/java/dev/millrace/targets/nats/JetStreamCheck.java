@@ -75,8 +75,8 @@ public final class JetStreamCheck {
       try {
         needed.add(subjects.ofRow(document.namespace(), Subjects.key(document)));
       } catch (IllegalArgumentException noSubject) {
-        // Skip a document whose subject cannot be encoded. It would become a dead letter, which has
-        // a different subject.
+        // Skip a document whose subject cannot be encoded. It would stop the pipeline, or become a
+        // dead letter, which has a different subject.
       }
     }
     Predicate<String> isAllowed =

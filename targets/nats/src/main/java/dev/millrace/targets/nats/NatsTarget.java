@@ -20,13 +20,15 @@ import java.util.stream.Collectors;
 /**
  * The configuration of a NATS JetStream target.
  *
- * @param servers {@code nats://} or {@code tls://} URLs, tried in turn; they may contain a login
+ * @param servers the servers' URLs, such as {@code nats://host:4222}, tried in turn; they may
+ *     contain a login
  * @param stream the stream's name, and the first token of every subject
  * @param databaseInSubject whether subjects have the database before the collection; required if
  *     the pipeline follows several databases
  * @param replicas the number of replicas, if Millrace creates the stream
  * @param misfits what happens to a change that does not fit in a message
- * @param expectsReplicas whether an existing stream should have that number of replicas too
+ * @param expectsReplicas whether to warn if an existing stream's number of replicas differs from
+ *     {@code replicas}
  */
 public record NatsTarget(
     List<Secret> servers,

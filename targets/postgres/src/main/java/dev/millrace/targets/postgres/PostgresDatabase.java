@@ -35,9 +35,10 @@ import org.slf4j.LoggerFactory;
 /**
  * One connection to a PostgreSQL database, plus {@link SideConnections} during a snapshot.
  *
- * <p>A process that freezes in a transaction keeps the lock on its pipeline's row, and its
- * connection may stay open forever. So the server ends a session of Millrace that is idle in a
- * transaction for ten seconds. Another instance that waits for the lock ends it after one second.
+ * <p>A process that freezes in a transaction keeps the lock on its pipeline's row in {@code
+ * millrace_state}, and its connection may stay open forever. So the server ends a session of
+ * Millrace that is idle in a transaction for ten seconds. Also, if another instance times out
+ * waiting for a lock, it ends the sessions of Millrace that have been stalled for over a second.
  */
 final class PostgresDatabase implements SideDatabase {
   /**
@@ -76,7 +77,8 @@ final class PostgresDatabase implements SideDatabase {
   }
 
   /**
-   * Connects. A transaction fails if the server falls silent.
+   * Connects. A transaction fails if the server neither answers nor works on it for 30 to 60
+   * seconds.
    *
    * @throws MillraceException when connecting fails
    */
@@ -319,7 +321,10 @@ final class PostgresDatabase implements SideDatabase {
     session.abort();
   }
 
-  /** Maps an {@code _id} to its primary key, which is a hash if the server cannot store it. */
+  /**
+   * Maps an {@code _id} to its primary key, which is a hash if the id is too long for an index, or
+   * has characters that the database cannot store.
+   */
   Function<RawValue, String> rowKey() {
     return RowKey.within(KEY_BYTES, encoding()::canStore);
   }

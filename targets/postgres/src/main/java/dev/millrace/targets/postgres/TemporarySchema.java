@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Optional;
 
-/** Lets the caller read, and then drop, a schema that a sink uses for a trial run. */
+/** Lets the caller read, and then drop, a schema that a sink fills temporarily, as in the demo. */
 public final class TemporarySchema {
   private final PostgresTarget config;
 

@@ -129,7 +129,7 @@ public final class TargetClient implements AutoCloseable {
     progressed.set(true);
   }
 
-  /** Whether there was progress since the last call. */
+  /** Whether {@code noteProgress} was called since the last call of this method. */
   public boolean takeProgress() {
     return progressed.getAndSet(false);
   }
@@ -187,7 +187,10 @@ public final class TargetClient implements AutoCloseable {
     return client.getDatabase(database).withWriteConcern(WriteConcern.MAJORITY);
   }
 
-  /** Runs a command that changes a definition, and waits until a majority has the change. */
+  /**
+   * Runs a command that changes a definition, such as an index or a collection's options, and waits
+   * until a majority has the change.
+   */
   public void run(String database, BsonDocument command) {
     client
         .getDatabase(database)
@@ -201,7 +204,7 @@ public final class TargetClient implements AutoCloseable {
   /**
    * Runs the work in a transaction, and repeats it after a transient error. Not thread-safe.
    *
-   * @param activity for messages, as in "writing to"
+   * @param activity the words before the target's name in an error message, such as "writing to"
    */
   public <T> T inTransaction(String activity, Function<ClientSession, T> work) {
     return translatingErrors(activity, () -> runWithRetries(work));
@@ -407,7 +410,10 @@ public final class TargetClient implements AutoCloseable {
         e);
   }
 
-  /** Reads the message, because Atlas uses one error code for everything that it refuses. */
+  /**
+   * Whether Atlas reports that its storage quota is used up. Checks the error's text, because Atlas
+   * uses one error code for everything that it refuses.
+   */
   private static boolean isOverQuota(MongoException e) {
     return MongoFailures.isRefusedByAtlas(e) && withoutValues(e).contains("space quota");
   }

@@ -63,8 +63,8 @@ public final class MongoTableView implements TableView {
 
   /**
    * The last {@code _id} that {@link #keys} returned for each collection, after which the next page
-   * begins. Its text form cannot restore every id exactly. Views from {@link #another} share this
-   * map.
+   * begins. The caller passes that id back only as text, from which not every id can be restored
+   * exactly. Views from {@link #another} share this map.
    */
   private final Map<Namespace, BsonValue> lastListed;
 
@@ -134,8 +134,9 @@ public final class MongoTableView implements TableView {
   }
 
   /**
-   * Reads only the index, from a lower bound. {@code $gt} would match only ids of the same type,
-   * and {@code $expr} makes the server fetch each document.
+   * Returns up to {@code limit} ids after {@code from}, or the first ids if it is null. Scans the
+   * {@code _id} index with {@code min()} as the lower bound: {@code $gt} would match only ids of
+   * the same type, and {@code $expr} makes the server fetch each document.
    */
   private static List<BsonValue> idsAfter(
       MongoCollection<BsonDocument> collection, @Nullable BsonValue from, int limit) {
@@ -258,9 +259,9 @@ public final class MongoTableView implements TableView {
   }
 
   /**
-   * Whether a drop, rename or snapshot of the collection is unfinished, or it is suspended.
-   * Suspensions are read last, because an unfinished operation can fail and suspend the collection
-   * between the two reads.
+   * Whether the collection is suspended, or the last transaction planned an operation on it that is
+   * unfinished: a drop, a rename, or the start or end of a snapshot. Suspensions are read last,
+   * because an unfinished operation can fail and suspend the collection between the two reads.
    */
   @Override
   public boolean isBehind(Namespace namespace) {

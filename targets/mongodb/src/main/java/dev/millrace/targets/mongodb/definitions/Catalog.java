@@ -28,7 +28,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Catalog {
   /**
-   * The fingerprint of a time series whose UUID is unknown. Older versions stored only this one.
+   * The fingerprint of a time series whose UUID is unknown. Older versions of Millrace stored it
+   * for every time series.
    */
   static final String ANY_TIME_SERIES = "time series";
 
@@ -41,7 +42,10 @@ public final class Catalog {
     this.client = client;
   }
 
-  /** Lists a database with one request, without indexes and shard keys. */
+  /**
+   * Lists the collections, views and time series of a database with one request, without indexes
+   * and shard keys.
+   */
   public Map<Namespace, Definition> list(String database) {
     return list(database, new BsonDocument());
   }

@@ -141,7 +141,10 @@ public final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeExc
         text(edit));
   }
 
-  /** Returns the document as JSON, or null if it is too large or only its updates are known. */
+  /**
+   * Returns the document as JSON, or null if the JSON is too large, or the edit is a delete or
+   * includes partial updates.
+   */
   private @Nullable String text(DocumentEdit edit) {
     RawBsonDocument document = edit.document();
     if (document == null || !edit.updates().isEmpty()) {

@@ -141,7 +141,8 @@ public final class MongoDeadLetterStore implements DeadLetterStore {
     String id = found.getString(DeadLetters.ID).getValue();
     return DeadLetter.ofRow(
         new DeadLetterId(DeadLetters.namespace(found), id),
-        // If the _id has text that is not UTF-8, only the field "id" keeps its exact bytes.
+        // The _id is stored twice: as BSON in "key", and as text in "id". If they disagree, use
+        // "id", because only it keeps the exact bytes of a string that is not valid UTF-8.
         Optional.ofNullable(found.get(DeadLetters.KEY))
             .filter(key -> RowKey.isOf(key, id))
             .or(() -> DocumentKey.of(id, null)),

@@ -55,7 +55,8 @@ public final class StateDocument {
   /**
    * The stored state at a start.
    *
-   * @param steps the steps to run after the last transaction
+   * @param steps the drops, renames and sweeps that the last transaction planned; they may be
+   *     complete already
    */
   public record Stored(Optional<Checkpoint> checkpoint, BsonArray steps) {}
 
@@ -147,7 +148,7 @@ public final class StateDocument {
    * @param link the checkpoint to store, linked to the previous batch; empty to keep the stored
    *     checkpoint
    * @throws MillraceException {@code Fenced} or {@code Transient} if another session has taken
-   *     over; {@code Transient} if the last batch is missing
+   *     over; {@code Transient} if the target has lost the previous batch
    */
   public void save(ClientSession session, Optional<BatchChain.Link> link, BsonArray steps) {
     BsonDocument fields = new BsonDocument(STEPS, CheckpointUpdate.literal(steps));

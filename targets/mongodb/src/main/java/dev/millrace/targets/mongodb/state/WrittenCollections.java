@@ -38,7 +38,10 @@ public final class WrittenCollections {
     return records.find(new BsonDocument("uuid", uuid)).first() != null;
   }
 
-  /** The pipelines that have written to a collection of the target, each with the source's name. */
+  /**
+   * Maps each pipeline that has written to the target collection with this UUID to the source
+   * collection that it wrote there.
+   */
   public Map<String, Namespace> writersOf(BsonBinary uuid) {
     Map<String, Namespace> writers = new HashMap<>();
     for (BsonDocument record : records.find(new BsonDocument("uuid", uuid))) {
@@ -81,7 +84,7 @@ public final class WrittenCollections {
    * Returns the collections whose stored record must change.
    *
    * @param next each collection's UUID after the transaction and the drops and renames that follow
-   *     it; empty if it is dropped
+   *     it; empty to delete its record, as after a drop
    */
   public Map<Namespace, Optional<BsonBinary>> changedEntries(
       Map<Namespace, Optional<BsonBinary>> next) {

@@ -14,8 +14,8 @@ sealed interface CollectionStep {
   record DropDatabase(String database) implements CollectionStep {}
 
   /**
-   * A new snapshot begins. The target records the ids of the documents written from now on, so that
-   * {@link Sweep} keeps them.
+   * A new snapshot begins. Unless {@code keepsRows} is set or the collection is empty, the target
+   * records the ids of the documents written from now on, so that {@link Sweep} keeps them.
    *
    * @param since the cluster time at which the snapshot begins
    */

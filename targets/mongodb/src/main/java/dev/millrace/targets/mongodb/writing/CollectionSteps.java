@@ -81,8 +81,9 @@ public final class CollectionSteps {
    * The steps that follow a transaction.
    *
    * @param steps in the format of the state document
-   * @param uuidsAfter each collection's UUID after the steps, by source name; empty if it is
-   *     dropped
+   * @param uuidsAfter each collection's UUID after the steps, by source name; empty if the name is
+   *     no longer in use then, or a rename from another database gives it a UUID that is not known
+   *     yet
    */
   record Plan(BsonArray steps, Map<Namespace, Optional<BsonBinary>> uuidsAfter) {
     Plan() {
@@ -128,7 +129,10 @@ public final class CollectionSteps {
     }
   }
 
-  /** Finds the target collection; empty also if a user's view has its name. */
+  /**
+   * Finds the target collection. Returns empty if it does not exist, or if its name belongs to a
+   * view or a time series.
+   */
   private Optional<TargetCollection> findOwn(Namespace source) {
     try {
       return collections.find(source);

@@ -109,8 +109,8 @@ public final class CollectionWriter {
   }
 
   /**
-   * Returns which of the full documents already exist in the target, and so need a replace instead
-   * of an insert.
+   * Returns the keys of the documents that already exist in the target, and so need a replace
+   * instead of an insert. Looks up only edits with the base {@code WHOLE}.
    */
   public Set<String> existingKeys(Map<String, DocumentEdit> edits) {
     List<BsonValue> ids = new ArrayList<>();

@@ -83,7 +83,9 @@ final class DocumentWriter {
   /**
    * Writes the documents in the open transaction.
    *
-   * @throws RetryTransaction if a document aborted the transaction; the next call leaves it out
+   * @throws RetryTransaction if a write failed. Call this again in a new transaction: it then
+   *     retries that write, possibly in another way, or leaves out the document or collection that
+   *     failed
    */
   void write(ClientSession session) {
     List<CollectionEdits> left = written().collect(Collectors.toCollection(ArrayList::new));
@@ -126,7 +128,7 @@ final class DocumentWriter {
     written().forEach(CollectionEdits::searchOnce);
   }
 
-  /** Logs the new dead letters. Call it after the commit. */
+  /** Logs one warning for each collection with new dead letters. Call it after the commit. */
   void report() {
     written().forEach(CollectionEdits::report);
   }
@@ -199,8 +201,9 @@ final class DocumentWriter {
     }
 
     /**
-     * Drops obsolete indexes once, and returns whether to retry. The source may have dropped an
-     * index, and then accepted a document that this index rejects.
+     * Returns whether to retry a rejected document. The first call drops the indexes that the
+     * source no longer has; later calls return false. The source may have dropped an index, and
+     * then accepted a document that this index rejects.
      */
     private boolean mayBeCausedByObsoleteIndex() {
       boolean dropped = !indexesChecked && collections.dropObsoleteIndexes(source);
@@ -209,8 +212,8 @@ final class DocumentWriter {
     }
 
     /**
-     * Whether a replace failed because it changes the shard key. A delete and an insert can do
-     * that.
+     * Whether a replace failed because it changes the shard key. Deleting the document and
+     * inserting it again avoids this error.
      */
     private static boolean isShardKeyError(RuntimeException e) {
       return e instanceof MillraceException known

@@ -119,7 +119,11 @@ public final class MongoBatch extends CountingParcel {
             .map(it -> BsonValues.only(it.asDocument(), Definition.INITIAL_OPTIONS).clone());
   }
 
-  /** Caches the version, which is the same for all documents of a snapshot chunk. */
+  /**
+   * Returns the version of a document that was read at the cluster time {@code copiedAt}. Versions
+   * order the changes of a document. The result is cached, because all documents of a snapshot
+   * chunk share it.
+   */
   private String snapshotVersion(long copiedAt) {
     if (snapshotVersion == null || copiedAt != lastCopiedAt) {
       lastCopiedAt = copiedAt;

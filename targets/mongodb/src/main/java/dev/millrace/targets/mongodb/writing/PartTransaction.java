@@ -49,8 +49,9 @@ public final class PartTransaction {
   private Map<Namespace, Optional<BsonBinary>> changed = Map.of();
 
   /**
-   * The drop, rename or sweep to run after the transaction; empty if there is none, or its
-   * collection is suspended.
+   * The drop, rename, snapshot start or sweep to run after the transaction. Empty if the part has
+   * none, if planning it failed, or if a snapshot start or sweep is skipped because its collection
+   * stays suspended.
    */
   private Optional<CollectionStep> step = Optional.empty();
 

@@ -72,7 +72,10 @@ public final class TargetCollections {
     this.guard = guard;
   }
 
-  /** Notes that source and target are one deployment, so each collection needs another name. */
+  /**
+   * Notes that source and target are one deployment, so that {@code nameOf} rejects a collection
+   * whose target name equals its source name.
+   */
   public void markSameDeployment() {
     isSameDeployment = true;
   }
@@ -152,15 +155,18 @@ public final class TargetCollections {
 
   /**
    * Drops the pipeline's indexes that the source has dropped, and returns whether a rejected write
-   * is worth retrying. That is always so if the pipeline copies indexes, because the background
-   * thread may just have dropped one.
+   * is worth retrying. The result is true whenever the pipeline copies indexes, even if this call
+   * drops none: the background thread that copies index changes may just have dropped one.
    */
   boolean dropObsoleteIndexes(Namespace source) {
     definitions.ifPresent(it -> it.dropObsoleteIndexes(source, nameOf(source)));
     return definitions.isPresent();
   }
 
-  /** Runs the command that renames this collection. */
+  /**
+   * Runs {@code command}, which renames the collection. If the pipeline copies indexes, also
+   * updates the record of the indexes that it owns.
+   */
   void rename(TargetCollection from, Namespace to, Runnable command) {
     definitions.ifPresentOrElse(it -> it.rename(command, from.uuid(), to), command);
   }
@@ -186,7 +192,11 @@ public final class TargetCollections {
     }
   }
 
-  /** Looks up a collection by its name in the target. */
+  /**
+   * Looks up a collection by its name in the target. If a view or a time series has the name, this
+   * throws {@code MR-MONGODB-VIEW}, unless the pipeline created and still maintains it. In that
+   * case, this drops it and returns empty.
+   */
   Optional<TargetCollection> findByTargetName(Namespace targetName) {
     return uuidOf(targetName)
         .map(uuid -> {

@@ -130,7 +130,7 @@ public final class NatsSession implements AutoCloseable {
     return escalation.attempts();
   }
 
-  /** Thread-safe. */
+  /** Returns the number of bytes received on this connection so far. Thread-safe. */
   public long bytesReceived() {
     return traffic.bytesReceived();
   }
@@ -163,7 +163,7 @@ public final class NatsSession implements AutoCloseable {
     return inbox.length() + Long.toString(Long.MAX_VALUE).length();
   }
 
-  /** The number that the next publish or request will have. */
+  /** Returns the next request number, without allocating it. */
   public long nextNumber() {
     return number + 1;
   }
@@ -201,7 +201,8 @@ public final class NatsSession implements AutoCloseable {
    * during a leader election of the stream or cluster, because the new leader never receives
    * earlier calls.
    *
-   * @throws MillraceException if the call fails, or the user lacks the permission
+   * @throws MillraceException if JetStream does not answer or is not enabled, or the user lacks the
+   *     permission. Other errors are returned in the reply
    */
   public Reply read(String call, String body) {
     return withRetries(() -> readFromLeader(call, body));
@@ -251,8 +252,8 @@ public final class NatsSession implements AutoCloseable {
   }
 
   /**
-   * Makes an API call that changes something. Unlike {@link #read}, repeats it only if the server
-   * has rejected it.
+   * Makes an API call that changes something. Unlike {@link #read}, repeats it only after a reply
+   * with a temporary error, and never because a reply is missing.
    */
   public Reply change(String call, String body) {
     return withRetries(() -> changeOnce(call, body));
@@ -366,7 +367,7 @@ public final class NatsSession implements AutoCloseable {
    * Waits for the replies to publishes or requests with successive numbers.
    *
    * @throws MillraceException if no reply comes in time, if the connection is lost, or if the
-   *     stream has a new leader, which never received these messages
+   *     stream has a new leader, which may not have received these messages
    */
   public List<Reply> repliesFrom(long first, int count) {
     @Nullable Reply[] replies = new Reply[count];

@@ -47,7 +47,10 @@ public record Reply(long number, boolean hasNoResponders, BsonDocument body) {
             errorCode());
   }
 
-  /** Extracts the number from the text of an error that reports an exceeded limit. */
+  /**
+   * Returns the exceeded limit that the error's text names, such as the maximum batch size; empty
+   * if it names none.
+   */
   public OptionalInt limit() {
     Matcher limit = LIMIT.matcher(error());
     return limit.find() ? OptionalInt.of(Integer.parseInt(limit.group(1))) : OptionalInt.empty();

@@ -88,7 +88,8 @@ public final class DeadLetterMessages {
     if (last.filter(LastMessage::isByServer).isEmpty()) {
       return last.isPresent();
     }
-    // The last message is only the server's notice of an expiry. Look for one that Millrace wrote.
+    // The NATS server itself wrote the last message, for example to mark an expiry. That does not
+    // count, so look for another message after the dead letter.
     Optional<BsonDocument> next = admin.next(encoded, it.sequence() + 1);
     while (next.filter(LastMessage::isByServer).isPresent()) {
       next = admin.next(encoded, sequence(next.get()) + 1);

@@ -8,7 +8,10 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
-/** The last message of a JetStream stream, classified to find the resume position. */
+/**
+ * A message of a JetStream stream, classified to find the resume position. It is usually the last
+ * message, but a search backwards classifies earlier ones too.
+ */
 public sealed interface LastMessage {
   BsonString NOTHING = new BsonString("");
 
@@ -19,8 +22,8 @@ public sealed interface LastMessage {
    *
    * @param baseSequence the sequence of the message with the complete snapshot progress: this
    *     message or an earlier one
-   * @param delta the changes since that earlier message. If present, {@code checkpoint} is
-   *     incomplete until the delta is applied
+   * @param delta the parts of the checkpoint that have changed since message {@code baseSequence}.
+   *     If present, {@code checkpoint} is incomplete until the delta is applied
    */
   record WithCheckpoint(
       long sequence, Checkpoint checkpoint, long baseSequence, Optional<CheckpointDelta> delta)
@@ -43,10 +46,12 @@ public sealed interface LastMessage {
   }
 
   /**
-   * A Millrace message without a usable checkpoint: the server stored only part of the batch, or
-   * the checkpoint did not fit.
+   * A Millrace message without a usable checkpoint: the server stored only part of the batch, the
+   * checkpoint did not fit, or it depends on an earlier message that was deleted.
    *
-   * @param eventPosition its position in the change stream; empty if its id is not a resume token
+   * @param eventPosition the message's position in the change stream; empty if its id is not a
+   *     resume token. {@code LastMessageReader} replaces it with the last position from which the
+   *     pipeline may resume, if there is one
    * @param term the term of the leader that wrote it
    * @param base the newest earlier message with a checkpoint; empty if not searched for or not
    *     found
@@ -95,7 +100,10 @@ public sealed interface LastMessage {
     };
   }
 
-  /** Returns the newest message with a checkpoint, if one was found. */
+  /**
+   * Returns this message if it has a checkpoint. For a {@code Partial}, returns its {@code base};
+   * otherwise empty.
+   */
   default Optional<WithCheckpoint> state() {
     return switch (this) {
       case WithCheckpoint it -> Optional.of(it);

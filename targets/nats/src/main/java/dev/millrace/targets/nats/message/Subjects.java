@@ -14,8 +14,9 @@ import java.util.Map;
 /**
  * Builds the subjects of changes: {@code <stream>.<collection>.<operation>.<id>}. If the pipeline
  * follows several databases, the database precedes the collection. Events of a whole collection
- * have no id, and {@code dropDatabase} has no collection either. Snapshot announcements and the
- * state use tokens that begin with {@code $}, which no encoded database or collection name does.
+ * have no id, and {@code dropDatabase} has no collection either. Messages for the start and end of
+ * a snapshot, commit points, checkpoints and dead letters use tokens that begin with {@code $},
+ * which no encoded database or collection name does.
  */
 public final class Subjects {
   private static final int MAX_CACHED_PREFIXES = 1_000;
@@ -54,7 +55,7 @@ public final class Subjects {
   /**
    * Returns the subject of a snapshot row.
    *
-   * @param key its {@link #key}
+   * @param key the document's {@code _id}, as encoded by {@link #key}
    * @throws IllegalArgumentException for a name that cannot be encoded
    */
   public String ofRow(Namespace namespace, String key) {

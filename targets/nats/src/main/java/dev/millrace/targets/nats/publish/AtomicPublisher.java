@@ -29,9 +29,10 @@ import org.slf4j.LoggerFactory;
  * seconds.
  *
  * <p>A batch can get {@linkplain StreamView#mayStorePartOfBatch gaps} if the storage runs out. So
- * {@code ChainPublisher}, which stops at the first rejected message, sends a batch that does not
- * fit. A batch with a transaction fails instead, unless the stream discards old messages to make
- * room. If a gap still occurs, {@link PartialBatches} repairs it.
+ * if a batch may not fit, {@code ChainPublisher} sends it, which stops at the first rejected
+ * message. If such a batch contains a MongoDB transaction, it fails instead, or is still sent
+ * atomically if the stream discards old messages to make room. If a gap still occurs, {@link
+ * PartialBatches} repairs it.
  */
 public final class AtomicPublisher implements Publisher {
   private static final Logger LOG = LoggerFactory.getLogger(AtomicPublisher.class);
@@ -54,7 +55,10 @@ public final class AtomicPublisher implements Publisher {
    */
   private boolean wasChained;
 
-  /** The first {@code count} messages of a batch, which the server holds until the commit. */
+  /**
+   * The first {@code count} messages of a batch, which the server holds until the commit. The
+   * commit succeeds only if the stream's last sequence is then {@code expectedEnd}.
+   */
   private record StagedBatch(String id, long expectedEnd, int count) {}
 
   /**
@@ -240,8 +244,9 @@ public final class AtomicPublisher implements Publisher {
         return false;
       }
       case NatsErrors.BATCH_INCOMPLETE, NatsErrors.QUEUE_FULL -> {
-        // The batch timed out, or the server rejected one of its messages. ChainPublisher gets a
-        // reply for each message, which shows the cause.
+        // The batch timed out, or the server rejected one of its messages. Repeat it once if it
+        // still fits. Then use ChainPublisher, whose reply for each message shows the cause. A
+        // batch with a transaction must stay atomic, so it is only repeated.
         storage.invalidate();
         if (reserve(batch) && !isRepeat) {
           return false;

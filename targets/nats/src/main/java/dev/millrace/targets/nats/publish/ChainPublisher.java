@@ -85,8 +85,9 @@ public final class ChainPublisher implements Publisher {
           return;
         }
         if (reply.isError()) {
-          // The server has rejected all later messages too. If its own messages in the stream were
-          // the cause, publish again from the rejected message on. Otherwise this call throws.
+          // The server has rejected all later messages too. If the cause is that the server itself
+          // wrote to the stream, such as an expiry marker, publish again from the rejected message
+          // on. Otherwise this call throws.
           skipServerMessages(reply);
           break;
         }

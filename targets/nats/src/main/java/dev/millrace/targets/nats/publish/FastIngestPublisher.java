@@ -26,7 +26,10 @@ import java.util.List;
  * #abort aborts} it before writing.
  */
 public final class FastIngestPublisher implements Publisher {
-  /** Leaves room in the NATS protocol line for the longer reply subject of fast ingest. */
+  /**
+   * A batch with a longer subject is sent atomically, because the NATS protocol line would have no
+   * room for the long reply subject of fast ingest.
+   */
   private static final int MAX_SUBJECT_LENGTH = 3_900;
 
   /** A sequence that no stream reaches, so a message that expects it is never stored. */

@@ -19,7 +19,7 @@ record MessageBatch(
   /** The part of the last message that contains the checkpoint. */
   enum CheckpointLocation {
     HEADER,
-    /** The checkpoint is the body of a separate message. */
+    /** The checkpoint is the body of an extra message at the end of the batch. */
     BODY,
     /**
      * The checkpoint is left out, because it does not fit or a later part of the batch carries it.
@@ -62,8 +62,8 @@ record MessageBatch(
   }
 
   /**
-   * Returns the batch up to, but excluding, the next {@link Role#BARRIER} message. The result has
-   * at least one message.
+   * Returns the first message, whatever its role, and those that follow it before the next {@link
+   * Role#BARRIER} message.
    */
   MessageBatch untilBarrier() {
     int count = 1;

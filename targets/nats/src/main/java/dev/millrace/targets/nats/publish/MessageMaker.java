@@ -78,7 +78,8 @@ public final class MessageMaker {
    * Returns the message of a change, or a dead letter in its place.
    *
    * @param previous the previous message, whose id may need room in this one's headers
-   * @throws MillraceException {@code Fatal} for a change that no message can hold
+   * @throws MillraceException {@code Fatal} if the change cannot be published, and cannot become a
+   *     dead letter either
    */
   OutgoingMessage make(Change change, @Nullable OutgoingMessage previous) {
     int previousIdBytes = previous == null ? 0 : previous.id().length;
@@ -175,7 +176,10 @@ public final class MessageMaker {
     return new BsonDocument("_copy", new BsonString(generation));
   }
 
-  /** A dead letter has the id of the message that it replaces. */
+  /**
+   * Returns the message id of a dead letter. It is built like the id of the event or snapshot row
+   * that the dead letter replaces. A refreshed document gets a unique id.
+   */
   private byte[] deadLetterMessageId(Change.OnDocument change, String id) {
     return switch (change) {
       case Change.Streamed it -> partial.idOf(it.event());

@@ -130,8 +130,9 @@ public final class LastMessageReader {
   }
 
   /**
-   * Whether every sequence after this checkpoint holds a message of a partial batch. If so, no
-   * message with a newer checkpoint can have been deleted.
+   * Whether {@code leftovers}, the messages of partial batches, continue directly after the
+   * checkpoint {@code state}, with no sequence missing. If so, no message with a newer checkpoint
+   * can have been deleted.
    */
   private static boolean isFollowedOnlyBy(
       LastMessage.WithCheckpoint state, List<Leftover> leftovers) {

@@ -45,7 +45,8 @@ public final class ResumeDecision {
    *
    * @param tail the newest existing message; later ones may have been deleted
    * @throws MillraceException {@code Fenced} if a newer leader has written, {@code PositionLost} if
-   *     the stream was replaced or has lost messages since the stored checkpoint
+   *     the stream was replaced and has no newer checkpoint than the stored one, or has lost
+   *     messages and has no usable position left
    */
   public Optional<Checkpoint> decide(Term ownTerm, Optional<LastMessage> tail) {
     if (tail.isPresent() && tail.get().term().compareTo(ownTerm) > 0) {
@@ -71,8 +72,10 @@ public final class ResumeDecision {
   /**
    * Resumes after a partial batch: one that the server stored only in part, and that therefore has
    * no usable checkpoint. The snapshot progress comes from the newest checkpoint in the stream or
-   * the store, so later snapshot rows are read again, which is harmless. The events that the batch
-   * stored are skipped.
+   * the store, so later snapshot rows are read again, which is harmless. The pipeline resumes after
+   * {@code partial.eventPosition()}, so that the events up to it are not published twice. If no
+   * checkpoint before the batch was found, a pipeline with snapshots resumes from the store's
+   * checkpoint instead.
    */
   private Optional<Checkpoint> fromPartialBatch(LastMessage.Partial partial) {
     if (partial.base().isPresent()) {
@@ -88,8 +91,9 @@ public final class ResumeDecision {
   }
 
   /**
-   * Returns the newest checkpoint before the partial batch. Ignores one that was saved after the
-   * batch, because an operator may have set it to an earlier position.
+   * Returns the newer of the stream's checkpoint {@code state} and the store's checkpoint. Ignores
+   * the store's if it was saved after the partial batch, because an operator may have set it to an
+   * earlier position.
    */
   private Checkpoint base(LastMessage.WithCheckpoint state, LastMessage.Partial partial) {
     boolean isStoredLater =

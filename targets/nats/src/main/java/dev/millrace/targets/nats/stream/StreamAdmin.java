@@ -34,7 +34,8 @@ public final class StreamAdmin {
   private static final String FAST_INGEST_SINCE = "2.14.0";
 
   /**
-   * Limits the size of messages requested at once. The server drops a client that lags by 64 MB.
+   * Limits the total size of the messages that are requested at once. The server drops a client
+   * that lags by 64 MB.
    */
   private static final long MAX_FETCH_BYTES = 16 << 20;
 
@@ -277,10 +278,9 @@ public final class StreamAdmin {
 
   /**
    * Whether all messages after the sequence {@code ours} come from the NATS server, rather than
-   * from another publisher. Messages that no longer exist cannot be checked. They are assumed to be
-   * the server's short-lived markers if message {@code ours} still exists: the stream's retention
-   * deletes the oldest message first, so it cannot have deleted them. If {@code ours} is missing
-   * too, the result is false.
+   * from another publisher. If some of them no longer exist, message {@code ours} must still exist.
+   * Retention would have deleted that older message first, so the missing ones are then assumed to
+   * be markers of the server, which expire early.
    */
   public boolean hasOnlyServerMessagesAfter(StreamView view, long ours) {
     long last = view.mark().sequence();

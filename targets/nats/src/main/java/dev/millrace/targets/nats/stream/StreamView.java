@@ -60,8 +60,8 @@ public record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   /**
-   * Whether the server can store only part of an atomic batch if the storage runs out. Without
-   * replication, it checks its limits for each message during the commit ({@code
+   * Whether an atomic batch may be stored incompletely if the storage runs out. Without
+   * replication, the server checks its limits for each message during the commit ({@code
    * processJetStreamAtomicBatchMsg}). Version 2.14 leaves out the messages that do not fit. Version
    * 2.15 stops at the first of them without a reply, and stores the rest like 2.14 when it
    * restarts.
@@ -103,8 +103,9 @@ public record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   /**
-   * Returns how far back a checkpoint may refer to an earlier message. A retention other than
-   * {@code limits} allows no reference, because it can delete that message at any time.
+   * A checkpoint can refer to an earlier message for its unchanged parts. Returns the stream's
+   * limits that decide how long such a message is kept. A retention other than {@code limits}
+   * allows no reference, because it can delete that message at any time.
    */
   public DeltaLimits deltaLimits() {
     return retention().equals("limits")
@@ -132,9 +133,9 @@ public record StreamView(StreamMark mark, long first, BsonDocument config) {
   }
 
   /**
-   * Returns the size limit of a message in bytes, including headers. The stream's total limit
-   * counts too: the server would acknowledge a larger message, and then discard it along with all
-   * others.
+   * Returns the size limit of a message in bytes, including headers. If the stream discards old
+   * messages, its total limit {@code max_bytes} counts too: the server would acknowledge a larger
+   * message, and then discard it along with all others.
    */
   public long maxMessageBytes() {
     return Math.min(limit("max_msg_size"), discardsOld() ? limit("max_bytes") : Long.MAX_VALUE);
