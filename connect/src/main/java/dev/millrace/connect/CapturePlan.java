@@ -25,8 +25,8 @@ import java.util.function.UnaryOperator;
  * @param heartbeat how often, and through which topic, an idle connector stores its position
  * @param divideFrom the minimum size in bytes of a collection that several tasks may share
  * @param predecessor reads the offset of the replaced connector
- * @param storedScope converts a scope (a selection of collections) from the stored offsets to the
- *     collections that count as already followed, and so not as new
+ * @param storedScope takes the selection of collections that an earlier task stored in the offsets,
+ *     and returns the collections to treat as already followed; all others count as new
  * @param scanLimit the rate limit for the snapshots of one task
  */
 public record CapturePlan(
@@ -93,7 +93,10 @@ public record CapturePlan(
     }
   }
 
-  /** Applies the {@link SourceLoadKeys} of a connector's configuration. */
+  /**
+   * Returns a copy with the secondaries and the scan limit that {@code config} sets through the
+   * {@link SourceLoadKeys}.
+   */
   public CapturePlan withLoadOf(Map<String, String> config) {
     SourceLoadKeys keys = new SourceLoadKeys(config);
     return new CapturePlan(

@@ -16,7 +16,7 @@ import java.util.Set;
 
 /**
  * Assigns collections to tasks by size. Any change of the assignment restarts all tasks, so the
- * previous assignment stays while it is nearly as balanced.
+ * previous assignment stays while it is nearly as balanced as a new one would be.
  *
  * <p>A large collection may be divided into ranges of {@code _id}s. These ranges are assigned
  * round-robin, starting with the first task. Undivided collections go to the last tasks: those
@@ -129,7 +129,10 @@ final class CollectionSpread {
     return least;
   }
 
-  /** Returns the load of the busiest task. */
+  /**
+   * Returns the bytes of the busiest task, including its ranges. {@code groups} omits the last
+   * task, which gets all undivided collections that are in no group.
+   */
   private long maxLoad(List<Set<Namespace>> groups, int tasks) {
     long[] loads = new long[tasks];
     for (int i = 0; i < ranges.size(); i++) {
@@ -147,7 +150,7 @@ final class CollectionSpread {
     return Arrays.stream(loads).max().orElse(0);
   }
 
-  /** Returns 0 for a collection that no longer exists. */
+  /** Returns the bytes of a collection, with overhead; 0 if it is not in {@code sizes}. */
   private long size(Namespace name) {
     return sizes.getOrDefault(name, 0L);
   }

@@ -103,7 +103,8 @@ final class CollectionWatch implements AutoCloseable {
   }
 
   /**
-   * Divides large collections whose snapshot has not begun.
+   * Chooses {@code _id} ranges for large collections that are not divided yet and that no task has
+   * followed as a whole. Skips capped collections and those with a collation.
    *
    * @param parts the number of ranges for each collection
    */

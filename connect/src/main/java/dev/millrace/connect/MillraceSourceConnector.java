@@ -36,7 +36,8 @@ public class MillraceSourceConnector extends SourceConnector {
           MillraceSourceConnector.class.getPackage().getImplementationVersion(), "unknown");
 
   /**
-   * The task setting with the connector's full class name. {@code connector.class} may be an alias.
+   * The task setting with the connector's full class name. A task cannot load the class from {@code
+   * connector.class}, which may be an alias.
    */
   private static final String CLASS = "task.connector";
 

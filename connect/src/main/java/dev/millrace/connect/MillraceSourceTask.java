@@ -21,8 +21,9 @@ public final class MillraceSourceTask extends SourceTask {
   private volatile @Nullable TaskPipelines pipelines;
 
   /**
-   * The error message about a lost heartbeat. The next {@link #poll} throws it, because the worker
-   * only logs what {@link #commitRecord} throws.
+   * The error message if a heartbeat (a record that only carries an offset) was dropped or sent to
+   * the wrong topic; otherwise null. The next {@link #poll} throws it, because the worker only logs
+   * what {@link #commitRecord} throws.
    */
   private volatile @Nullable String problem;
 

@@ -7,7 +7,8 @@ import java.util.Optional;
 import org.bson.BsonTimestamp;
 
 /**
- * Stores the term and the checkpoint of one pipeline.
+ * Stores the term and the checkpoint of one pipeline. The term is a counter that each start and
+ * each new leader increments, so that writes of an earlier one can be rejected.
  *
  * <p>Calls come one at a time, but from different threads. Any thread may call {@link #close};
  * running and later calls then fail with {@code Transient}. The engine keeps a store open after
@@ -31,19 +32,21 @@ public interface CheckpointStore extends AutoCloseable {
   Begun resume(Term term);
 
   /**
-   * Saves a checkpoint if its term is still the newest. If the sink writes the same record, this
-   * must not move it back within a term, because the sink is usually ahead.
+   * Saves a checkpoint if its term is still the newest. The sink may store checkpoints in the same
+   * place, and is then usually ahead. This method must not overwrite a later checkpoint of the same
+   * term.
    *
-   * @return the cluster time of the write if it went to the source, so that the engine can ignore
-   *     it
+   * @return the cluster time of the write if the store is in the source MongoDB; otherwise empty.
+   *     The engine uses it to avoid saving a position that only this write has advanced
    * @throws MillraceException {@code Fenced} if a newer term exists; {@code Transient} if a retry
    *     may succeed
    */
   Optional<BsonTimestamp> save(Checkpoint checkpoint);
 
   /**
-   * Whether a save costs as much as a batch, as a commit to a table format does. The engine then
-   * saves a position that advances without changes only often enough to keep it within the oplog.
+   * Whether a save costs as much as writing a batch, as a commit to an Iceberg table does. If so,
+   * an idle pipeline saves its position only often enough to keep it within the oplog, unless other
+   * work, such as a snapshot, waits for the save.
    */
   default boolean hasCostlySaves() {
     return false;

@@ -28,7 +28,7 @@ public enum Reaction {
     this.sentence = sentence;
   }
 
-  /** The reaction in one to five words, for lists. */
+  /** The reaction in a few words, for lists. */
   public String label() {
     return label;
   }

@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * A document that the target rejected, in its newest state, with the reason.
  *
- * @param id the canonical key of the {@code _id}, or its hash if it is too long
- * @param key the {@code _id} itself; empty if it is hashed and the document is not stored
- * @param time the 64-bit cluster time of that state
+ * @param id the document's {@code _id} as canonical text, or a hash if that text is too long
+ * @param key the {@code _id} as a BSON value; empty if {@code id} is a hash and the document is not
+ *     stored
+ * @param time the 64-bit cluster time of the rejected state
  * @param version identifies the rejected state; it changes with each new rejection
  * @param change the operation, such as {@code insert}; empty if the target does not store it
  * @param code the {@code MR-} code of the error

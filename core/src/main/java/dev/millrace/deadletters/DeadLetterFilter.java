@@ -23,9 +23,10 @@ public record DeadLetterFilter(Set<Namespace> collections, Optional<String> id) 
    * Creates a filter from the user's options.
    *
    * @param database the database of the pipeline; empty if it replicates several
-   * @param collection its name, with its database or without; empty for all
+   * @param collection {@code collection} or {@code database.collection}; empty for all
    * @param id the id of a dead letter; empty for all
-   * @return empty if the collection's database is unknown
+   * @return empty if a collection is given, but neither its name nor {@code database} names a
+   *     database
    */
   public static Optional<DeadLetterFilter> of(
       Optional<String> database, Optional<String> collection, Optional<String> id) {

@@ -8,7 +8,10 @@ import org.bson.BsonType;
 import org.bson.json.JsonParseException;
 import org.bson.json.JsonReader;
 
-/** Identifies a dead letter by its document, which has at most one. */
+/**
+ * Identifies a dead letter by the collection and id of the rejected document. A document has at
+ * most one dead letter.
+ */
 public record DeadLetterId(Namespace namespace, String id) {
   /** Returns a cursor for paging: a JSON array of the namespace and the id. */
   public String toText() {

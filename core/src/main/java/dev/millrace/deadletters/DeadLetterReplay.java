@@ -40,8 +40,8 @@ public final class DeadLetterReplay {
    * The result of replaying one page of dead letters.
    *
    * @param asked the number of dead letters in the page
-   * @param ended how many of them no longer exist
-   * @param remaining the current state of the others
+   * @param ended how many of these dead letters no longer exist after the replay
+   * @param remaining the dead letters that still exist, in their current state, without documents
    * @param unknown how many could not be replayed, because their {@code _id} is unknown
    * @param next the cursor for the next page; empty after the last page
    */

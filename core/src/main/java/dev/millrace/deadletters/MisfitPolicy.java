@@ -7,8 +7,8 @@ public enum MisfitPolicy {
   /** Millrace stores the document as a dead letter, and continues with the others. */
   DEAD_LETTER,
   /**
-   * The pipeline stops until an operator acts. This applies to errors that are known to reject a
-   * document. With this policy, an SQL target does not attribute an unknown error to a document.
+   * The pipeline stops until an operator acts. An SQL target stops only if the error is known to be
+   * caused by the document. It treats an error of unknown cause as a failure of the batch.
    */
   STOP;
 

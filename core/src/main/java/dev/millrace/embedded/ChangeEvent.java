@@ -17,9 +17,9 @@ public interface ChangeEvent {
   /** The kind of event. */
   enum Operation {
     /**
-     * A snapshot of the collection begins. Remove your documents of the collection: every document
-     * that still exists follows. To keep the old documents until then, remove those that did not
-     * come again when {@link #SNAPSHOT_END} arrives.
+     * A snapshot of the collection begins. Every document that still exists follows, so remove your
+     * documents of the collection. Alternatively, keep them until {@link #SNAPSHOT_END}, and then
+     * remove those that did not arrive again.
      */
     SNAPSHOT_START,
     /** A document that the snapshot found. Store it, whether or not you have it. */
@@ -32,7 +32,10 @@ public interface ChangeEvent {
     REPLACE,
     /** A document was deleted. Your program may never have received it. */
     DELETE,
-    /** Every document that existed at {@link #SNAPSHOT_START} has arrived. */
+    /**
+     * Every document that existed at {@link #SNAPSHOT_START} has arrived, unless it was deleted
+     * meanwhile.
+     */
     SNAPSHOT_END,
     /** The collection was dropped with all its documents. */
     DROP,
@@ -98,7 +101,8 @@ public interface ChangeEvent {
 
   /**
    * The whole change event of MongoDB, with its resume token and all other fields; null for {@link
-   * Operation#READ}, {@link Operation#SNAPSHOT_START} and {@link Operation#SNAPSHOT_END}.
+   * Operation#READ}, {@link Operation#SNAPSHOT_START} and {@link Operation#SNAPSHOT_END}. Also null
+   * for a {@code DELETE} that Millrace sends because it read a document again and did not find it.
    */
   @Nullable BsonDocument rawEvent();
 }

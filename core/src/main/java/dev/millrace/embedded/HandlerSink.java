@@ -33,8 +33,8 @@ public final class HandlerSink implements Sink {
   private static final Logger LOG = LoggerFactory.getLogger(HandlerSink.class);
 
   /**
-   * One lock per pipeline for the handlers of targets: a handler may still run after its sink was
-   * closed.
+   * One lock per pipeline, held while a target's handler runs. The handler of a closed sink may
+   * still be running, and the handler of the next sink must wait for it.
    */
   private static final Map<String, Lock> LOCKS_BY_PIPELINE = new ConcurrentHashMap<>();
 
@@ -111,8 +111,10 @@ public final class HandlerSink implements Sink {
   }
 
   /**
-   * Within a term, resumes after the last batch that this process has handled, even if its position
-   * could not be saved. So that batch does not arrive twice.
+   * Only chooses the checkpoint to resume from. If the program stores positions, that is the later
+   * of the program's checkpoint and {@code stored}. Otherwise it is {@code stored}, unless this
+   * sink's handler thread has completed a later batch in the same term. Resuming after that batch
+   * avoids delivering it twice.
    */
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {

@@ -86,7 +86,10 @@ final class HandlerThread implements AutoCloseable {
     return submit(() -> handleNow(events, through));
   }
 
-  /** Sends an empty batch so that the program stores this position, unless it has a later one. */
+  /**
+   * Sends an empty batch so that the program stores this position, and waits for the handler. Does
+   * nothing if the program has this or a later position, or if the replication is closing.
+   */
   void store(Checkpoint position) {
     if (!closing && !isHandled(position)) {
       await(submit(() -> isHandled(position) ? position : handleNow(List.of(), position)));
@@ -95,7 +98,7 @@ final class HandlerThread implements AutoCloseable {
 
   /**
    * Returns the checkpoint that the program has stored. If the program stores no positions, returns
-   * that of the last batch that it handled in this process.
+   * that of the last batch that this thread handled.
    */
   Optional<Checkpoint> last() {
     return await(

@@ -31,7 +31,10 @@ final class RawChangeEvent implements ChangeEvent {
   private final @Nullable RawValue id;
   private final @Nullable RawValue document;
 
-  /** The event as MongoDB sent it; null for the documents and markers of a snapshot. */
+  /**
+   * The event as MongoDB sent it; null for the documents and markers of a snapshot, and for the
+   * result of reading a document again.
+   */
   private final @Nullable RawValue event;
 
   private RawChangeEvent(
@@ -75,7 +78,8 @@ final class RawChangeEvent implements ChangeEvent {
    * Copies a change into an event for the handler.
    *
    * @param follows whether a collection of that name is followed
-   * @return null if the change is of no interest to programs
+   * @return null for a {@code Change.Created} or {@code Change.Committed}, which handlers do not
+   *     receive
    * @throws MillraceException {@code Fatal} for a document that is not valid BSON
    */
   static @Nullable RawChangeEvent of(Change change, Predicate<Namespace> follows) {
@@ -143,8 +147,8 @@ final class RawChangeEvent implements ChangeEvent {
   }
 
   /**
-   * Returns a view of the value inside the copied event. Copies a value that lies outside the
-   * event.
+   * If {@code value} lies inside the event {@code original}, returns a view of the same bytes in
+   * {@code copy}, the copy of that event. Otherwise returns a copy of {@code value}.
    */
   @SuppressWarnings("ReferenceEquality") // the same array, not an equal one
   private static RawValue within(RawValue copy, RawValue value, RawValue original) {
@@ -231,7 +235,7 @@ final class RawChangeEvent implements ChangeEvent {
     return new BsonTimestamp(time);
   }
 
-  /** Leaves out the document, so that logging an event reveals no private data. */
+  /** Shows the {@code _id}, but no other field, so that logs do not reveal the document. */
   @Override
   public String toString() {
     return operation + " " + namespace + (id == null ? "" : " " + key());

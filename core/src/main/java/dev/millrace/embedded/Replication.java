@@ -123,8 +123,8 @@ public final class Replication implements AutoCloseable {
 
   /**
    * Completes when the replication has ended: normally after {@link #close}, and with a {@link
-   * MillraceException} after a permanent error. Its cause is the handler's exception, if that was
-   * the reason.
+   * MillraceException} after a permanent error. If the handler caused that error, the handler's
+   * exception is attached as the cause.
    */
   public CompletableFuture<Void> end() {
     return end.copy();

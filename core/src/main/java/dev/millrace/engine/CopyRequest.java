@@ -20,8 +20,8 @@ public sealed interface CopyRequest {
   /**
    * Takes new snapshots, and removes the rows of deleted documents. No names means all.
    *
-   * @param keepsRows whether to spare rows that settings such as {@code on_drop: keep} preserve, as
-   *     in an automatic snapshot
+   * @param keepsRows whether rows of deleted documents stay if a setting such as {@code on_drop:
+   *     keep} preserves them, as they do in an automatic snapshot
    */
   record Again(List<String> names, boolean keepsRows) implements CopyRequest {
     public Again(List<String> names) {

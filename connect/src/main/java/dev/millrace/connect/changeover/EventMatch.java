@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param operations the allowed operations
  * @param collections the allowed collection names; empty for all
- * @param events the conditions other than those on operation and collection name, as a query on
- *     change events
+ * @param events all conditions that {@code operations} and {@code collections} do not express, as a
+ *     query on change events
  */
 public record EventMatch(Set<Operation> operations, List<String> collections, BsonDocument events) {
   private static final String MATCH = "$match";
@@ -64,7 +64,10 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
         conditions.isEmpty() ? new BsonDocument() : new BsonDocument("$and", conditions));
   }
 
-  /** Whether an event passes. MongoDB must already have applied {@link #events} to the stream. */
+  /**
+   * Whether an event passes this filter. Tests {@link #events} only for events about a whole
+   * collection or database. For events about a document, MongoDB must already have applied it.
+   */
   public boolean passes(Event event) {
     return passes(event.operation(), event.namespace())
         && (event.operation().isOnDocument()

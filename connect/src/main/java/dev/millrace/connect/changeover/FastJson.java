@@ -38,7 +38,7 @@ final class FastJson {
     return out.toString();
   }
 
-  /** Returns the position after the value. */
+  /** Writes the value that starts at {@code bson[at]}, and returns the index after it. */
   private int write(byte type, byte[] bson, int at, JsonBuffer out) {
     switch (type) {
       case BsonBytes.DOCUMENT -> {
@@ -99,7 +99,10 @@ final class FastJson {
     return at + 1;
   }
 
-  /** Keeps the format of Java and of drivers before 5.7: 1.0E22. Later drivers write 1.0E+22. */
+  /**
+   * Writes a double as Java and MongoDB drivers before 5.7 do: 1.0E22, not 1.0E+22. Returns the
+   * index after the double, which starts at {@code at} in the BSON.
+   */
   private int number(double value, int at, JsonBuffer out) {
     if (strict || Double.isFinite(value)) {
       out.ascii(Double.toString(value));

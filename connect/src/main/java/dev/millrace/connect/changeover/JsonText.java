@@ -73,7 +73,7 @@ public enum JsonText {
         .doubleConverter((value, out) -> number(value, mode, out));
   }
 
-  /** Keeps the format of Java and of drivers before 5.7: 1.0E22. Later drivers write 1.0E+22. */
+  /** Writes a double as Java and MongoDB drivers before 5.7 do: 1.0E22, not 1.0E+22. */
   private static void number(double value, JsonMode mode, StrictJsonWriter out) {
     if (mode == JsonMode.EXTENDED || (mode == JsonMode.RELAXED && !Double.isFinite(value))) {
       out.writeStartObject();

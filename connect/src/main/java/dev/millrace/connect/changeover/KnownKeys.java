@@ -158,7 +158,7 @@ public final class KnownKeys {
     return definition;
   }
 
-  /** Whether the replaced connector has this key. */
+  /** Whether this key is declared, by name or by prefix, as supported, ignored or rejected. */
   public boolean knows(String name) {
     return definition.names().contains(name) || prefixes.stream().anyMatch(name::startsWith);
   }

@@ -12,9 +12,11 @@ public final class StoredOffset {
   private StoredOffset() {}
 
   /**
-   * Reads the resume position in an offset.
+   * Returns the resume position that {@code reader} parses. {@code offset} is used only in the
+   * error message.
    *
-   * @throws dev.millrace.model.MillraceException with advice, if it has no readable resume token
+   * @throws dev.millrace.model.MillraceException with advice, if {@code reader} cannot parse the
+   *     resume token
    */
   public static Position read(Map<String, ?> offset, Supplier<Position> reader) {
     try {

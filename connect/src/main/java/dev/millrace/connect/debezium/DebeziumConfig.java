@@ -118,7 +118,8 @@ public final class DebeziumConfig {
 
   /**
    * Returns the filter for later snapshots, such as after a rename. Debezium takes no such
-   * snapshots, so they must not publish documents that {@code cursor.pipeline} filters out.
+   * snapshots, so they must not publish documents that {@code cursor.pipeline} filters out. If its
+   * conditions cannot be applied to documents, the filter matches no document.
    */
   private static Function<Namespace, BsonDocument> laterSnapshots(EventMatch match) {
     try {
@@ -129,9 +130,10 @@ public final class DebeziumConfig {
   }
 
   /**
-   * Widens a stored scope to all collections that the include and exclude lists select. Earlier
-   * versions of Millrace stored only those that {@code cursor.pipeline} names. If the others
-   * counted as new, an upgrade would publish their documents.
+   * Widens {@code stored} to the patterns of {@code listed} (from the include lists) if it has
+   * exactly those of {@code matched} (narrowed by {@code cursor.pipeline}). Earlier versions of
+   * Millrace stored the narrow scope. If the other listed collections counted as new, an upgrade
+   * would publish their documents.
    */
   private static Scope widened(Scope stored, Optional<Scope> matched, Scope listed) {
     return stored.database() == null
@@ -283,7 +285,10 @@ public final class DebeziumConfig {
         headers(values));
   }
 
-  /** Parses the exclusions alone first, so that an error names the key that has it. */
+  /**
+   * Parses the excluded and renamed fields. Checks {@code field.exclude.list} alone first, so that
+   * its errors are not reported under {@code field.renames}.
+   */
   private static FieldRules fieldRules(Values values) {
     List<String> excluded = list(values, EXCLUDED_FIELDS);
     List<String> renamed = list(values, RENAMED_FIELDS);

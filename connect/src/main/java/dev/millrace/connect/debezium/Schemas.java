@@ -3,7 +3,10 @@ package dev.millrace.connect.debezium;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaBuilder;
 
-/** The schemas of Debezium {@value #VERSION}'s records, which a schema registry compares. */
+/**
+ * The record schemas of Debezium {@value #VERSION}. They must match Debezium's, because a schema
+ * registry compares them with those that Debezium registered.
+ */
 final class Schemas {
   static final String VERSION = "3.6.1.Final";
 

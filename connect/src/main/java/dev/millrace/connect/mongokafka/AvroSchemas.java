@@ -19,7 +19,10 @@ import org.bson.BsonValue;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
 
-/** Converts Avro schemas to Connect schemas. Supports only the types that documents convert to. */
+/**
+ * Converts Avro schemas to Connect schemas. Rejects {@code enum}, {@code fixed}, recursive records,
+ * and unions other than one type with null.
+ */
 final class AvroSchemas {
   /** The default schema of record keys. */
   static final String DEFAULT_KEY =

@@ -43,7 +43,7 @@ final class InferredSchemas {
     return builder;
   }
 
-  /** Returns null for a BSON null, which is compatible with every type. */
+  /** Infers a value's schema; null for a BSON null, which is compatible with every type. */
   private static @Nullable Schema of(String path, BsonValue value) {
     return switch (value.getBsonType()) {
       case NULL -> null;

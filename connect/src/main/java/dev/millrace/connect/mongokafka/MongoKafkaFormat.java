@@ -25,9 +25,10 @@ import org.jspecify.annotations.Nullable;
  * Writes the records of MongoDB's own source connector: change events, or only their documents.
  *
  * @param match the filter for events
- * @param keys converts the document's key, or the whole event if {@code eventAsKey}, to the
- *     record's key
- * @param documentKey whether keys are document keys, rather than resume tokens
+ * @param keys converts the event, document key or resume token to the record's key
+ * @param eventAsKey whether the key is made from the whole event
+ * @param documentKey whether the key is made from the document key instead of the resume token.
+ *     Ignored with {@code eventAsKey}, and for events without a document key
  */
 record MongoKafkaFormat(
     TopicNames topics,

@@ -10,7 +10,8 @@ import org.bson.BsonDocument;
 @FunctionalInterface
 interface Output {
   /**
-   * @throws org.apache.kafka.connect.errors.DataException if it does not fit a schema
+   * @throws org.apache.kafka.connect.errors.DataException if the document does not fit the schema
+   *     of this output
    */
   SchemaAndValue of(RawValue document);
 

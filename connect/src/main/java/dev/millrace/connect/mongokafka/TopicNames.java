@@ -29,8 +29,8 @@ final class TopicNames {
   private final Map<Namespace, String> known = new HashMap<>();
 
   /**
-   * @param map the value of {@code topic.namespace.map}. Each key is a namespace, a regular
-   *     expression (with a leading slash), or {@code *}
+   * @param map the value of {@code topic.namespace.map}. Each key is a database, a {@code
+   *     database.collection} name, a regular expression (with a leading slash), or {@code *}
    * @throws IllegalArgumentException with the reason, if the map is invalid
    */
   TopicNames(String prefix, String separator, String suffix, BsonDocument map) {

@@ -23,11 +23,12 @@ import org.jspecify.annotations.Nullable;
 /**
  * Converts BSON values to Connect values of a given schema.
  *
- * @param text the JSON format for other types in fields that the schema declares as strings
+ * @param text writes a value as JSON if the schema requires a string and the value is not one
  */
 record TypedValues(JsonText text) {
   /**
-   * @throws DataException if the value is not of the type that the schema has
+   * @throws DataException if the value cannot be converted to the schema's type, or lacks a
+   *     required field
    */
   @Nullable Object of(Schema schema, BsonValue value) {
     if (value.isNull() && schema.isOptional()) {

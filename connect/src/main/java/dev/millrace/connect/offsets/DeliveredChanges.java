@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  * collections from several tasks starts at their oldest position, and skips the changes that were
  * already delivered.
  *
- * @param start the start position if it was inherited from a task with other collections, so that
- *     this task's change stream may not contain its event; otherwise null
+ * @param start the start position if it was inherited from earlier tasks or a replaced connector;
+ *     otherwise null. This task's change stream may lack the event at that position
  * @param each the position of each collection that had a task, even if it equals the start position
  * @param others the position of all collections not in {@code each}; null if they had no task
  */
@@ -51,7 +51,8 @@ public record DeliveredChanges(
 
   /**
    * Whether an earlier task delivered this change. A database drop counts as delivered if any task
-   * has passed it, because each collection has its own, earlier drop event.
+   * has passed it, because each collection has its own, earlier drop event. A rename counts if it
+   * was delivered for both names, or for the only one that had a task.
    */
   public boolean has(Change.Streamed change) {
     long time = change.event().clusterTime();

@@ -65,8 +65,8 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
 
   /**
    * Returns the collections that tasks must treat as divided. These are the ones that the offsets
-   * record as divided, plus the ones proposed in this object that no task has read as a whole. All
-   * current tasks get the same result, whenever they start.
+   * record as divided, plus the ones proposed in this object that no task has followed undivided.
+   * All current tasks get the same result, whenever they start.
    */
   public DividedCollections effective(OffsetStorageReader offsets) {
     DividedCollections stored = read(offsets);
@@ -77,8 +77,8 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
   }
 
   /**
-   * Returns those collections that a task has already read as a whole. They cannot be divided,
-   * because their ranges would have no resume positions.
+   * Returns those of {@code names} that, according to the offsets, a task has already begun to
+   * follow undivided. They cannot be divided, because their ranges would have no resume positions.
    */
   public static Set<Namespace> readUndivided(Set<Namespace> names, OffsetStorageReader offsets) {
     Set<Namespace> found = new HashSet<>();
@@ -101,7 +101,10 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
     return new Entry(PARTITION, Map.of(DIVIDED, toJson()));
   }
 
-  /** Stores the boundaries as BSON bytes, because no text format preserves every type. */
+  /**
+   * Returns JSON that holds each collection's boundaries as binary BSON, because no text format
+   * preserves every type.
+   */
   public String toJson() {
     BsonDocument document = new BsonDocument();
     new TreeMap<>(boundaries)

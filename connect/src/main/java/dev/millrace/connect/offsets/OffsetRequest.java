@@ -33,7 +33,8 @@ public final class OffsetRequest {
    */
   public static void check(Map<Map<String, ?>, Map<String, ?>> offsets) {
     // Kafka Connect passes a request to delete all offsets as a map of every source partition to
-    // null. That is the only kind of deletion that is allowed.
+    // null. Only that kind of deletion is supported. A request counts as one if all its offsets are
+    // null and it includes the partition of the collection "*".
     boolean deletesAll = offsets.values().stream().allMatch(Objects::isNull);
     boolean hasAll = offsets.containsKey(Pointer.partition(Pointer.CATCH_ALL));
     offsets.forEach((partition, offset) -> {

@@ -70,7 +70,8 @@ public record Pointer(String run, long since) {
 
   /**
    * Returns the source partition in which the catch-all task keeps the old pointer of a collection
-   * that has moved to another task. The other task may stop before it stores an offset.
+   * that has moved to another task. This preserves the collection's resume position if the other
+   * task stops before it has stored a pointer of its own.
    */
   public static Map<String, String> movedPartition(Namespace namespace) {
     return Map.of(MOVED, namespace.toString());
@@ -85,7 +86,10 @@ public record Pointer(String run, long since) {
     return Map.of(RUN, run, SINCE, Long.toUnsignedString(since));
   }
 
-  /** Parses a stored pointer; null if none is stored. */
+  /**
+   * Parses the offset of a pointer. Returns null if {@code offset} is null, and {@code
+   * SNAPSHOT_AGAIN} if it is the user's request for a new snapshot.
+   */
   public static @Nullable Pointer of(@Nullable Map<String, ?> offset) {
     if (offset == null) {
       return null;
@@ -98,7 +102,10 @@ public record Pointer(String run, long since) {
         Long.parseUnsignedLong(Objects.toString(offset.get(SINCE))));
   }
 
-  /** Parses the stored pointer of the catch-all task; null if none is stored. */
+  /**
+   * Parses the pointer and scope of the catch-all task. Returns null if {@code offset} is null or
+   * is a request for a new snapshot.
+   */
   public static @Nullable CatchAll parseCatchAll(@Nullable Map<String, ?> offset) {
     Pointer pointer = of(offset);
     if (offset == null || pointer == null || pointer.equals(SNAPSHOT_AGAIN)) {

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A user's request for a new snapshot applies to the whole collection, and each range must act
  * on it exactly once, whenever its task starts. So the first range that sees the request stamps it
- * with a time. A range takes the snapshot if its stored {@link Run} began before that time.
+ * with a time just after the start of the newest run of any of the collection's ranges. A range
+ * takes the snapshot if its stored {@link Run} began before that time.
  *
  * <p>A run is the work of one task on the range, across restarts.
  */

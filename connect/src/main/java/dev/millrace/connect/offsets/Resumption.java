@@ -105,7 +105,8 @@ public record Resumption(
     }
 
     /**
-     * Returns the last run of the catch-all task; null if there is none or this is another task.
+     * Returns the last run of the catch-all task; null if none is stored, or if {@code isCatchAll}
+     * is false.
      */
     @Nullable Run catchAllRun() {
       return !isCatchAll || catchAll == null ? null : runs.get(catchAll.pointer().run());
@@ -113,9 +114,10 @@ public record Resumption(
   }
 
   /**
-   * Continues the stored run if its collections are unchanged. Otherwise merges the runs: takes the
-   * oldest position, and keeps each collection's snapshot progress and delivered position. A
-   * collection that never had a task gets a snapshot.
+   * Continues the stored run if its collections are unchanged and no new snapshot is requested.
+   * Otherwise merges the runs: takes the oldest position, and keeps each collection's snapshot
+   * progress and delivered position. A collection that never had a task gets a snapshot, if
+   * snapshots are enabled.
    */
   public static Resumption of(Stored stored) {
     Set<Namespace> snapshotRequests = new HashSet<>();

@@ -18,7 +18,10 @@ public record Run(Checkpoint checkpoint, DeliveredChanges delivered) {
     return later(before, checkpoint.position());
   }
 
-  /** Returns the delivered position of the collections that the run does not list by name. */
+  /**
+   * Returns the position up to which changes are in Kafka for the collections that have no position
+   * of their own in {@code delivered}.
+   */
   Position catchAllPosition() {
     return later(delivered.others(), checkpoint.position());
   }

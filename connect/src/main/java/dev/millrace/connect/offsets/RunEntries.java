@@ -53,8 +53,8 @@ public final class RunEntries {
   }
 
   /**
-   * A source partition must have only one key. Connect compares partitions as text, and the order
-   * of several keys may differ between JVMs.
+   * Returns the source partition for one part of a run's state. It must have only one key: Connect
+   * compares partitions as text, and the order of several keys may differ between JVMs.
    */
   private static Map<String, String> partition(String run, String part) {
     return Map.of(part, run);

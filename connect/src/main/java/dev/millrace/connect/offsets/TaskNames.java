@@ -21,15 +21,18 @@ public final class TaskNames {
   static final String TASK = "task";
   private static final String COLLECTIONS = "collections";
 
-  /** The task numbers to look up. Offsets cannot be listed, so this exceeds any real task count. */
+  /**
+   * How many task numbers {@code read} tries, because offsets cannot be listed. It must not be
+   * lower than the number of tasks.
+   */
   private static final int MAX_TASKS = 500;
 
   private TaskNames() {}
 
   /**
-   * Returns the entry that a task stores when it begins work on a new set of collections. It keeps
-   * the names of the previous task with this number, unless the catch-all task has since taken them
-   * over.
+   * Returns the entry that a task stores when it begins work on a new set of collections. The entry
+   * has {@code names}, plus the collections of the previous task with this number, unless the
+   * catch-all task has since taken them over.
    *
    * @param catchAll the stored start time and scope of the catch-all task; null if there is none
    *     yet

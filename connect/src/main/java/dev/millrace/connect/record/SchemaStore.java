@@ -7,6 +7,9 @@ public interface SchemaStore {
   /** Returns the text that was last written under this name; null if there is none. */
   @Nullable String read(String name);
 
-  /** Stores a text, no later than the next record. */
+  /**
+   * Stores a text under this name. It reaches the worker before any record that the format writes
+   * after this call.
+   */
   void write(String name, String text);
 }

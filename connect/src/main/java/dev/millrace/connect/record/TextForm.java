@@ -6,7 +6,8 @@ import org.apache.kafka.connect.data.Schema;
 
 /**
  * The type in which the worker's converter accepts text. {@code ByteArrayConverter} writes bytes
- * unchanged. All others require a string, which costs two conversions.
+ * unchanged. All others require a string, so the UTF-8 bytes are decoded here and encoded again by
+ * the converter.
  */
 public enum TextForm {
   STRING,
@@ -23,7 +24,8 @@ public enum TextForm {
   }
 
   /**
-   * Accepts a converter's class name, or an alias without the package or the suffix "Converter".
+   * Returns the type that a converter accepts. {@code converter} is its class name, or an alias
+   * without the package or the suffix "Converter".
    */
   public static TextForm acceptedBy(String converter) {
     return converter.strip().matches(".*ByteArray(Converter)?") ? BYTES : STRING;

@@ -40,7 +40,7 @@ record ValueType(Kind kind, @Nullable StructType object, @Nullable ValueType ele
     BYTES,
     OBJECT,
     ARRAY,
-    /** Any other type, as plain JSON in a string. */
+    /** Any other type, or an array of mixed types, as plain JSON in a string. */
     JSON
   }
 

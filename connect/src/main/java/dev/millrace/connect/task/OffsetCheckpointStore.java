@@ -53,7 +53,10 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
   private final RecordQueue queue;
   private volatile @Nullable Resumption resumption;
 
-  /** The schemas that were read at startup, by collection. An empty string means none is stored. */
+  /**
+   * The schemas that were prefetched at startup, by collection. Each is removed at its first use.
+   * An empty string means none is stored.
+   */
   private final Map<String, String> schemas = new ConcurrentHashMap<>();
 
   /**
@@ -192,7 +195,10 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     return pointers;
   }
 
-  /** Uses one call, because the worker reads its offsets topic to the end for each call. */
+  /**
+   * Prefetches the stored schemas of these collections in one call, because the worker reads its
+   * offsets topic to the end for each call.
+   */
   private void readSchemas(Set<Namespace> names) {
     Map<Map<String, String>, Map<String, Object>> found =
         offsets.offsets(names.stream().map(name -> Map.of(SCHEMA, name.toString())).toList());
@@ -206,8 +212,9 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
   }
 
   /**
-   * Resumes from the offset of the replaced connector. No snapshot is needed: that connector had
-   * completed its own, and the change stream contains everything that came later.
+   * Returns a start at the offset of the replaced connector; empty if it stored no position or had
+   * not completed its snapshot. Such a start needs no snapshot: that connector had completed its
+   * own, and the change stream contains everything that came later.
    */
   private Optional<Resumption> ofPredecessor(String scopeText, CopySource reader) {
     return plan.predecessor()

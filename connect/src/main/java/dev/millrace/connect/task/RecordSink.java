@@ -53,8 +53,9 @@ final class RecordSink implements Sink {
   }
 
   /**
-   * Returns the collections that get a new snapshot on request. They count as already present in
-   * the target, because consumers may hold documents from an earlier snapshot that no longer exist.
+   * Returns the collections for which the user has requested a new snapshot. They count as already
+   * present in the target, because consumers may hold documents from an earlier snapshot that no
+   * longer exist.
    */
   @Override
   public Set<Namespace> collections() {

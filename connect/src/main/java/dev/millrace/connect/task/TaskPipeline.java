@@ -29,7 +29,11 @@ final class TaskPipeline implements AutoCloseable {
   /** Must stay below the 5 s that the worker gives a task to stop. */
   private static final Duration STOP_WITHIN = Duration.ofSeconds(3);
 
-  /** The engine reports an idle position only this often, so more heartbeats would add nothing. */
+  /**
+   * The default interval of heartbeats, the records that only carry an offset. While nothing
+   * changes, the engine normally saves its position only this often, so more heartbeats would add
+   * nothing.
+   */
   private static final long HEARTBEAT_MILLIS = 10_000;
 
   private final RecordQueue queue;

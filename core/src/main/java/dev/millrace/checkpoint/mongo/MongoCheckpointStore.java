@@ -77,7 +77,10 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   private final BiFunction<MongoException, String, MillraceException> failures;
 
-  /** The last known state of the document. A save uses it to restore a deleted document. */
+  /**
+   * The last known state of the document. A save filters on its write id, and can restore a
+   * deleted document from it. Null until this store has begun, resumed or saved.
+   */
   private volatile @Nullable KnownState knownState;
 
   private volatile boolean closed;
@@ -248,9 +251,9 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   /**
-   * Saves the checkpoint if the document still has the last known write id. Also succeeds if the
-   * stored checkpoint is equal or newer, because a sink that writes the same document is ahead of
-   * this store.
+   * Makes one attempt to save the checkpoint. Reads the document's current write id if necessary,
+   * and writes only if that id is unchanged. Succeeds without writing if the stored checkpoint is
+   * equal or newer, as when a sink that writes the same document is ahead.
    *
    * @return false if another write came first, and the caller must try again
    */
@@ -321,9 +324,9 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   }
 
   /**
-   * Restores a deleted document, for example after its database was dropped. This is safe, because
-   * a newer leader would have created the document again. If that one was deleted too, only the
-   * target's fence can reject this writer.
+   * Restores a deleted document, for example after its database was dropped. Returns false if the
+   * document exists again, so it never overwrites that of a newer leader. If the newer leader's
+   * document was deleted too, only the target's fencing can reject this writer.
    */
   private boolean restoreDeleted(ClientSession session, Checkpoint checkpoint, KnownState next) {
     BsonDocument again =
@@ -463,7 +466,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   /**
    * Returns the token of mongodb-nats-connector that is latest in the stream. The connector itself
-   * chooses the highest ObjectId, which can be older if two of its processes wrote within a second.
+   * chooses the highest ObjectId, whose token can be older if two of its processes wrote within a
+   * second.
    */
   private Optional<Checkpoint> connectorCheckpoint() {
     BsonDocument newest = newestOfTheConnector("^(82([0-9A-Fa-f]{2}){11,})$");

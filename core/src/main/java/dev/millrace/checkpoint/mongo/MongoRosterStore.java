@@ -39,8 +39,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MongoRosterStore implements RosterStore {
   /**
-   * The version of the stored format. Increase it if older versions of Millrace cannot read a
-   * change.
+   * The version of the stored format. Increase it if you change the format so that older versions
+   * of Millrace cannot read it.
    */
   private static final int FORMAT = 1;
 

@@ -10,9 +10,9 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the MongoDB session of a previous sink, whose id is in the checkpoint document. A killed
- * process leaves its transaction open. That would block the next write of this document for a
- * minute ({@code transactionLifetimeLimitSeconds}).
+ * Ends the MongoDB session of a previous sink. The checkpoint document has the session's id. A
+ * killed process leaves its transaction open. That would block the next write of this document for
+ * a minute ({@code transactionLifetimeLimitSeconds}).
  */
 public final class WritingSession {
   /** The field of the checkpoint document that has the session's id. */
