@@ -88,7 +88,8 @@ public final class CellReader {
 
   /**
    * Reads the fields of the document at {@code offset}, in order. Null and undefined get no cell.
-   * Nor does an {@code _id} that is an ObjectId or text, because the row's key already holds it.
+   * An {@code _id} that is an ObjectId or text gets only the optional {@code ID_AS_TEXT} cell,
+   * because the row's key already holds it.
    *
    * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
    */
@@ -137,9 +138,9 @@ public final class CellReader {
         return;
       }
       if (isObject && node.isFlattened) {
-        // Add a cell for the whole object only if one of its fields got a cell. Otherwise the
-        // object leaves no trace in the row's columns, so a column for it that is added later could
-        // not be filled with the same value.
+        // Add a cell for the whole object only if one of its fields got a cell. An object such as
+        // {} creates no column, so the table cannot tell that its rows contain one. If the object
+        // gets a JSON column later, those rows have NULL in it, and new rows must match them.
         if (hasOptionalCells && cells.size() > before) {
           cells.add(new Cell(node.path, ColumnType.JSON, new FlattenedObject(bson, value, end)));
         }

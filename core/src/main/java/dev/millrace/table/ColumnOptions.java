@@ -61,7 +61,7 @@ public record ColumnOptions(
   /**
    * Returns the JSON format of the document in a table with typed columns.
    *
-   * @param mode the format for tables without typed columns
+   * @param mode the Extended JSON mode to use if {@code plainJson} is false
    */
   public DocumentJson json(JsonMode mode) {
     return plainJson ? DocumentJson.PLAIN : DocumentJson.extended(mode);

@@ -30,7 +30,7 @@ public record DataMark(String place, long written) {
     return checkpoint.map(Checkpoint::mark).flatMap(DataMark::parse);
   }
 
-  /** Reads {@link #text}; empty for any other text. */
+  /** Parses the format that {@link #text} returns; empty for any other text. */
   public static Optional<DataMark> parse(String text) {
     int blank = text.indexOf(' ');
     try {
@@ -91,7 +91,10 @@ public record DataMark(String place, long written) {
     return new DataMark(place, written + 1);
   }
 
-  /** Returns the mark for a checkpoint; empty before the first write, when the id may change. */
+  /**
+   * Returns this mark as a checkpoint stores it; empty before the first write, when the id may
+   * change.
+   */
   public String text() {
     return written == 0 ? "" : toString();
   }

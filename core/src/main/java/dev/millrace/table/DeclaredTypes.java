@@ -33,8 +33,8 @@ public interface DeclaredTypes extends AutoCloseable {
   }
 
   /**
-   * Whether the collection lacks post-images, so that an update can arrive with a later state of
-   * its document. False if that is unknown. Never throws.
+   * Whether the collection stores no post-images or the pipeline uses lookups instead, so that an
+   * update can arrive with a later state of its document. False if that is unknown. Never throws.
    */
   default boolean lacksPostImages(Namespace namespace) {
     return false;

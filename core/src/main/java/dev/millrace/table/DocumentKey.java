@@ -17,8 +17,9 @@ public final class DocumentKey {
   /**
    * Parses the {@code _id} from the key or, if that fails, from the document.
    *
+   * @param id the key of the row or dead letter, which may be a hash
    * @param document the document as Extended JSON; null if it is unknown
-   * @return empty if neither gives the {@code _id}
+   * @return empty if neither gives an {@code _id} that belongs to this key
    */
   public static Optional<BsonValue> of(String id, @Nullable String document) {
     return ofId(id).or(() -> ofDocument(document).filter(key -> RowKey.isOf(key, id)));

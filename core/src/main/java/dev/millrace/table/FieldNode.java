@@ -27,7 +27,7 @@ final class FieldNode {
    */
   final String path;
 
-  /** Whether the field gets a column. */
+  /** Whether the rules allow a column for the field. For objects, see also {@code isFlattened}. */
   final boolean isColumn;
 
   /** Whether the fields of an object have columns instead of the object. */

@@ -16,7 +16,8 @@ import java.util.regex.Pattern;
  * @param flatten how many levels of objects become columns of their own, such as {@code
  *     address__city}; 0 gives each object one column with JSON
  * @param snakeCase whether {@code createdAt} becomes {@code created_at}
- * @param include paths of the only fields with columns; empty for all
+ * @param include if not empty, only these paths get columns, apart from {@code _id} and the fields
+ *     of child tables
  * @param exclude paths of fields without columns
  * @param names the configured column names, by path
  * @param types the configured column types, by path
@@ -136,7 +137,9 @@ public record FieldRules(
     return Optional.of(node);
   }
 
-  /** Whether a rule names exactly this field. */
+  /**
+   * Whether {@code include}, {@code names}, {@code types} or {@code key} names exactly this field.
+   */
   public boolean isNamed(String path) {
     return include.contains(path)
         || names.containsKey(path)
@@ -144,7 +147,10 @@ public record FieldRules(
         || isKey(path);
   }
 
-  /** Whether a rule names a field inside this one. */
+  /**
+   * Whether {@code include}, {@code names}, {@code types} or {@code childTables} names a field
+   * inside this one.
+   */
   boolean isAnyNamedIn(String path) {
     String before = path + ".";
     return include.stream().anyMatch(it -> it.startsWith(before))

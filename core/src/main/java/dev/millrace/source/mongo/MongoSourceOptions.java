@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  * @param operations the operations to deliver
  * @param batchSize the maximum number of events in a reply; 0 lets the server fill 16 MB
  * @param privateFields the fields to mask, hash or remove
- * @param rules how changes of documents are delivered
+ * @param rules the event filters and related rules of a target that writes change events
  * @param range the ids to follow in each collection. It does not limit events about whole
  *     collections, and must not change if the pipeline takes snapshots.
  * @param secondaries the reads that go to secondaries
@@ -168,7 +168,7 @@ public record MongoSourceOptions(
     return with(next, fullDocument, documents);
   }
 
-  /** Returns options with which updates have only their changed fields. */
+  /** Returns a copy that asks the server only for an update's changed fields, not its document. */
   @Internal
   public MongoSourceOptions withoutLookup() {
     return with(scope, FullDocument.DELTA, range);
@@ -206,8 +206,10 @@ public record MongoSourceOptions(
   }
 
   /**
-   * Removes the server's message if it may quote a private value, as the error of a filter
-   * expression does. With event rules the target hides fields itself, so any value may be private.
+   * Returns the error without the server's message if that may quote a private value, as the error
+   * of a filter expression can. This applies if there are both private fields and a document
+   * filter, or if the event filter has {@code $expr}. A target with an event filter hides fields
+   * itself, so any value may be private.
    */
   @Internal
   public MongoCommandException redacted(MongoCommandException e) {
@@ -216,7 +218,10 @@ public record MongoSourceOptions(
     return mayQuote ? MongoFailures.withoutText(e) : e;
   }
 
-  /** As {@link #redacted(MongoCommandException)}, for the snapshot of a collection. */
+  /**
+   * As {@link #redacted(MongoCommandException)}, and also removes the message if the event rules
+   * filter this collection's snapshot with {@code $expr}.
+   */
   @Internal
   public MongoCommandException redacted(MongoCommandException e, Namespace collection) {
     return EventRules.computes(rules.ofSnapshot(Subset.ALL, collection).filter())

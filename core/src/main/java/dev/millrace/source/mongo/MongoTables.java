@@ -62,7 +62,10 @@ public final class MongoTables implements Tables {
     this(uri, Secondaries.NONE);
   }
 
-  /** Reads documents from these secondaries, if they serve snapshots. */
+  /**
+   * Reads documents from secondaries if {@code secondaries} enables that for snapshots, and
+   * otherwise from the primary.
+   */
   public MongoTables(String uri, Secondaries secondaries) {
     this.uri = uri;
     this.client = MongoClients.withOneConnection(uri);

@@ -36,7 +36,8 @@ public final class MongoUri {
    *
    * @param expected the URI format to suggest if the URI is invalid
    * @param fault receives, for each problem, what was found (without secrets) and what was expected
-   * @return whether the driver can parse the URI
+   * @return whether the syntax is valid, even if options were reported. An SRV URI is checked only
+   *     roughly.
    */
   public static boolean check(String uri, String expected, BiConsumer<String, String> fault) {
     MongoUriOptions.check(uri, fault);

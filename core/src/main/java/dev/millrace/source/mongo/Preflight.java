@@ -37,8 +37,8 @@ import org.bson.BsonInt32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks the source for {@code millrace check}, without moving data. Each finding names a problem
- * and its remedy.
+ * Checks the source for {@code millrace check}, without moving data. Each finding is a passed
+ * check, a warning or an error.
  */
 public final class Preflight {
   private static final int MAX_NAMES = 10;
@@ -161,8 +161,9 @@ public final class Preflight {
 
   /**
    * Detects a misspelt database, for which a pipeline would wait for ever. A missing database may
-   * also be one that the application creates later. So its absence is an error only if a similar
-   * name exists, or if other databases exist and the configuration names no collection.
+   * also be one that the application creates later. So its absence is an error only if another
+   * database has a similar name, or if other databases exist and the configuration names no
+   * collection. Otherwise it is a warning.
    */
   private void checkDatabase(MongoClient client) {
     String wanted = options.scope().database();

@@ -215,7 +215,10 @@ public final class SchemaTypes implements DeclaredTypes {
     }
   }
 
-  /** Caches the collection's types or, at most once in a period, those of its whole database. */
+  /**
+   * Reads the collection's field types into the cache. After many such requests for one database,
+   * it reads the types of all its collections instead, at most once in a cache period.
+   */
   private void list(Namespace namespace) {
 
     String database = namespace.database();
@@ -251,7 +254,10 @@ public final class SchemaTypes implements DeclaredTypes {
     return types;
   }
 
-  /** Returns the column type for a field's schema; empty if the field can have several types. */
+  /**
+   * Returns the column type for a field's schema; empty unless all types that it allows, apart from
+   * null, map to the same column type.
+   */
   private static Optional<ColumnType> type(BsonDocument rule) {
     BsonValue declared = rule.get("bsonType", rule.get("type"));
     if (declared == null) {

@@ -143,7 +143,7 @@ public record Scope(
     return database != null ? namespace.collection() : namespace.toString();
   }
 
-  /** Whether the drop of this database concerns the scope. */
+  /** Whether the scope may include collections of this database. */
   @Internal
   public boolean includesDatabase(String name) {
     if (SYSTEM_DATABASES.contains(name)) {
@@ -179,8 +179,9 @@ public record Scope(
   }
 
   /**
-   * Whether this is a name like {@code shop.users}, and {@code users} is listed too. The
-   * configuration adds both forms, but messages should show only one.
+   * Whether {@code name} begins with the scope's database, like {@code shop.users}, and {@code
+   * among} also has the short form, {@code users}. The configuration adds both forms, but messages
+   * should show only one.
    */
   boolean isSecondSpelling(String name, Collection<String> among) {
     return database != null

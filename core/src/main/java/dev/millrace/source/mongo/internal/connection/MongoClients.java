@@ -80,8 +80,9 @@ public final class MongoClients {
   }
 
   /**
-   * A client for cursors, for one thread. Only the mongos that opened a cursor knows it, and behind
-   * a load balancer each connection may lead to another one.
+   * Creates a client with a single connection, for one thread that reads cursors. Only the mongos
+   * that opened a cursor knows it, and behind a load balancer each connection may lead to another
+   * mongos.
    */
   public static MongoClient withOneConnection(String uri) {
     return com.mongodb.client.MongoClients.create(oneConnection(uri).build());
@@ -89,6 +90,7 @@ public final class MongoClients {
 
   /**
    * As {@link #withOneConnection}, but the connection never expires, whatever the URI specifies.
+   * The read timeout is longer if recent requests were slow.
    */
   public static MongoClient forStreamOfShards(String uri, RequestTimes times) {
     return com.mongodb.client.MongoClients.create(
@@ -148,7 +150,10 @@ public final class MongoClients {
     return millis == null ? USUAL_READ_TIMEOUT : Duration.ofMillis(millis);
   }
 
-  /** Runs the last requests of a client. If the server is slow, they end in the background. */
+  /**
+   * Runs {@code closing} on a new thread, and waits for it at most {@code CLOSE_WITHIN}. If the
+   * server is slow, it finishes in the background.
+   */
   public static void closePromptly(Runnable closing) {
     try {
       Thread.ofPlatform().daemon().name("millrace-disconnect").start(closing).join(CLOSE_WITHIN);
@@ -197,7 +202,7 @@ public final class MongoClients {
       if (connection.getConnectTimeout() == null) {
         s.connectTimeout(5, TimeUnit.SECONDS);
       }
-      // A frozen server neither responds nor closes the connection.
+      // Set a read timeout, because a frozen server neither responds nor closes the connection.
       if (connection.getSocketTimeout() == null) {
         s.readTimeout(limit == null ? readTimeout.toMillis() : limit, TimeUnit.MILLISECONDS);
       }

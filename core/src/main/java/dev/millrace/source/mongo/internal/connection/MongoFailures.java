@@ -243,7 +243,10 @@ public final class MongoFailures {
         && !isRefusedByAtlas(e);
   }
 
-  /** Rethrows a transient error of an optional command, except a timeout, which would recur. */
+  /**
+   * Rethrows a transient error of an optional command, except an exceeded {@code maxTimeMS}, which
+   * would recur.
+   */
   public static void throwIfWorthRetrying(MongoException e) {
     if (!(e instanceof MongoExecutionTimeoutException) && isTransient(e)) {
       throw e;

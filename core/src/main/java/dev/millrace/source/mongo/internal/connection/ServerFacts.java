@@ -22,7 +22,8 @@ import org.bson.types.ObjectId;
  * @param version as {@code major.minor.patch}
  * @param standalone whether it is outside a replica set, and so has no change streams
  * @param setName the replica set's name; empty on mongos
- * @param deployment the id of the replica set or cluster; {@code setName} if it may not be read
+ * @param deployment the id of the replica set or cluster; {@code setName} if the user may not read
+ *     the id
  * @param sessionTimeout the time after which an unused session expires
  * @param now the server's newest cluster time
  */
@@ -97,7 +98,9 @@ public record ServerFacts(
     return Integer.parseInt(version.substring(0, version.indexOf('.'))) < 8;
   }
 
-  /** Whether the server splits events over 16 MB by itself. */
+  /**
+   * Whether the server has {@code $changeStreamSplitLargeEvent}, which splits events over 16 MB.
+   */
   public boolean splitsLargeEvents() {
     String[] parts = version.split("[.-]");
     int major = Integer.parseInt(parts[0]);

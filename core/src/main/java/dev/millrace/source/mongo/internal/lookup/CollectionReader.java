@@ -70,7 +70,7 @@ public final class CollectionReader {
    *
    * @param namedAt the time of the event that names the collection
    * @param time the documents are read at this time or later
-   * @param maxBytes as {@link IdQuery#maxBytes}
+   * @param maxBytes for a larger document, the reply has only its size; 0 for no limit
    */
   RawReply find(
       CollectionId collection, long namedAt, List<BsonValue> ids, long time, int maxBytes) {
@@ -149,7 +149,11 @@ public final class CollectionReader {
     }
   }
 
-  /** Reads all shards at one time; otherwise each could miss a document that is moving. */
+  /**
+   * Reads the documents at {@code time} or later. On a sharded cluster it reads all shards at the
+   * same cluster time, or a document that moves between them could be missed. If the server cannot
+   * do that, it falls back to a majority read.
+   */
   private RawReply readCurrent(
       CollectionId collection, Subset subset, List<BsonValue> ids, long time, int maxBytes) {
     if (isSharded()) {

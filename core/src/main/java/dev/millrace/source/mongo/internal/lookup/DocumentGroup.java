@@ -22,13 +22,18 @@ import org.jspecify.annotations.Nullable;
 
 /** Documents of one collection that are looked up together by their {@code _id}s. */
 final class DocumentGroup {
-  /** The requested ids, by canonical key. */
+  /**
+   * The requested ids, by canonical key: a text that is equal for equal {@code _id}s. The methods
+   * of this class take ids in that form.
+   */
   private final Map<String, BsonValue> ids = new HashMap<>();
 
   /** The documents by canonical key. */
   private final Map<String, RawValue> found = new HashMap<>();
 
-  /** Further documents with an {@code _id} that was found: different shards can have the same. */
+  /**
+   * If several shards have a document with the same {@code _id}, all but the one in {@code found}.
+   */
   private final Map<String, List<RawValue>> others = new HashMap<>();
 
   private final Set<String> absent = new HashSet<>();
@@ -58,8 +63,11 @@ final class DocumentGroup {
   /**
    * Stores the documents of a reply.
    *
-   * @param limited whether the query had a {@linkplain IdQuery#maxBytes limit}
-   * @return the ids to ask for again in smaller groups, because a collation may have matched them
+   * @param limited whether the query had a {@linkplain IdQuery#maxBytes size limit}, so that the
+   *     reply has only the size of each larger document
+   * @return the unanswered ids, if the reply is complete and has an id that was not requested;
+   *     otherwise none. A collation may have matched them in another spelling, so the caller asks
+   *     for them again in smaller groups.
    */
   List<String> read(List<String> asked, RawReply reply, boolean limited) {
     bytes += reply.bytes.length;
@@ -139,7 +147,8 @@ final class DocumentGroup {
   /**
    * The document with this {@code _id}, whatever its shard key is by now; null if there is none.
    *
-   * @param key of several documents, the one with this key is preferred
+   * @param key the event's {@code documentKey}. If several shards have the {@code _id}, the
+   *     document with this shard key is preferred.
    */
   @Nullable RawValue document(String id, RawValue key) {
     for (RawValue other : others.getOrDefault(id, List.of())) {
@@ -150,7 +159,10 @@ final class DocumentGroup {
     return found.get(id);
   }
 
-  /** Whether a document has the values of an event's {@code documentKey}. */
+  /**
+   * Whether the document has the shard key in {@code key}, an event's {@code documentKey}. The
+   * {@code _id} is not compared.
+   */
   static boolean hasShardKey(RawValue document, RawValue key) {
     byte[] bytes = key.bytes();
     for (int at = key.offset() + 4; bytes[at] != 0; ) {

@@ -100,7 +100,8 @@ public final class PositionCollections {
   }
 
   /**
-   * Finds with one request which of these collections may store positions.
+   * Finds with one request which of these collections may store positions. If there are only a few,
+   * or the request is refused, it returns all that the configuration does not name.
    *
    * @param names at most a few hundred collections of one database
    */
@@ -228,7 +229,10 @@ public final class PositionCollections {
         .collect(Collectors.toUnmodifiableSet());
   }
 
-  /** Call it after a drop, because another collection may get the name. */
+  /**
+   * Discards the cached result for a collection. Call it after a drop, because another collection
+   * may get the name.
+   */
   public void forget(Namespace name) {
     known.remove(name);
   }
@@ -269,7 +273,10 @@ public final class PositionCollections {
     }
   }
 
-  /** Reads the present state: an earlier collection of this name may have had other documents. */
+  /**
+   * Runs a query on the collection's current state. An outdated read could see the documents of an
+   * earlier collection with this name.
+   */
   private <T> T read(
       Namespace name, BiFunction<MongoCollection<BsonDocument>, ClientSession, T> query) {
     return reads.current(

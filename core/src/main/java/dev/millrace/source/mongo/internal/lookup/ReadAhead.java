@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The replies that wait for delivery. Each event has a <em>place</em>, which sorts like the stream:
- * the number of its reply, then its offset. Not thread-safe.
+ * The change stream's replies that wait for delivery. Each event has a <em>place</em>, which sorts
+ * like the stream: the number of its reply, then its offset. Not thread-safe.
  */
 final class ReadAhead {
   static final long NOWHERE = -1;
@@ -31,7 +31,10 @@ final class ReadAhead {
     end = added.end();
   }
 
-  /** Removes a delivered reply and all earlier ones, and returns the place after them. */
+  /**
+   * Removes a delivered reply and all earlier ones, and returns the place after them; {@code
+   * NOWHERE} if the reply is not queued.
+   */
   long release(RawReply reply) {
     Numbered last = find(reply.bytes);
     if (last == null) {
@@ -46,7 +49,10 @@ final class ReadAhead {
     return end;
   }
 
-  /** {@link #NOWHERE} for an event that was joined from fragments, because it is in no reply. */
+  /**
+   * Returns the place of the event at this offset; {@link #NOWHERE} for an event that was joined
+   * from fragments, because it is in no reply.
+   */
   long placeOf(byte[] bytes, int offset) {
     Numbered reply = find(bytes);
     return reply == null ? NOWHERE : reply.start() + offset;

@@ -116,15 +116,18 @@ public final class PrivateFieldRewriter {
   }
 
   /**
-   * Whether a rename may move the target's rows. The rows must already hide all private fields of
-   * the new name. They may hide more fields, so that a rename reveals nothing. Rows of a temporary
-   * collection must hide exactly the same fields.
+   * Whether the target may keep a renamed collection's rows under the new name. The rows were
+   * written with the private fields of {@code from}, which must include all those of {@code to}. If
+   * {@code from} is a temporary collection, both must have exactly the same private fields.
    */
   public boolean mayMove(Namespace from, Namespace to) {
     return hidesAllOf(from, to) && (!PrivateFields.isTemporary(from) || hidesAllOf(to, from));
   }
 
-  /** Whether one collection has each private field of the other, with the same treatment. */
+  /**
+   * Whether each private field of {@code other} is also private in {@code one}, and hidden in the
+   * same way.
+   */
   public boolean hidesAllOf(Namespace one, Namespace other) {
     return fieldsOf(other)
         .allMatch(wanted ->
@@ -140,8 +143,9 @@ public final class PrivateFieldRewriter {
   /**
    * Rewrites a document or an array.
    *
-   * @param masked null unless the field names are paths. It collects the masked fields, so that
-   *     several updates inside one of them become a single update of the whole field.
+   * @param masked null unless the field names are dotted paths, as in {@code updatedFields}. It
+   *     collects the masked fields, so that several updates inside one of them become a single
+   *     update of the whole field.
    */
   private void fields(Node node, @Nullable Set<String> masked, byte[] from, int at, Output out) {
     int start = out.begin();
@@ -240,7 +244,7 @@ public final class PrivateFieldRewriter {
 
   /**
    * Filters an update's removed fields, truncated arrays or ambiguous paths: drops the paths inside
-   * private fields.
+   * masked or removed private fields. Those of hashed fields stay.
    */
   private BsonValue visible(Node root, BsonValue paths) {
     if (paths.isDocument()) {

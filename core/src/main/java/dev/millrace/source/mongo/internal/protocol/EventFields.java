@@ -92,7 +92,10 @@ public final class EventFields {
     }
   }
 
-  /** The full document; null if the event has none. */
+  /**
+   * Returns {@code fullDocument}; null if it is missing or null. Also null for a {@code slimmed}
+   * event, even if that still has its document.
+   */
   public @Nullable BsonDocument document() {
     return fullType == DOCUMENT && !slimmed
         ? RawValue.document(bytes, fullAt, lengthAt(fullAt)).toDocument()
@@ -142,7 +145,10 @@ public final class EventFields {
     return event.getDocument("lsid").toJson() + event.get("txnNumber");
   }
 
-  /** The event as another operation on the same key, without a document. */
+  /**
+   * Returns a copy with another operation type, and without {@code fullDocument} and {@code
+   * updateDescription}.
+   */
   public EventFields as(Operation operation) {
     BsonDocument event = ExactBson.document(raw);
     event.put("operationType", new BsonString(operation.wireName()));
@@ -158,7 +164,8 @@ public final class EventFields {
   }
 
   /**
-   * Returns the event with this {@code fullDocument} before {@code ns}, as the server orders them.
+   * Returns a copy whose {@code fullDocument} is {@code document}. The field is placed before
+   * {@code ns}, as in the server's own events.
    *
    * @param document null for a deleted document
    */

@@ -37,7 +37,10 @@ public final class RawReply {
   /** The cursor's id; 0 if the server has closed the cursor. */
   public long cursorId;
 
-  /** The offsets of the array of events or documents; both 0 if there is none. */
+  /**
+   * The offset at which the array of events or documents starts. It and {@code batchEnd} are 0 if
+   * the reply has no such array.
+   */
   int batchStart;
 
   int batchEnd;

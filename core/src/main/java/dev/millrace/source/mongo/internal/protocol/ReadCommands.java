@@ -40,9 +40,9 @@ public final class ReadCommands {
   }
 
   /**
-   * A read of no document, which the server answers once it has all writes up to this time. It uses
-   * a batch size of 0 instead of a filter that matches nothing, for which MongoDB 7.0 would scan a
-   * clustered collection.
+   * A read of this collection that returns no document. The server answers it once a majority has
+   * all writes up to this time. It uses a batch size of 0 instead of a filter that matches nothing,
+   * for which MongoDB 7.0 would scan a clustered collection.
    */
   static BsonDocument awaitMajorityOn(Namespace namespace, long time, long maxMillis) {
     return awaitMajority(time, maxMillis)
@@ -167,7 +167,10 @@ public final class ReadCommands {
         .append("readConcern", new BsonDocument("level", new BsonString("majority")));
   }
 
-  /** How many rows the server is asked for. */
+  /**
+   * How many rows the server is asked for: the chunk's number, plus one if the read starts with the
+   * previous chunk's last row.
+   */
   public static int rows(Chunk chunk) {
     return chunk.rows() + (chunk.span().after() == null ? 0 : 1);
   }
@@ -183,7 +186,10 @@ public final class ReadCommands {
         : after("majority", time);
   }
 
-  /** The read concern for this time or later. A standalone server accepts no time. */
+  /**
+   * The read concern for this time or later. With {@code ClusterTime.NONE} it names no time, as a
+   * standalone server requires.
+   */
   public static BsonDocument after(String level, long time) {
     BsonDocument concern = new BsonDocument("level", new BsonString(level));
     return time == ClusterTime.NONE
@@ -192,7 +198,8 @@ public final class ReadCommands {
   }
 
   /**
-   * Samples the whole collection, and returns the sorted ids that are inside the span.
+   * Builds an aggregation that samples the whole collection, and returns the sorted ids that are
+   * inside the span.
    *
    * @param ofIndex whether to sample the keys of the index, without reading documents
    */
@@ -206,7 +213,10 @@ public final class ReadCommands {
         : List.of(some, ids, inSpan, sorted);
   }
 
-  /** Returns a collection's number of documents and bytes, once for each shard. */
+  /**
+   * Builds an aggregation that returns a collection's number of documents and bytes, once for each
+   * shard.
+   */
   public static List<BsonDocument> size() {
     BsonDocument counted = new BsonDocument("storageStats", new BsonDocument());
     BsonDocument wanted =

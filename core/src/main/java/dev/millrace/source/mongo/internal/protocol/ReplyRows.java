@@ -57,7 +57,8 @@ public final class ReplyRows implements Iterable<Row> {
   }
 
   /**
-   * Keeps one row of each {@code _id}, which several shards can have. The rows must be sorted.
+   * Keeps only the first row of each {@code _id}, because several shards can have the same one. The
+   * rows must be sorted by {@code _id}.
    *
    * @param repeated gets the ids that came more than once
    */

@@ -28,7 +28,7 @@ public final class StreamCommands {
 
   /**
    * The size limit for the sum of an event's document, pre-image and update description. It leaves
-   * room for an event's other fields below the server's limit of 16 MiB and 16 KiB.
+   * room for an event's other fields below the server's limit of 16 MiB plus 16 KiB.
    */
   private static final int MAX_IMAGE_BYTES = 16_000_000;
 
@@ -138,9 +138,9 @@ public final class StreamCommands {
   }
 
   /**
-   * Returns a predicate that matches every event. With any predicate that it can test on the oplog,
-   * the server sorts its own filter so that writes of documents come first, and does 10 % less work
-   * (measured on 6.0.5).
+   * Returns a predicate that matches every event, and is 10 % less work for the server than an
+   * empty filter (measured on 6.0.5). The server adds it to its built-in oplog filter, and then
+   * reorders that filter so that it tests for writes of documents first.
    */
   private static BsonDocument everyEvent() {
     return new BsonDocument("clusterTime", new BsonDocument("$exists", BsonBoolean.TRUE));

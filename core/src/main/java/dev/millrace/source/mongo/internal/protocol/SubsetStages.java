@@ -52,7 +52,8 @@ public final class SubsetStages {
 
   /**
    * The stages after the {@code $match} of a change stream. They turn an event into a delete if its
-   * document does not match the filter. The filter ignores events without a document.
+   * document does not match the filter. Events without a document pass the filter. Then they apply
+   * the projection.
    */
   static List<BsonDocument> ofStream(Subset subset, QueryExpression queries) {
     List<BsonDocument> stages = new ArrayList<>();

@@ -30,8 +30,8 @@ import org.bson.BsonTimestamp;
 
 /**
  * Lists the collections that a pipeline replicates, with their sizes. The result, a listing, has a
- * cluster time, after which the change stream reports all changes to the list. Use each instance
- * only once.
+ * cluster time. The change stream reports each create, drop and rename after that time. Use each
+ * instance only once.
  */
 final class CollectionList {
 

@@ -63,15 +63,15 @@ final class IdSample {
     return even.isEmpty() ? sampledCuts(span, parts, PER_PART * parts) : even;
   }
 
-  /** As {@link #cuts}, by a small sample. */
+  /** As {@link #cuts}, but always from a small sample, so the parts are less even. */
   List<BsonValue> roughCuts(Span span, int parts) {
     return sampledCuts(span, parts, PER_ROUGH_PART * parts);
   }
 
   /**
-   * Computes evenly spaced split keys, for a range that takes longer to read than the others.
-   * Another sample would repeat the error of the first: {@code $sample} can miss most of a
-   * collection's newest documents.
+   * Computes evenly spaced split keys for the unread rest of a slow range; none if reading has not
+   * begun, or the ids are neither ObjectIds nor integers. A new sample would be as skewed as the
+   * one that chose the range: {@code $sample} can miss most of a collection's newest documents.
    */
   private List<BsonValue> evenCuts(Span span, int parts) {
     BsonValue after = span.after();

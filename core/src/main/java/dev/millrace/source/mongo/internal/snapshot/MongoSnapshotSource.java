@@ -61,7 +61,7 @@ import org.slf4j.LoggerFactory;
 public final class MongoSnapshotSource implements CopySource {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSnapshotSource.class);
 
-  /** The timeout of a read: well below the five minutes of history that the server keeps. */
+  /** The usual timeout of a read: well below the five minutes of history that the server keeps. */
   private static final Duration READ_TIMEOUT = Duration.ofSeconds(60);
 
   /** The timeout with a filter, because a read may then scan its whole range. */

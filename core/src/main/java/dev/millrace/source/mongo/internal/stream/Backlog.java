@@ -71,6 +71,9 @@ public final class Backlog implements StreamCursors.Planner {
   }
 
   /**
+   * Plans where a second cursor starts. Returns null if the last reply is too small for an
+   * estimate, its events are too large, or the stream is not far enough behind.
+   *
    * @param first the time of the first event of the reply that was read last
    * @param newest the cluster time of the server
    */
@@ -85,8 +88,8 @@ public final class Backlog implements StreamCursors.Planner {
     long from = writes(last) + span;
     long written = ClusterTime.seconds(newest) * writesPerSecond + (newest & COUNT_MASK);
     // If the whole reply lies within one second, that second's total of writes is unknown, so only
-    // advance the count within it. If the second has fewer writes, the cursor starts at the next
-    // second. Starting too near costs less than starting too far ahead.
+    // advance the count within it. If that count is beyond its last write, the cursor starts at the
+    // following second. Starting too near costs less than starting too far ahead.
     long start = ClusterTime.seconds(first) == ClusterTime.seconds(last) ? last + span : time(from);
     if (span <= 0 || from + span > written || ClusterTime.isAfter(start, newest)) {
       return null;

@@ -55,8 +55,9 @@ public final class ChangeDecoder {
   private final boolean keepsUpdates;
 
   /**
-   * Whether a delete becomes a replace if another shard still has the {@code _id}. False if the
-   * pipeline delivers no documents, or the server filters the events.
+   * Whether a delete becomes a replace if another shard still has the {@code _id}. If false, such a
+   * delete is skipped. It is false if the pipeline delivers no inserts, updates or replaces, or has
+   * an event filter.
    */
   private final boolean deliversSurvivors;
 
@@ -129,7 +130,7 @@ public final class ChangeDecoder {
     return fragments.isOpen();
   }
 
-  /** As {@link dev.millrace.model.Batch#isReady}. */
+  /** False while the lookups that the reply's first events need are still running. */
   boolean isReady(RawReply reply) {
     return lookup == null || lookup.isReady(reply);
   }
@@ -264,8 +265,8 @@ public final class ChangeDecoder {
     if (fullDocument == FullDocument.DELTA || keepsUpdates) {
       return new Change.Patch(full.event(operation, namespace), id);
     }
-    // The lookup found nothing, so the document was deleted. Skipping the update would leave the
-    // old version in the target.
+    // The lookup found nothing: the document was deleted, or no longer matches the filter. Deliver
+    // a delete, if deletes are replicated. Otherwise the old version stays in the target.
     if (!operations.contains(Operation.DELETE)) {
       return null;
     }
@@ -281,13 +282,17 @@ public final class ChangeDecoder {
     return event.equals(f.raw) ? f : new EventFields(event.bytes(), event.offset());
   }
 
-  /** Adds the document to an event that lacks it, if the document still exists. */
+  /**
+   * Adds the document to an update that needs a lookup. On a sharded cluster, turns a delete into a
+   * replace if another document has its {@code _id}. Also removes the field that marks an event as
+   * shrunk by the server.
+   */
   private EventFields completed(EventFields event, Namespace namespace) {
     EventFields f = lookup == null ? event : lookup.complete(event, namespace);
     return f.slimmed ? f.without(StreamCommands.SLIMMED) : f;
   }
 
-  /** Returns the event's namespace; null if it is outside the scope. */
+  /** Returns the event's namespace; null if it is outside the scope, or stores resume positions. */
   private @Nullable Namespace namespaceInScope(EventFields f) {
     int length = f.nsAt == 0 ? 0 : f.lengthAt(f.nsAt);
     if (length == 0) {

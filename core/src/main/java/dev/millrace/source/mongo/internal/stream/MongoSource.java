@@ -65,8 +65,8 @@ public final class MongoSource implements Source {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSource.class);
 
   /**
-   * The sizes of a cursor's first replies. With a backlog, delivery can begin before the server has
-   * filled a reply of 16 MB.
+   * The maximum numbers of events in a cursor's first replies, unless a batch size is configured.
+   * They are small, so that delivery of a backlog need not wait for a full reply of 16 MB.
    */
   private static final List<Integer> FIRST_BATCHES = List.of(10, 1_000, 4_000);
 
@@ -241,8 +241,9 @@ public final class MongoSource implements Source {
   }
 
   /**
-   * Chooses how to wait for {@code getMore}. mongos needs no special wait: it answers in time,
-   * without events, while its shards scan their oplogs.
+   * Chooses how to wait for {@code getMore}. A replica set may scan its oplog for minutes before it
+   * answers, so the wait lasts as long as it works on the request. mongos needs no special wait: it
+   * answers in time, without events, while its shards scan their oplogs.
    */
   private static CursorSession.Request getMore(Context context) {
     Duration usual = MongoClients.readTimeout(context.options.uri());
@@ -253,9 +254,9 @@ public final class MongoSource implements Source {
 
   /**
    * Whether a second cursor may read from further ahead in the stream, to catch up faster. It is
-   * not used on mongos, where it opens one on every shard, nor if the pool has no third connection.
-   * It is also not used if the server looks up documents, because it could give a later event an
-   * older document.
+   * not used on mongos, where it opens one on every shard, with fewer than three connections in the
+   * pool, or with a configured batch size. It is also not used if the server looks up documents,
+   * because it could give a later event an older document.
    */
   private static boolean allowsSecondCursor(MongoSourceOptions options, ServerFacts facts) {
     Integer connections = ConnectionStrings.parse(options.uri()).getMaxConnectionPoolSize();

@@ -87,7 +87,9 @@ final class SecondCursor {
         .filter(it -> ChangeDecoder.position(it.bytes, new ReplyOffsets(it).next()).equals(event));
   }
 
-  /** Refreshes its session if that is due; returns false if that fails. */
+  /**
+   * Refreshes the session if the read has ended and a refresh is due; returns false on an error.
+   */
   boolean staysAlive() {
     try {
       if (reply.isDone()) {
@@ -100,7 +102,10 @@ final class SecondCursor {
     }
   }
 
-  /** Closes the cursor and its session once the read has ended. Does not block. */
+  /**
+   * Closes the cursor and its session without waiting for a running read: they are closed when it
+   * ends. If it has already ended, the calling thread closes them.
+   */
   void discard() {
     CompletableFuture<?> unused = reply.thenRun(session::close);
   }

@@ -146,7 +146,10 @@ public final class StreamCursors implements AutoCloseable {
     }
   }
 
-  /** Prevents a second cursor for a while, and closes one that is reading. */
+  /**
+   * Discards the second cursor, if any, and starts no other until {@code
+   * BYTES_THAT_SHOW_A_FAST_TARGET} more bytes have been read.
+   */
   void postponeSecond() {
     bytesToReadAlone = BYTES_THAT_SHOW_A_FAST_TARGET;
     discardSecond();
