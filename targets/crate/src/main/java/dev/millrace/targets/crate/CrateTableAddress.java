@@ -19,7 +19,8 @@ record CrateTableAddress(Optional<String> schema, String name) {
       return Optional.empty();
     }
     String name = bare(matcher.group(2));
-    // Reject placeholders such as {collection}, because there is only one collection.
+    // Reject placeholders such as {collection}, because this address is for `millrace cdc-relay`,
+    // which replicates only one collection.
     return TableName.parse(name)
         .filter(TableName::isConstant)
         .map(it ->

@@ -63,7 +63,10 @@ final class CrateTableView implements TableView {
    */
   private final Map<Namespace, Found> known = new HashMap<>();
 
-  /** The fields that are missing from {@code data}, by key, for the last call of {@link #rows}. */
+  /**
+   * For each row that the last call of {@link #rows} read, by key: the fields of its document that
+   * the column {@code data} lacks.
+   */
   private final Map<String, List<String>> lacking = new HashMap<>();
 
   CrateTableView(CrateSettings config, Function<RawValue, String> key, String pipeline) {
@@ -204,7 +207,8 @@ final class CrateTableView implements TableView {
       if (row.path(4).isNull() || row.path(4).isMissingNode()) {
         String oid = row.get(0).asString();
         String version = row.get(3).isNull() ? null : row.get(3).asString();
-        // Several partitions can have a row with this id, which must count as a difference.
+        // A partitioned table can have several rows with this id. Report each further one without a
+        // document, so that it counts as a difference.
         shown.row(
             oid,
             seen.add(oid) ? whole(table, oid, bytes(row.get(1)), bytes(row.get(2))) : null,
@@ -231,7 +235,9 @@ final class CrateTableView implements TableView {
   }
 
   /**
-   * Returns the whole document: from {@code data_misfit} if that is set, else from {@code data}.
+   * Returns the row's whole document in the form that is compared: from {@code data_misfit} if that
+   * is set, else from {@code data}; null if both are null. Also records in {@code lacking} which
+   * fields {@code data} lacks.
    */
   private byte @Nullable [] whole(
       Found table, String oid, byte @Nullable [] data, byte @Nullable [] misfit) {

@@ -73,8 +73,9 @@ public final class ChangeRecords {
   /**
    * Returns the records of a change, in order.
    *
-   * @param follows whether the program writes the changes of a collection; a rename is written only
-   *     to the topics of such collections
+   * @param follows tests whether the program replicates a collection. Used only for a rename, which
+   *     gets no record if the old name fails the test, and none in the new name's topic if the new
+   *     name fails it.
    * @throws dev.millrace.model.MillraceException if the configured format cannot represent the
    *     change
    */

@@ -182,7 +182,8 @@ final class KafkaCheck {
   }
 
   /**
-   * Reports only a warning, because the pipeline needs no such topic until its first dead letter.
+   * Checks that the dead letter topic could be created, if dead letters are enabled. A failure is
+   * only a warning, because the pipeline does not need the topic until its first dead letter.
    */
   private void checkMissingDeadLetterTopic() throws ExecutionException, InterruptedException {
     try {
@@ -198,8 +199,8 @@ final class KafkaCheck {
   }
 
   /**
-   * Checks the permission for the transactional id without initializing a producer with it, which
-   * would abort a running pipeline's transaction.
+   * Checks the permissions for the transactional id. Tries it with a producer only if the broker
+   * does not know the id, so that a running pipeline's transaction cannot be aborted.
    */
   private void checkTransactions() throws InterruptedException {
     try {

@@ -80,7 +80,8 @@ final class KafkaCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * If two instances begin at once, the one that takes the transactional id last fences the other.
+   * Increments the term in the state topic. If two instances begin at once, the one that takes the
+   * transactional id last fences the other.
    */
   @Override
   public Begun begin(Owner owner) {
@@ -124,7 +125,10 @@ final class KafkaCheckpointStore implements CheckpointStore {
     }
   }
 
-  /** Whether the state topic is empty although the pipeline has written to it. */
+  /**
+   * Whether the state topic was deleted and created again: it has never had a record, although the
+   * broker remembers a transaction of this pipeline.
+   */
   private boolean isReplaced() throws ExecutionException, InterruptedException {
     TopicPartition first = new TopicPartition(config.stateTopic(), 0);
     return lastTransaction().filter(it -> it != TransactionState.EMPTY).isPresent()
@@ -166,8 +170,8 @@ final class KafkaCheckpointStore implements CheckpointStore {
   }
 
   /**
-   * Reads the state. If the topic has lost it, writes a state with only this term and a flag for
-   * the loss, which the sink reports when it starts.
+   * Reads the state. If the topic has lost it, including its term, writes a state with only this
+   * term and a flag for the loss, which the sink reports when it starts.
    */
   private StateTopic.State readOrRestore(Term ownTerm)
       throws ExecutionException, InterruptedException {

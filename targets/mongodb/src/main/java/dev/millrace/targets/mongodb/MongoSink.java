@@ -52,7 +52,8 @@ import java.util.function.Supplier;
 import org.bson.BsonValue;
 
 /**
- * Writes documents unchanged to collections of another MongoDB, or to collections with other names.
+ * Writes documents unchanged to collections of another MongoDB, or to other collections of the
+ * source deployment.
  *
  * <p>A batch is one transaction, which first checks that this instance is still the leader, and
  * writes the checkpoint. So documents and resume position always agree, and a former leader writes
@@ -219,8 +220,9 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   /**
-   * Requests an empty batch, so that an idle pipeline notices a cut-over, or that the target has
-   * lost committed batches.
+   * Whether the sink needs a batch, even an empty one. That is so after a cut-over, and when it is
+   * time to check that the target still has all committed batches. An idle pipeline would notice
+   * neither a cut-over nor a loss.
    */
   @Override
   public boolean needsParcel() {
@@ -337,7 +339,12 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
     }
   }
 
-  /** Checks once whether the target is the same deployment as the source. */
+  /**
+   * Checks once whether the target is the same deployment as the source, and if so, records that in
+   * {@code collections}.
+   *
+   * @param followed the source's deployment id
+   */
   private void compareDeployments(String followed) {
     if (!hasComparedDeployments) {
       if (Deployments.isSame(target.client(), deployment, source, followed)) {

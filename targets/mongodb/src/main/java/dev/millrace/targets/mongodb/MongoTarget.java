@@ -35,8 +35,8 @@ import java.util.stream.Collectors;
  * @param database the database for Millrace's own collections
  * @param indexes whether collections that Millrace creates get the source's indexes and options
  * @param misfits what happens to a document that its collection rejects
- * @param definitions whether the target also keeps the source's definitions, such as indexes,
- *     collection options and views, up to date
+ * @param definitions whether Millrace also replicates the source's definitions, such as indexes,
+ *     collection options and views, and their later changes
  * @param altered how the documents that arrive differ from those in the source
  * @param wayBackOf the pipeline whose direction this one reverses after a cut-over, the switch of
  *     the applications to that pipeline's target

@@ -111,7 +111,12 @@ public final class MongoTargetCheck {
     }
   }
 
-  /** A collection belongs to the pipeline that has taken the last snapshot into it. */
+  /**
+   * Whether this pipeline owns a target collection: of all pipelines that have written to it, this
+   * one began its snapshot last.
+   *
+   * @param writers the source collection of each such pipeline, by pipeline name
+   */
   private static boolean isOwner(
       MongoTarget config, String pipeline, Map<String, Namespace> writers) {
     return writers.entrySet().stream()

@@ -152,7 +152,8 @@ public final class CrateClient implements RecoveringSink, AutoCloseable {
   /**
    * Waits for the reply, and repeats the request if its error allows that.
    *
-   * @param isExpected selects the errors that the caller handles, of the request or of single rows
+   * @param isExpected selects the errors, of the request or of single rows, that are returned in
+   *     the reply. Any other error is thrown, unless a repeat succeeds.
    */
   public Reply finish(
       Pending first, String activity, String target, Predicate<CrateError> isExpected) {
@@ -184,8 +185,8 @@ public final class CrateClient implements RecoveringSink, AutoCloseable {
   }
 
   /**
-   * Repeats an attempt until it returns a result. An attempt returns empty if another writer
-   * changed the row between its read and its write.
+   * Repeats an attempt until it returns a result, and throws when the retries are used up. An
+   * attempt returns empty if another writer changed the row between its read and its write.
    */
   public <T> T retryingConflicts(String table, Supplier<Optional<T>> attempt) {
     Escalation.Attempts attempts = session.escalation.attempts();

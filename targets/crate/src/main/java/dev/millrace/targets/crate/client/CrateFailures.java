@@ -24,8 +24,10 @@ public final class CrateFailures {
   private CrateFailures() {}
 
   /**
-   * @param activity as in "writing to"
-   * @param target the table or place, for messages
+   * Returns the failure for an error in CrateDB's reply.
+   *
+   * @param activity what failed, for the message, such as "writing to"
+   * @param target the table or schema, for the message
    */
   static MillraceException of(CrateError error, String activity, String target) {
     String failed = "%s %s failed: ".formatted(activity, target);

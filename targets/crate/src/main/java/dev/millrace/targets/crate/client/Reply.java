@@ -27,7 +27,8 @@ public final class Reply {
   static Optional<Reply> parse(byte[] body) {
     try {
       JsonNode tree = JSON.readTree(body);
-      // A gateway's JSON can have an error too, with an HTTP status as its code.
+      // A gateway in front of CrateDB can also answer with an "error" object. Its code is an HTTP
+      // status, and so is lower than any code of CrateDB.
       return tree.path("error").path("code").asInt(0) >= LOWEST_CODE
               || tree.has("rowcount")
               || tree.has("results")

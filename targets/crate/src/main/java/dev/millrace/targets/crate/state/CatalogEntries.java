@@ -45,8 +45,8 @@ public final class CatalogEntries {
   private final Map<Namespace, String> owners = new HashMap<>();
 
   /**
-   * The pipeline that writes. Empty for a reader, which skips the owners, because an older table
-   * lacks their column.
+   * The name of the pipeline that called {@code load}; empty if this object only reads. The column
+   * {@code pipeline} is then not queried, because a table from an older Millrace lacks it.
    */
   private String pipeline = "";
 
@@ -82,7 +82,7 @@ public final class CatalogEntries {
     return !client.run("reading the columns of", NAME, select, schema, NAME).rows().isEmpty();
   }
 
-  /** Like {@link #load}, but does not create a missing table. */
+  /** Reads the table if it exists. Unlike {@link #load}, neither creates nor changes it. */
   public void readIfExists() {
     if (TableColumns.of(client, schema, NAME).isPresent()) {
       read();
@@ -104,7 +104,10 @@ public final class CatalogEntries {
     return name;
   }
 
-  /** Whether the name is reserved, or belongs to another collection than this one. */
+  /**
+   * Whether the table name begins with {@code millrace_}, or another collection uses or has claimed
+   * it, as of the last read.
+   */
   public boolean isTaken(String name, Namespace collection) {
     return TableNames.isReserved(name)
         || latestRows.entrySet().stream()
@@ -148,7 +151,10 @@ public final class CatalogEntries {
     }
   }
 
-  /** Reads which names other pipelines have taken meanwhile. The entries stay as they are. */
+  /**
+   * Reads which table names other pipelines have taken or freed meanwhile. Does not update the
+   * entries that {@code of} and {@code all} return.
+   */
   public void reloadNames() {
     readRows();
   }
@@ -205,7 +211,7 @@ public final class CatalogEntries {
     return pipeline.equals(owners.get(namespace));
   }
 
-  /** False also if the entry has no owner yet. */
+  /** Whether another pipeline owns the collection's entry; false if it has no recorded owner. */
   public boolean belongsToAnotherPipeline(Namespace namespace) {
     return owners.containsKey(namespace) && !isOwn(namespace);
   }

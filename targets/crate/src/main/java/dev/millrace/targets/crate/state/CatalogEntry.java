@@ -4,9 +4,10 @@ package dev.millrace.targets.crate.state;
  * A collection's row in {@code millrace_collections}.
  *
  * @param table the name of its table
- * @param renameVersion the version of the rename that gave the collection its name; otherwise empty
- * @param pending the step that may be unfinished: empty, {@code drop}, or {@code from} and the name
- *     of the table that is being renamed to this one
+ * @param renameVersion the version of the rename that gave the collection its name; empty if it was
+ *     not renamed
+ * @param pending the step that may be unfinished: empty, {@code claim} (the name is only reserved),
+ *     {@code drop}, or {@code from} and the name of the table that is being renamed to this one
  */
 public record CatalogEntry(String table, String renameVersion, String pending) {
   private static final String DROP = "drop";

@@ -132,11 +132,11 @@ public final class DeadLetters extends DeadLetterRules<CrateClient, RuntimeExcep
   }
 
   /**
-   * Deletes the dead letters of the rows that were written. Keeps one that is newer than the row,
-   * which happens if an old change is repeated after a crash.
+   * Call after writing the rows. Deletes their dead letters, except for rows that were rejected
+   * since {@code beginRows}. Also keeps a dead letter that is newer than the row, which happens if
+   * an old change is repeated after a crash.
    *
-   * @param refreshed the ids of re-read documents, whose dead letters are deleted whatever their
-   *     version
+   * @param refreshed the ids of re-read documents, for which a newer dead letter is deleted too
    */
   public void endRows(Namespace collection, Map<String, Row> rows, Set<String> refreshed) {
     Set<String> rejectedIds = writing(collection).rejectedIds();

@@ -13,8 +13,8 @@ import java.util.UUID;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A pipeline's row in {@code millrace_state}. It has the newest term, a counter that each start and
- * each new leader increments, and a random id that is chosen when the row is created. Each
+ * A pipeline's row in {@code millrace_state}. It has the newest term (a counter that each start and
+ * each new leader increments) and a random id that is chosen when the row is created. Each
  * checkpoint stores this id too, so Millrace notices if the target was replaced.
  *
  * <p>The term is raised by compare-and-set. Writes of documents do not check it, so a former leader

@@ -135,7 +135,10 @@ public final class CrateTable {
     return hasDeletedAt ? "?, ?, ?, ?, ?" : "?, ?, ?, ?";
   }
 
-  /** Returns an upsert that keeps a row with a newer version. Parameters: {@link Document#row}. */
+  /**
+   * Returns an upsert that leaves the stored row unchanged if that has a newer version. Parameters:
+   * {@link Document#row}.
+   */
   public String upsert() {
     StringBuilder sets = new StringBuilder();
     for (String column : List.of(TableColumns.DATA, TableColumns.MISFIT, TableColumns.DELETED_AT)) {
@@ -168,7 +171,10 @@ public final class CrateTable {
         .formatted(quoted(), hasDeletedAt ? ", deleted_at = ?" : "");
   }
 
-  /** Parameters: the stored row's id, {@code _seq_no} and {@code _primary_term}. */
+  /**
+   * Returns a delete that applies only if the row has not changed since it was read. Parameters:
+   * the row's id, {@code _seq_no} and {@code _primary_term}.
+   */
   public String delete() {
     return "DELETE FROM %s WHERE oid = ? AND _seq_no = ? AND _primary_term = ?".formatted(quoted());
   }
@@ -249,8 +255,11 @@ public final class CrateTable {
   }
 
   /**
-   * Returns the next page of rows, ordered by id, whose version is null or meets the condition.
-   * Skips soft-deleted rows.
+   * Returns the next page of rows, ordered by id, whose version is null or meets the condition. If
+   * soft deletes are on, skips rows that are marked as deleted.
+   *
+   * @param condition SQL with one placeholder, which receives {@code version}
+   * @param after the last id of the previous page
    */
   public SequencedMap<String, StoredRow> page(
       String condition, String version, Optional<String> after) {

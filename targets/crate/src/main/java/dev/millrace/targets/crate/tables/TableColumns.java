@@ -138,7 +138,10 @@ public record TableColumns(
     }
   }
 
-  /** Whether {@code oid} is only a part of the key; see {@code PartitionedRows}. */
+  /**
+   * Whether the primary key has generated columns besides {@code oid}. Millrace treats such a table
+   * as partitioned, and writes it with {@code PartitionedRows}.
+   */
   public boolean isPartitioned() {
     return key.size() > 1;
   }

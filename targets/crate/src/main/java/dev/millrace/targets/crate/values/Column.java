@@ -98,7 +98,9 @@ public record Column(Type type, int dimensions, Map<String, Column> children) {
   }
 
   /**
-   * Returns a copy of this column, extended by the nested columns that only {@code planned} has.
+   * Returns this column with the additions of {@code planned}, at every depth: a dynamic object
+   * gains the nested columns that it lacks, and a column without a type becomes the planned one.
+   * Does not modify this column.
    */
   public Column completedBy(Column planned) {
     if (type != Type.DYNAMIC) {

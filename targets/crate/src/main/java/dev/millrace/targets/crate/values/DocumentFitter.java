@@ -6,14 +6,15 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares a document, in the JSON of {@code BsonJson}, with its table's columns. It finds the
- * fields that need new columns, and removes those that do not fit. CrateDB would convert such
- * values silently: 1.5 in a {@code BIGINT} becomes 1, and a number in a {@code TEXT} becomes text.
+ * Compares a document, in the JSON of {@code BsonJson}, with its table's columns. It counts the new
+ * columns that the document needs, and removes every field whose name or value does not fit.
+ * CrateDB would convert such values silently: 1.5 in a {@code BIGINT} becomes 1, and a number in a
+ * {@code TEXT} becomes text.
  *
  * <p>A value fits if a query returns it unchanged. Numbers are compared by value.
  */
 public final class DocumentFitter {
-  /** Lucene's longest term, in bytes of UTF-8. */
+  /** The longest text that CrateDB can index (a limit of Lucene), in bytes of UTF-8. */
   private static final int MAX_TEXT_BYTES = 32_766;
 
   /** CrateDB allows 100 levels of nested columns, and {@code data} itself is the first. */
@@ -180,7 +181,7 @@ public final class DocumentFitter {
 
   /**
    * Writes a rounded value for a {@code REAL} column that the user has declared, and reports the
-   * field as not stored exactly.
+   * field like one that does not fit. Returns false if the value is too large for a float.
    */
   private boolean rounded(float value, int depth) {
     recordOmission(depth - 1, path[depth - 1]);
@@ -278,8 +279,8 @@ public final class DocumentFitter {
     while (json[at] != ']') {
       separator();
       all = all.with(fitNewColumn(depth));
-      // All elements share the same nested columns, so count only the element with the most.
-      // Subtract the array's own column.
+      // The elements share their nested columns, so estimate the number from the element that needs
+      // the most. Subtract 1, because the element counted the array's own column again.
       maxNested = Math.max(maxNested, newColumns - before - 1);
       newColumns = before;
       if (all == Kind.MISFIT) {

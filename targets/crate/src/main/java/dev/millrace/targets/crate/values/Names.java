@@ -27,7 +27,10 @@ public final class Names {
 
   private Names() {}
 
-  /** Whether Extended JSON marks a type with this name. Fields can begin with a dollar sign too. */
+  /**
+   * Whether the name is a type marker of Extended JSON, such as {@code $date}. A leading dollar
+   * sign does not prove that, because ordinary field names can have one too.
+   */
   public static boolean isWrapper(String name) {
     return WRAPPERS.contains(name);
   }

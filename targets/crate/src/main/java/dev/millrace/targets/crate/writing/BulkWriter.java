@@ -26,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Snapshot rows are first tried as plain inserts, which cost the server less. Rows that are not
  * stored, because they exist or have a rejected value, are sent again as upserts. All later rows of
  * the table then use upserts too.
+ *
+ * <p>The documents of a partitioned table are passed to {@code PartitionedRows} instead.
  */
 public final class BulkWriter {
   private static final int MAX_ROWS = 1_000;
@@ -52,6 +54,8 @@ public final class BulkWriter {
   private record Sent(CrateClient.Pending pending, List<Document> documents, boolean isInsert) {}
 
   /**
+   * Writes the documents, and returns those that the table rejected.
+   *
    * @param documents must have distinct ids
    */
   public List<Rejection> write(List<Document> documents) {
@@ -182,7 +186,11 @@ public final class BulkWriter {
     }
   }
 
-  /** Returns the documents that were rejected without a reason. A smaller request may reveal it. */
+  /**
+   * Adds the documents that failed in this reply to {@code rejected}. If the request had more rows
+   * than CrateDB gives reasons for, returns those without a reason instead of adding them, so that
+   * the caller sends them again in smaller requests.
+   */
   private List<Document> rejectedWithoutReason(
       List<Document> documents, Reply reply, List<Rejection> rejected) {
     List<Document> withoutReason = new ArrayList<>();

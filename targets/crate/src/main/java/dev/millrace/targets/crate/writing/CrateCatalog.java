@@ -30,9 +30,9 @@ import org.slf4j.LoggerFactory;
  * millrace_collections}. If the configured name is taken, the table gets the database as a prefix.
  *
  * <p>CrateDB cannot change a table and its entry atomically. So the {@link CatalogEntry} records a
- * drop or rename first, and the next start of the same pipeline completes it. Other pipelines of
- * the schema must not: the owner may do so at the same time, and then fill a new table with that
- * name.
+ * drop or rename first, and the next start of the same pipeline completes it. Another pipeline
+ * completes it only if it now replicates that collection itself. Otherwise it could drop or rename
+ * a new table that the first pipeline has meanwhile created under the same name.
  */
 public final class CrateCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(CrateCatalog.class);
@@ -123,8 +123,8 @@ public final class CrateCatalog {
   }
 
   /**
-   * Whether the collection's table name is already chosen. If not, {@link #rows} chooses it, and
-   * must not run for two collections at once.
+   * Whether the collection's table name is settled. If not, {@link #rows} may choose or change the
+   * name, and must not run for two collections at once.
    */
   boolean hasName(Namespace namespace) {
     return open.containsKey(namespace)
@@ -167,9 +167,10 @@ public final class CrateCatalog {
   }
 
   /**
-   * Checks that the collection's existing table has the configured name.
+   * Checks that a change of {@code sink.table} does not abandon the collection's existing table.
    *
-   * @throws MillraceException if it has another name
+   * @throws MillraceException if the setting has no {@code {collection}} and names another table,
+   *     whose name is not taken
    */
   public void requireConfiguredName(Namespace namespace) {
     if (entries.of(namespace).isPresent()) {
@@ -285,8 +286,8 @@ public final class CrateCatalog {
   }
 
   /**
-   * Lists the schema's tables. Throws if Millrace's own is missing, because a starting node lists
-   * none.
+   * Lists the schema's tables. Throws if {@code millrace_collections} is not among them: the node
+   * is then probably still starting, and its list cannot be trusted.
    */
   private Set<String> existingTables() {
     Reply tables =
@@ -312,7 +313,8 @@ public final class CrateCatalog {
   /**
    * The pipeline's collections whose tables another program has dropped.
    *
-   * @param followed the collections in its checkpoint, which count whichever pipeline owns them
+   * @param followed the collections in the pipeline's checkpoint; these are checked even if the
+   *     catalog names another pipeline as their owner
    */
   public Set<Namespace> withMissingTables(Set<Namespace> followed) {
     Set<String> existing = existingTables();
@@ -372,7 +374,10 @@ public final class CrateCatalog {
     }
   }
 
-  /** Leaves tables without a recorded owner to the drop events of their collections. */
+  /**
+   * Applies {@code drop} to each collection of the database that this pipeline owns. A collection
+   * without a recorded owner is skipped: its own drop event handles it.
+   */
   void dropDatabase(String database, String version) {
     for (Namespace namespace : List.copyOf(entries.all().keySet())) {
       if (namespace.database().equals(database) && entries.isOwn(namespace)) {
@@ -386,7 +391,8 @@ public final class CrateCatalog {
    * kept, that table gets another name.
    *
    * <p>After a restart, a rename and the changes before it can arrive again. These changes recreate
-   * the old table, which is dropped because the renamed one has them already.
+   * the old table, which is then dropped (except with {@code on_drop: keep}), because the renamed
+   * table has them already.
    */
   void rename(Namespace from, Namespace to, String version) {
     finishInheritedSteps(from);
@@ -428,8 +434,8 @@ public final class CrateCatalog {
   }
 
   /**
-   * Whether a user has created or customized the collection's table, or an empty table with the
-   * name that it would get.
+   * Whether a user has created or customized the collection's table. If the catalog has no table
+   * for the collection, tests the table with the name that it would get, which must also be empty.
    */
   private boolean hasUserTable(Namespace namespace) {
     entries.reloadNames();
@@ -468,7 +474,7 @@ public final class CrateCatalog {
     remove(from);
   }
 
-  /** Whether the rename with this version was applied before a restart. */
+  /** Whether this rename, or a later one to the same name, was already applied. */
   boolean isRenamedAlready(Namespace to, String version) {
     return entries.of(to).filter(it -> it.renameVersion().compareTo(version) >= 0).isPresent();
   }

@@ -15,7 +15,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Handles tables that have the name that a collection needs, but lack the required primary key or
- * the column {@code data}. The Python relay created such tables.
+ * the column {@code data}. The older Python relay, which {@code millrace cdc-relay} replaces,
+ * created such tables.
  */
 public final class ForeignTables {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignTables.class);

@@ -57,7 +57,8 @@ public final class RejectedDocuments {
   }
 
   /**
-   * Handles a rejected document.
+   * Applies {@code on_misfit}: returns the document for {@code text}, stores a dead letter for
+   * {@code dead_letter}, and throws for {@code stop}.
    *
    * @param fitting the document, with the part that the table accepts
    * @return the row to write; empty if the row must be deleted

@@ -93,7 +93,11 @@ final class RowRemover {
     } while (after.isPresent());
   }
 
-  /** Deletes the rows, and returns those that have changed since they were read. */
+  /**
+   * Tries once to delete each row whose version in {@code stored} is not newer than that in {@code
+   * deletes}. Returns the deletes that failed, usually because the row has changed since it was
+   * read.
+   */
   private Map<String, String> removeOnce(
       Map<String, String> deletes, Map<String, StoredRow> stored) {
     List<@Nullable Object[]> rows = new ArrayList<>();

@@ -52,7 +52,7 @@ public final class RowWriter {
   private final BulkWriter bulk;
   private final RowRemover remover;
 
-  /** Whether there is room for more columns. */
+  /** False once a document was rejected that would exceed the table's limit of columns. */
   private boolean hasRoom = true;
 
   public RowWriter(
@@ -190,7 +190,8 @@ public final class RowWriter {
   }
 
   /**
-   * Applies {@code on_misfit}. A dead letter's row is removed, so that it shows no outdated state.
+   * Applies {@code on_misfit}, and returns the document to write. If it becomes a dead letter,
+   * returns empty and queues the delete of its row, which would otherwise stay outdated.
    */
   private Optional<Document> applyPolicy(Document document, String reason, Work work) {
     Optional<Document> kept = rejections.handle(namespace, table.name(), document, reason);
@@ -236,7 +237,11 @@ public final class RowWriter {
     }
   }
 
-  /** Handles documents that the server has rejected although they seemed to fit. */
+  /**
+   * Handles documents that the server has rejected although they seemed to fit. With {@code
+   * on_misfit: text}, writes each again with the part that fits the current columns, and as a last
+   * resort with null in {@code data}.
+   */
   private void handleRejected(List<Rejection> rejected, Work work) {
     if (rejected.isEmpty()) {
       return;

@@ -39,7 +39,7 @@ public final class SingleRowWriter {
   /**
    * Writes the document, unless the stored version is newer.
    *
-   * @return the reason if the table rejects it
+   * @return the reason if the table rejects the document, or has stored it with an altered value
    */
   public Optional<String> write(Document document) {
     return client.retryingConflicts(table.name(), () -> attempt(document)).rejection();
@@ -83,7 +83,10 @@ public final class SingleRowWriter {
     return Optional.of(new Result(Optional.of(reason)));
   }
 
-  /** Like {@link #write}, for a document that needs no new columns. */
+  /**
+   * Writes a document that needs no new columns with one upsert, and does not read it back. Returns
+   * the reason if the table rejects it.
+   */
   Optional<String> upsert(Document document) {
     CrateClient.Pending sent = client.begin(Request.of(table.upsert(), document.row(table)));
     Reply reply = client.finish(sent, "writing to", table.name(), CrateDiagnoses::namesValue);

@@ -89,9 +89,9 @@ public final class Clients {
   }
 
   /**
-   * Creates an admin client, after probing the address. For a wrong address, the client would
-   * report only a timeout after a minute, or misread another protocol's reply as the size of a huge
-   * message.
+   * Creates an admin client. Probes the brokers first, and throws if all of them fail for a reason
+   * other than a timeout. For a wrong address, the client itself would report only a timeout after
+   * a minute, or misread another protocol's reply as the size of a huge message.
    */
   public Admin admin() {
     Optional<ConnectionProblem> problem =
@@ -116,7 +116,12 @@ public final class Clients {
     return producer(Map.of(ProducerConfig.TRANSACTIONAL_ID_CONFIG, transactionalId));
   }
 
-  /** As {@link #producer(String)}, with other time limits. */
+  /**
+   * As {@link #producer(String)}, with time limits that apply unless the user has set them.
+   *
+   * @param call the producer's {@code max.block.ms}
+   * @param transaction its {@code transaction.timeout.ms}
+   */
   Producer<byte[], byte[]> producer(String transactionalId, Duration call, Duration transaction) {
     return producer(
         Map.of(

@@ -58,7 +58,7 @@ public final class KafkaErrors {
 
   /**
    * Whether another producer has taken the transactional id, or the transaction timed out. Some
-   * Kafka 4 brokers report a later commit as an invalid state (KAFKA-20785).
+   * Kafka 4 brokers then reject the commit with {@code InvalidTxnStateException} (KAFKA-20785).
    */
   public static boolean isFenced(Throwable e) {
     return cause(e, ProducerFencedException.class).isPresent()
@@ -92,7 +92,8 @@ public final class KafkaErrors {
   }
 
   /**
-   * The producer reports a rejected transaction timeout only in the text of a general exception.
+   * Whether the broker has rejected the value of {@code transaction.timeout.ms}. Compares the
+   * message, because the producer throws only a general exception for this.
    */
   static boolean isTransactionTimeoutRejected(Throwable e) {
     return String.valueOf(e.getMessage()).contains(Errors.INVALID_TRANSACTION_TIMEOUT.message())

@@ -13,7 +13,7 @@ public record OffsetRange(TopicPartition partition, long from, long end) {
     return from >= end;
   }
 
-  /** Returns the end of this range, with at most this many offsets. */
+  /** Returns the tail of this range: its last {@code offsets} offsets, or all if it has fewer. */
   OffsetRange last(long offsets) {
     return new OffsetRange(partition, Math.max(from, end - offsets), end);
   }

@@ -56,9 +56,9 @@ public final class TopicReader implements AutoCloseable {
   }
 
   /**
-   * Returns the offset range of each partition up to the first open transaction. A crashed
-   * instance's transaction can stay open for a minute, and a committed one still looks open for a
-   * moment.
+   * Returns the offset range of each partition up to the first open transaction. Reading it needs
+   * no wait, but can miss committed records: a crashed instance's transaction can stay open for a
+   * minute, and a committed one still looks open for a moment.
    */
   public List<OffsetRange> visible(String topic) throws ExecutionException, InterruptedException {
     return ranges(topic, IsolationLevel.READ_COMMITTED);
@@ -80,7 +80,10 @@ public final class TopicReader implements AutoCloseable {
     return ranges;
   }
 
-  /** Lists the partitions. The first request waits until the broker has learned of a new topic. */
+  /**
+   * Lists the partitions. Calls {@code beginningOffsets} only to wait until the broker has learned
+   * of a new topic.
+   */
   private List<TopicPartition> partitions(String topic) {
     consumer.beginningOffsets(Set.of(new TopicPartition(topic, 0)));
     return consumer.partitionsFor(topic).stream()
@@ -99,7 +102,8 @@ public final class TopicReader implements AutoCloseable {
   /**
    * Reads the records in these ranges, in order within each partition.
    *
-   * @throws TimeoutException if a transaction stays open unusually long
+   * @throws TimeoutException if no record arrives for {@code IDLE_TIMEOUT}, for example because a
+   *     transaction stays open
    */
   public void read(
       List<OffsetRange> ranges, java.util.function.Consumer<ConsumerRecord<byte[], byte[]>> each) {

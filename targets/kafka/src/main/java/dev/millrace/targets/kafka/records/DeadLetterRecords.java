@@ -32,7 +32,10 @@ public final class DeadLetterRecords {
 
   private DeadLetterRecords() {}
 
-  /** Returns the {@code _id} with this canonical key, unless it is too large for a dead letter. */
+  /**
+   * Parses an {@code _id} from its text as a {@code CanonicalKey}. Empty if the text is too long
+   * for a dead letter, or the {@code _id} cannot be recovered from it.
+   */
   static Optional<BsonValue> key(String canonical) {
     return canonical.length() > MAX_KEY_LENGTH ? Optional.empty() : DocumentKey.of(canonical, null);
   }
@@ -61,7 +64,11 @@ public final class DeadLetterRecords {
     return RecordMaker.utf8(LoggedDeadLetters.toDocument(letter).toJson());
   }
 
-  /** Returns a page of dead letters that are sorted by {@link #ORDER}. */
+  /**
+   * Returns up to {@code limit} dead letters that match the filter and follow {@code after}.
+   *
+   * @param all must already be sorted by {@link #ORDER}
+   */
   public static List<DeadLetter> page(
       Collection<DeadLetter> all,
       DeadLetterFilter filter,

@@ -48,8 +48,8 @@ public sealed interface Outgoing {
   }
 
   /**
-   * A record about a whole collection. It goes to every partition of its topics, so that it follows
-   * all earlier records of the documents.
+   * A record about a whole collection, a database drop or a commit point. It goes to every
+   * partition of its topics, so that it follows all earlier records of the documents.
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   record OfCollection(

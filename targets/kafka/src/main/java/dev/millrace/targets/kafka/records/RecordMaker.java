@@ -132,7 +132,10 @@ public abstract class RecordMaker {
     return TopicNames.legal(namespace.toString()) + "/";
   }
 
-  /** Creates a record about a whole collection. Its value must already be in {@link #json}. */
+  /**
+   * Creates a record about a whole collection, a database drop or a commit point. Its value must
+   * already be in {@link #json}.
+   */
   final Outgoing.OfCollection collection(
       String operation, Namespace namespace, long time, CollectionChange change) {
     List<String> topicNames =
@@ -148,9 +151,9 @@ public abstract class RecordMaker {
   }
 
   /**
-   * Returns the key of a record about a whole collection, such as <code>{"$drop": "shop.users"}
-   * </code>. It cannot collide with a document's key, in which such a field can only be an Extended
-   * JSON type like {@code $date}.
+   * Returns the key of a record about a whole collection, such as {@code {"$drop": "shop.users"}}.
+   * It cannot equal a document's key: there, a field name that begins with a dollar sign is always
+   * an Extended JSON type, such as {@code $date}.
    */
   private static byte[] key(String operation, Namespace namespace) {
     JsonBuffer key = new JsonBuffer(64);

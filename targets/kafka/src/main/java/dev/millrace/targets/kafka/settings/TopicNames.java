@@ -56,15 +56,17 @@ public record TopicNames(String template, boolean severalDatabases) {
   }
 
   /**
-   * Derives the possible collections from topic names. Returns none unless the template contains
-   * both the database and the collection.
+   * Returns each collection whose name, put into the template, gives one of these topics. A topic
+   * can match several, and the original of a hashed name is not found. Returns none unless the
+   * template contains both the database and the collection.
    */
   public Set<Namespace> collectionsOf(Collection<String> topics) {
     Set<Namespace> found = new HashSet<>();
     if (!template.contains(DATABASE) || !template.contains(COLLECTION)) {
       return found;
     }
-    // Names may contain the separator, so try each length of the database's name.
+    // With a template such as {database}_{collection}, topic a_b_c can be split in two ways. So try
+    // each length of the database's name.
     for (int length = 1; length < MAX_DATABASE_LENGTH; length++) {
       String pattern =
           template
@@ -83,8 +85,8 @@ public record TopicNames(String template, boolean severalDatabases) {
   }
 
   /**
-   * Returns the name if Kafka allows it. Otherwise replaces illegal characters with {@code _}, and
-   * appends a hash that keeps the name unique.
+   * Returns the name if Kafka allows it. Otherwise replaces illegal characters with {@code _}, cuts
+   * a name that is too long, and appends a hash that keeps the name unique.
    */
   public static String legal(String name) {
     return LEGAL.matcher(name).matches() && name.length() <= MAX_LENGTH ? name : hashed(name);

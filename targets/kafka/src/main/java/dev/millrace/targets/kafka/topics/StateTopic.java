@@ -55,7 +55,7 @@ public final class StateTopic {
   private static final String IDLE = "idle";
   private static final String RELEASED = "released";
 
-  /** A state up to this size is always written in full. */
+  /** If the last complete state had at most this size, the next one is written in full too. */
   private static final int SMALL_BYTES = 2_048;
 
   /** How long to wait for a transaction that was just committed to become visible. */
@@ -321,7 +321,9 @@ public final class StateTopic {
   }
 
   /**
-   * Remembers that a complete state was committed at this offset, so that deltas can refer to it.
+   * Remembers that a complete state was committed at this offset, so that later {@code position}
+   * records can refer to it. If it is small or has no checkpoint, the next record is complete
+   * again.
    */
   public void fullStateCommitted(PendingRecord next, long offset) {
     int bytes = next.record().value().length;

@@ -74,13 +74,20 @@ public final class TopicAdmin {
     return escalation.attempts();
   }
 
-  /** Returns the topic with this configured name, and creates it if it is missing. */
+  /**
+   * Returns the topic with this configured name, and creates it if it is missing. A collection's
+   * topic gets a hash appended to its name if another topic differs from it only in dots and
+   * underscores.
+   */
   public TopicFacts ensure(String configuredName) throws ExecutionException, InterruptedException {
     Optional<TopicFacts> found = find(configuredName);
     return found.isPresent() ? found.get() : awaitTopic(create(configuredName, false));
   }
 
-  /** Creates Millrace's own topic if it is missing, and keeps its records from expiring. */
+  /**
+   * Returns one of Millrace's own topics, and creates it if it is missing. If its records would
+   * expire, tries {@code compactUnlessChosen}, except if {@code sink.topic} names the same topic.
+   */
   public TopicFacts ensureInternal(String topic) throws ExecutionException, InterruptedException {
     TopicFacts found = ensure(topic);
     boolean hasOtherRecords = topic.equals(config.topics().template());
@@ -91,7 +98,8 @@ public final class TopicAdmin {
 
   /**
    * Enables compaction for a topic that needs it, unless the user has set its {@code
-   * cleanup.policy}. A topic that the broker created automatically has only the default policy.
+   * cleanup.policy} or Millrace may not change it. A topic that the broker created automatically
+   * has only the default policy.
    *
    * @return whether the topic was changed
    */
@@ -161,8 +169,8 @@ public final class TopicAdmin {
 
   /**
    * Describes topics that existed earlier. A lagging broker may not know a topic. So a topic counts
-   * as missing only if the controller confirms it, or if the controller's answer is inconclusive
-   * and the brokers keep reporting it as missing.
+   * as missing only if the controller accepts a dry run of its creation, or if the dry run is
+   * inconclusive and the brokers keep reporting it as missing.
    */
   public TopicSurvey survey(Collection<TopicCatalog.Topic> topics)
       throws ExecutionException, InterruptedException {
@@ -241,7 +249,10 @@ public final class TopicAdmin {
         || names().stream().anyMatch(it -> TopicNames.collide(it, name));
   }
 
-  /** Creates the topic, or returns the error with which the controller rejects it. */
+  /**
+   * Asks the controller to create the topic, or with {@code validateOnly} just to check the
+   * request. Returns the controller's rejection; empty on success.
+   */
   private Optional<Throwable> requestCreation(NewTopic topic, boolean validateOnly)
       throws ExecutionException, InterruptedException {
     try {

@@ -84,12 +84,15 @@ public final class KafkaSink implements DeadLetterSink, SuspendingSink, Recoveri
   private @Nullable TopicWatch watch;
   private Map<String, Long> sizeLimitsAtLastRetry = Map.of();
 
-  /** The change of a topic that requires a restart of the pipeline; null if there is none. */
+  /**
+   * The error with which the topic watch has requested a restart, for example because a topic was
+   * deleted; null if there is none.
+   */
   private volatile @Nullable MillraceException restartReason;
 
   /**
-   * Whether {@link #fence} has thrown because the resume position is lost. If it is called again,
-   * it starts without a position.
+   * Whether the last call of {@link #fence} found that the state topic has lost the resume
+   * position. The next call then does not throw for this loss, and may start without a position.
    */
   private boolean isLossReported;
 

@@ -60,12 +60,14 @@ final class TransactionWriter {
   private volatile long stateOffset;
 
   /**
-   * The first record of the transaction that failed as too large. Later ones may fit: the producer
-   * reports the same exception for all records that it has not sent.
+   * The first record in the current transaction to fail as too large. Later failures are ignored,
+   * because the producer reports the same exception for all unsent records, even those that fit.
    */
   private final AtomicReference<@Nullable TooLarge> tooLarge = new AtomicReference<>();
 
   /**
+   * A record that Kafka rejected as too large.
+   *
    * @param document null if the record does not belong to a document
    */
   private record TooLarge(String topic, Outgoing.@Nullable OfDocument document) {}

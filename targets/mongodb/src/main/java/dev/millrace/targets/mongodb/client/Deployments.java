@@ -21,11 +21,12 @@ public final class Deployments {
 
   /**
    * Compares the deployment ids. If one is unknown, compares the names and members of the replica
-   * sets, which every user may read.
+   * sets, which every user may read; for two sharded clusters, the ids in {@code config.version}.
    *
    * @param id the target's deployment id, from {@code ServerFacts}
    * @param sourceId the source's deployment id; empty if unknown
-   * @return also true for two sharded clusters if the target's user may not read {@code config}
+   * @return whether they are the same; assumed to be true for two sharded clusters if the target's
+   *     user may not read {@code config}
    */
   public static boolean isSame(MongoClient target, String id, Secret source, String sourceId) {
     if (ObjectId.isValid(id) && ObjectId.isValid(sourceId)) {

@@ -71,13 +71,19 @@ public record DocumentEdit(
     return new DocumentEdit(id, base, document, updates, version, true);
   }
 
-  /** Appends partial updates. The result shares its list of updates with this edit. */
+  /**
+   * Returns an edit with these updates appended, and the version {@code next}. This edit gets the
+   * updates too, because both share one list.
+   */
   public DocumentEdit then(List<RawBsonDocument> more, String next) {
     updates.addAll(more);
     return new DocumentEdit(id, base, document, updates, next, false);
   }
 
-  /** Whether an insert stores the document unchanged. */
+  /**
+   * Whether an insert stores the document unchanged: no top-level field has a name that begins with
+   * a dollar sign, or an empty timestamp as its value.
+   */
   public static boolean isPlain(RawValue document) {
     byte[] bytes = document.bytes();
     int from = document.offset();
