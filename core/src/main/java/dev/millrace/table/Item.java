@@ -3,7 +3,7 @@ package dev.millrace.table;
 import java.util.List;
 
 /**
- * An element of an array that has a child table.
+ * One element of a document's array, which becomes a row in the array's child table.
  *
  * @param array the path of the array, as in {@link FieldRules}
  * @param position the element's index, from 0

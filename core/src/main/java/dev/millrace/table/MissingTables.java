@@ -29,7 +29,8 @@ public final class MissingTables {
    *
    * @param vanished the collections whose tables are missing; may be empty
    * @param orElse further advice, appended to the error message
-   * @throws MillraceException {@code Fatal} with {@code snapshot: never}
+   * @throws MillraceException {@code Fatal} if tables are missing and the pipeline takes no
+   *     snapshots ({@code snapshot: never})
    */
   public Checkpoint leftOut(Set<Namespace> vanished, Checkpoint checkpoint, String orElse) {
     if (vanished.isEmpty()) {

@@ -10,7 +10,7 @@ public sealed interface Row {
   /**
    * Inserts or replaces the row.
    *
-   * @param json the document in UTF-8
+   * @param json the document as JSON in UTF-8
    * @param fields the values for typed columns and child tables, if the table has any
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -20,7 +20,7 @@ public sealed interface Row {
     }
   }
 
-  /** The document was deleted. */
+  /** The document was deleted. Its row is removed or, with soft deletes, marked as deleted. */
   record Gone(String version) implements Row {}
 
   /**
@@ -35,7 +35,8 @@ public sealed interface Row {
       implements Row {}
 
   /**
-   * A soft delete: the row keeps the document's last state, and is marked as deleted.
+   * A soft delete that carries the document's last state. The target stores that state, and marks
+   * the row as deleted.
    *
    * @param fields as in {@link Put}
    */

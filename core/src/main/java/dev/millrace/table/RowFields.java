@@ -5,7 +5,8 @@ import java.util.List;
 /**
  * A document's values for its typed columns and child tables.
  *
- * @param cells in the order of the document's fields
+ * @param cells the values for typed columns, in the order of the document's fields
+ * @param items the array elements, which become rows of child tables
  */
 public record RowFields(List<Cell> cells, List<Item> items) {
   public static final RowFields NONE = new RowFields(List.of(), List.of());

@@ -38,7 +38,12 @@ public final class RowKey {
     };
   }
 
-  /** Whether this row key, plain or hashed, belongs to this {@code _id}. */
+  /**
+   * Whether a row belongs to a document.
+   *
+   * @param key the document's {@code _id}
+   * @param id the row's key, plain or hashed
+   */
   public static boolean isOf(BsonValue key, String id) {
     String canonical = CanonicalKey.of(key);
     return canonical.equals(id) || hashed(canonical).equals(id);

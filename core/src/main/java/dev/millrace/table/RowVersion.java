@@ -43,7 +43,10 @@ public final class RowVersion {
     return digits(time) + LAST;
   }
 
-  /** Whether this version comes from a snapshot, rather than from an event. */
+  /**
+   * Whether {@code afterAll} made this version. For a row, this means that a snapshot or a refresh
+   * read its document.
+   */
   public static boolean isOfSnapshot(String version) {
     return version.endsWith(LAST);
   }

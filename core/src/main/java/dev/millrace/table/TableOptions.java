@@ -111,7 +111,10 @@ public record TableOptions(
   }
 
   /**
-   * Returns the settings whose change does not affect existing rows, followed by the target's own.
+   * Returns the settings that Millrace stores with the checkpoint, to warn if existing rows were
+   * written with other values.
+   *
+   * @param own further such settings of the target, which are appended
    */
   public List<LastingSetting> lastingSettings(LastingSetting... own) {
     // If sink.json is not set, record "default" instead of a format, because the actual format
@@ -141,8 +144,8 @@ public record TableOptions(
   }
 
   /**
-   * Returns a copy with these types added to the setting {@code types}, by collection and field
-   * path.
+   * Returns a copy with these column types from the command line, by collection and field path.
+   * They apply in addition to the setting {@code types}.
    */
   public TableOptions withTypes(Map<Namespace, Map<String, ColumnType>> types) {
     return with(

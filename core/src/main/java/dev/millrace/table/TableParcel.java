@@ -20,8 +20,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A batch for a target with tables. It converts changes to {@code TableStep}s, and keeps the last
- * state of each document.
+ * A batch for a target with tables. It converts changes to {@code TableStep}s, and keeps only the
+ * last state of each document in a step. If a collection has a history table, a document's second
+ * change begins a new step, so that each state is written.
  */
 public final class TableParcel extends CountingParcel {
   /**
@@ -47,7 +48,8 @@ public final class TableParcel extends CountingParcel {
    * How documents become rows.
    *
    * @param softDeletes whether a deleted document's row stays
-   * @param keepsMisfits whether a document that is not valid BSON becomes a {@link Row.Misfit}
+   * @param keepsMisfits whether a document that is not valid BSON becomes a dead letter ({@link
+   *     Row.Misfit}), instead of stopping the pipeline
    * @param key returns the row key of an {@code _id}; different {@code _id}s must get different
    *     keys
    * @param cells reads the values for typed columns; null if the tables have none

@@ -15,8 +15,8 @@ import java.util.Set;
  */
 public sealed interface TableStep {
   /**
-   * The row changes up to the next step about a whole table. Only the last state of each document
-   * is kept, because readers cannot see the middle of a transaction.
+   * Consecutive changes of documents, by collection and row key. Only the last state of each
+   * document is kept, because readers cannot see the middle of a transaction.
    *
    * @param renewed the keys of documents that were read again from the source (refreshed), whose
    *     existing rows are removed before the write
@@ -131,7 +131,8 @@ public sealed interface TableStep {
   record DropDatabase(String database, String version) implements TableStep {}
 
   /**
-   * A new snapshot of a collection begins.
+   * A new snapshot of a collection begins. Existing rows stay until the {@code Sweep}; only a table
+   * without row versions is emptied now.
    *
    * @param keepsRows whether all rows and dead letters must stay, because the settings keep some
    *     rows whose documents no longer exist

@@ -33,7 +33,7 @@ public interface TableUpgrade extends AutoCloseable {
   /** Returns the tables that still differ from the configuration. */
   List<Part> left();
 
-  /** Whether the upgrade can empty columns, which only a new snapshot fills again. */
+  /** Whether the upgrade may clear values in columns, which only a new snapshot restores. */
   default boolean needsSnapshot() {
     return false;
   }

@@ -28,7 +28,8 @@ public interface TableView extends AutoCloseable {
   JsonMode json();
 
   /**
-   * Appends the JSON value that {@link #rows} should report for this document, with its columns.
+   * Appends to {@code out} the JSON that {@link #rows} reports if this source document is stored
+   * correctly. That includes the values of its typed columns, if it has any.
    *
    * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
    */
@@ -136,7 +137,8 @@ public interface TableView extends AutoCloseable {
   @FunctionalInterface
   interface Shown {
     /**
-     * @param document the JSON in UTF-8; null if a user's own table does not have it
+     * @param document the JSON in UTF-8; null if the row stores no document, which is possible in a
+     *     table that the user created
      * @param version in the format of {@link RowVersion}; null if the row has none
      */
     void row(String key, byte @Nullable [] document, @Nullable String version);

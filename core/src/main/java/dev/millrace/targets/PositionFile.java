@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.util.List;
 
 /**
- * Stores resume positions in a local file, for {@code checkpoint: file:…}. Found as a service, like
- * {@link TargetType}.
+ * Stores resume positions in a local file, for {@code checkpoint: file:…}. The implementation
+ * registers itself in {@code META-INF/services}, like a {@link TargetType}.
  */
 public interface PositionFile {
   /** Opens the store; the file is created when the first position is saved. */

@@ -33,7 +33,7 @@ public interface Target extends TargetDefaults {
   /**
    * As {@link #open(String)}, with the types of fields that the source knows.
    *
-   * @param types closed with the sink
+   * @param types an override that uses them must close them when its sink is closed
    */
   default Sink open(String pipeline, DeclaredTypes types) {
     return open(pipeline);

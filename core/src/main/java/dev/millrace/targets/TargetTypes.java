@@ -22,7 +22,8 @@ public final class TargetTypes {
   }
 
   /**
-   * Returns the normalized names. Fails for a plugin that was built for an incompatible version.
+   * Returns the type's name and aliases, normalized. It also calls {@code title} and {@code
+   * settings}, so that a plugin for an incompatible version fails while it is loaded.
    */
   private static List<String> names(TargetType type) {
     Objects.requireNonNull(type.title());

@@ -36,7 +36,8 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
   /**
    * Fences the target and writes each document in a batch of its own.
    *
-   * @param within opens a sink, passes it to its argument, and rolls back all writes
+   * @param within opens a sink, passes it to the callback that it receives, and rolls back all
+   *     writes; called again after an error, for the remaining documents
    * @return the problems; empty if all documents were written
    */
   public List<Finding> run(Consumer<Consumer<Sink>> within) {

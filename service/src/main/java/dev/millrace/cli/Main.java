@@ -62,7 +62,10 @@ public final class Main implements Runnable {
     return commandLine(console, args).execute(args);
   }
 
-  /** Builds the parser for these arguments; without arguments, for all commands. */
+  /**
+   * Builds the parser with only the subcommand that the first argument names, or with all
+   * subcommands if it names none.
+   */
   static CommandLine commandLine(Console console, String... args) {
     CommandLine line = new CommandLine(new Main());
     line.getCommandSpec()

@@ -239,7 +239,7 @@ final class TapCommand implements Callable<Integer> {
     } catch (IOException e) {
       errors.add(file + ": cannot be read: " + e.getMessage());
     } catch (JacksonException e) {
-      // The parser's message may quote a password.
+      // Report only the line number, because the parser's message may quote a password.
       errors.add("%s: invalid JSON at line %d".formatted(file, e.getLocation().getLineNr()));
     }
     return JsonMapper.shared().createObjectNode();

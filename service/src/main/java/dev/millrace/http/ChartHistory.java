@@ -62,6 +62,8 @@ final class ChartHistory implements AutoCloseable {
 
     /**
      * Records a sample. If it is late, spreads its changes over the seconds since the last one.
+     * After more than {@code LONGEST_DELAY_SECONDS}, records only this second, with the average
+     * rate.
      *
      * @param now the sample, with the total number of changes since the pipeline's start
      */
@@ -144,7 +146,10 @@ final class ChartHistory implements AutoCloseable {
     return pipeline;
   }
 
-  /** The file name has a hash of source and target type, to separate pipelines of the same name. */
+  /**
+   * Returns the file for a pipeline's history. Its name has a hash of the source and of the
+   * target's type, to separate pipelines of the same name.
+   */
   static Path file(Path folder, PipelineHandle one) {
     CRC32 sum = new CRC32();
     String what = one.config().source().summary() + " " + one.config().target().type();

@@ -71,7 +71,8 @@ public final class ControlServer implements AutoCloseable {
   /**
    * Starts serving on the listener. Most of the time for this goes into loading classes.
    *
-   * @param pipelines read for every request; it may change if the list is thread-safe
+   * @param pipelines not copied, but read for every request; the caller may change the list if it
+   *     is thread-safe
    */
   public static ControlServer start(
       Listener listener,
@@ -139,7 +140,10 @@ public final class ControlServer implements AutoCloseable {
     return connector;
   }
 
-  /** Lists the pipelines. Clients that poll can omit the collections, which may be thousands. */
+  /**
+   * Lists the pipelines. The query {@code collections=none} omits their collections, of which there
+   * may be thousands.
+   */
   private void pipelines(Context context) {
     boolean all = !"none".equals(context.queryParam("collections"));
     Json.answer(context, Views.pipelines(pipelines, all));

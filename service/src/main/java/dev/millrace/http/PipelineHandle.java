@@ -65,14 +65,16 @@ public interface PipelineHandle {
   }
 
   /**
-   * The schema changes, such as new columns, that the target completes after their batch and has
-   * not finished yet.
+   * The schema changes, such as new columns, that the target has postponed and not finished yet.
    */
   default List<Finding> postponedChanges() {
     return List.of();
   }
 
-  /** Returns a value that requires an open target, or -1 if the pipeline is not running. */
+  /**
+   * Returns the supplied value if the pipeline is running, otherwise -1. For values that are known
+   * only while the target is open.
+   */
   default long ifRunning(LongSupplier value) {
     return state() instanceof PipelineState.Running ? value.getAsLong() : -1;
   }

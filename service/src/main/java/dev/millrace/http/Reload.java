@@ -12,15 +12,18 @@ public interface Reload {
    * @param pipeline the pipeline to reload; empty for all
    * @return completes with a message about what has changed
    * @throws MillraceException {@code MR-CONFIG} with all configuration errors, or {@code
-   *     MR-RELOAD-RESTART} if the process must be restarted; nothing is changed then
+   *     MR-RELOAD-RESTART} if all pipelines are reloaded and a change requires a restart of the
+   *     process; nothing is changed then
    */
   CompletableFuture<String> reload(Optional<String> pipeline);
 
   /**
    * Re-reads the configuration, and restarts only this pipeline, whatever its state is.
    *
-   * @return completes with a message once it runs or retries, or exceptionally if it stops again
-   * @throws MillraceException as {@link #reload}
+   * @return completes with a message once it runs or retries, or exceptionally if it does not stop
+   *     in time, stops again, or a server refuses credentials that come from a file
+   * @throws MillraceException {@code MR-CONFIG} with all configuration errors, or {@code
+   *     MR-PIPELINE} if the configuration no longer has this pipeline
    */
   CompletableFuture<String> restart(String pipeline);
 }

@@ -137,7 +137,10 @@ final class RequestBody {
     return Namespace.parse(name.asString());
   }
 
-  /** Parses a non-empty list of {@code _id}s, each given as a string of canonical Extended JSON. */
+  /**
+   * Parses a non-empty list of {@code _id}s, each given as a string of Extended JSON that holds a
+   * document with only the field {@code _id}.
+   */
   List<BsonValue> ids(String key) {
     JsonNode list = body.path(key);
     if (!list.isArray() || list.isEmpty()) {

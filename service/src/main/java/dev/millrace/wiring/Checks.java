@@ -101,7 +101,11 @@ public final class Checks {
     }
   }
 
-  /** Empty if the running instance has none of the configured pipelines, and so is unrelated. */
+  /**
+   * Compares the names and sources of a running instance's pipelines with the configuration, and
+   * returns a warning if they differ. Empty if no name matches, because the instance is then
+   * unrelated.
+   */
   private Optional<Finding> compareWith(JsonNode running, int port) {
     Map<String, String> reported = new HashMap<>();
     running.forEach(
@@ -169,7 +173,10 @@ public final class Checks {
             () -> Finding.ok("no resume position is stored: the first start begins as configured"));
   }
 
-  /** Reads a sample document from each collection, in the same way as a snapshot. */
+  /**
+   * Adds one document of each collection to {@code documents}, up to {@code MAX_DOCUMENTS} and
+   * {@code MAX_BYTES}. Reads as a snapshot does, and adds refused reads to {@code findings}.
+   */
   private void read(
       PipelineConfig pipeline,
       Optional<Stored> stored,

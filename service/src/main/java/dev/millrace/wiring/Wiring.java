@@ -125,9 +125,9 @@ public final class Wiring {
   }
 
   /**
-   * Like {@link #sourceOptions(PipelineConfig)}, but prefers post-images if the target keeps a
-   * history. Millrace then looks up the documents that have no post-image, which requires the same
-   * privilege as a snapshot.
+   * Like {@link #sourceOptions(PipelineConfig)}, but prefers post-images to lookups if the target
+   * keeps a history and snapshots are on. Snapshots must be on because Millrace then reads the
+   * documents without a post-image itself, which requires the same privilege.
    */
   MongoSourceOptions deliveryOptions(PipelineConfig pipeline) {
     boolean prefersImages =

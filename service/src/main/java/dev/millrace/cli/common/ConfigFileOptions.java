@@ -29,14 +29,17 @@ public class ConfigFileOptions extends LogOptions {
       })
   @Nullable Path file;
 
-  /** Returns null if no file was named, and {@link #load} has found none. */
+  /**
+   * The configuration file that the user named, or the default file that {@link #load} found; null
+   * if there is neither.
+   */
   @Nullable Path file() {
     return file;
   }
 
   /**
-   * Finds the configuration file among arguments that otherwise name pipelines. Without {@code
-   * --file}, the first name of a YAML file is the configuration, as for {@code run}.
+   * Uses the first argument that ends in {@code .yaml} or {@code .yml} as the configuration file,
+   * unless {@code --file} is given. For commands whose arguments otherwise name pipelines.
    *
    * @return the other arguments
    */

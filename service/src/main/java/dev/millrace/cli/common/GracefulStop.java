@@ -6,7 +6,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * While this is open, SIGINT and SIGTERM end a command normally: it stops, writes its final output,
- * and exits with code 0.
+ * and exits with code 0. The code is 1 if the command does not close this within ten seconds of
+ * being stopped.
  */
 public final class GracefulStop implements AutoCloseable {
   private static final long TIMEOUT_SECONDS = 10;

@@ -49,7 +49,7 @@ public final class PipelineOwners {
     return answersAndIsNotIn(stored, pipeline, FINAL_STATES::contains);
   }
 
-  /** Whether the owner answers, and its pipeline is not starting, retrying, waiting or stopped. */
+  /** Whether the owner answers, and either reports the pipeline as running or does not list it. */
   public boolean isDelivering(Stored stored, String pipeline) {
     return answersAndIsNotIn(stored, pipeline, state -> !state.equals("running"));
   }

@@ -46,7 +46,10 @@ final class CopyWatch implements AutoCloseable {
   private long drawnAt = System.nanoTime();
   private long silentSince = System.nanoTime();
 
-  /** A count that changes whenever the copy comes closer to its end. */
+  /**
+   * The last seen number of snapshot rows or, if no snapshot remains, of all delivered events. Any
+   * change counts as progress, and resets {@code failingSince}.
+   */
   private long progress;
 
   /**
@@ -59,7 +62,7 @@ final class CopyWatch implements AutoCloseable {
   private @Nullable Long failingSince;
 
   /**
-   * @param retryFor empty to retry for ever
+   * @param retryFor how long errors may last without progress; empty to retry for ever
    */
   CopyWatch(Supervisor pipeline, Optional<Duration> retryFor, PrintStream err) {
     this.pipeline = pipeline;

@@ -57,8 +57,8 @@ final class DeadLetterSelection {
   }
 
   /**
-   * Requires either a selection or {@code --all}, so that no command changes all dead letters by
-   * accident.
+   * Requires either a selection or {@code --all}, but not both, so that no command changes all dead
+   * letters by accident.
    */
   void requireSelectionOrAll(boolean all) {
     if (all == hasCollectionOrId()) {

@@ -53,7 +53,8 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     Logger root = context.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME);
     root.detachAndStopAllAppenders();
     root.addAppender(stderr);
-    // Libraries log every connection. Millrace logs the relevant events itself.
+    // Hide the INFO lines of libraries, which log every connection. Millrace logs the relevant
+    // events itself.
     root.setLevel(log.level() == LogConfig.Level.ERROR ? Level.ERROR : Level.WARN);
     Level own = Level.toLevel(log.level().name());
     context.getLogger(OWN).setLevel(own);

@@ -40,8 +40,9 @@ final class Pipelines implements Reloader.PipelineControl {
   private static final long FIRST_WRITE_SECONDS = 2;
 
   /**
-   * How many times a restart may extend its wait for the pipeline's first write. The total must
-   * stay below the timeout of the HTTP request that asked for the restart.
+   * The maximum number of waits, each of {@code FIRST_WRITE_SECONDS}, for the first write of a
+   * restarted pipeline. The total must stay below the timeout of the HTTP request that asked for
+   * the restart.
    */
   private static final int FIRST_WRITE_WAITS = 12;
 
@@ -174,8 +175,9 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   /**
-   * Waits briefly for a started pipeline to fail, because some targets report errors only at the
-   * first write. Waits longer while the first rows of a snapshot are being read.
+   * Returns a started pipeline's state after a short wait to see whether it fails, because some
+   * targets report errors only at the first write. Waits longer while the first rows of a snapshot
+   * are being read.
    */
   private static CompletableFuture<PipelineState> stateAfterFirstWrite(
       Supervisor one, PipelineState state, BooleanSupplier isAboutToWrite, int waits) {
@@ -253,7 +255,7 @@ final class Pipelines implements Reloader.PipelineControl {
     return Optional.ofNullable(wired.get(name));
   }
 
-  /** The longest time limit that a pipeline has for its stop. */
+  /** The largest {@code limits.stop_within} of all pipelines. */
   Duration stopWithin() {
     return handles.stream()
         .map(one -> one.config().limits().stopWithin())
@@ -289,7 +291,10 @@ final class Pipelines implements Reloader.PipelineControl {
     return CompletableFuture.anyOf(change, CompletableFuture.allOf(ends));
   }
 
-  /** Whether all pipelines have ended and the process may exit. */
+  /**
+   * Whether the process may exit: no reload is in progress, all pipelines have ended, and each only
+   * takes a snapshot or writes to stdout.
+   */
   synchronized boolean isOver() {
     return !changing
         && !supervisors.isEmpty()

@@ -34,7 +34,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Applies a changed configuration. It restarts the pipelines whose settings changed; the others
- * continue. A new scan limit needs no restart.
+ * continue. A new {@code scan_limit} (how fast snapshots and comparisons may read) needs no
+ * restart.
  */
 final class Reloader implements Reload {
   private static final Logger LOG = LoggerFactory.getLogger(Reloader.class);

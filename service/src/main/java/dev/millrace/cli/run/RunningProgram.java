@@ -147,9 +147,9 @@ public final class RunningProgram implements AutoCloseable {
       return Optional.empty();
     }
     GeneratedToken token = GeneratedToken.of(state, listener.address());
-    // Write the token file now, unless the port is 0 (any free port). The next start would then
-    // have another port and leave this file behind, so it is written only when a client asks for
-    // it.
+    // With a fixed port, file() writes the token file now. With port 0 (any free port), it is
+    // written only when a client asks for it, because the next start gets another port and would
+    // leave the file behind.
     if (http.port() != 0) {
       token
           .file()
@@ -177,7 +177,7 @@ public final class RunningProgram implements AutoCloseable {
     return pipelines.supervisors();
   }
 
-  /** The longest time limit that a pipeline has for its stop. */
+  /** The largest {@code limits.stop_within} of all pipelines. */
   Duration stopWithin() {
     return pipelines.stopWithin();
   }

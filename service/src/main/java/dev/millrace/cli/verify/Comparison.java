@@ -62,7 +62,12 @@ public final class Comparison implements AutoCloseable {
     }
   }
 
-  /** Opens the tables and the store, which the caller closes. */
+  /**
+   * Collects what a verification reads. Opens the target's tables and the checkpoint store, which
+   * the caller closes.
+   *
+   * @param moving whether an instance runs the pipeline, so that its position will advance
+   */
   static VerificationParts parts(
       Wiring wiring, PipelineConfig pipeline, ScanLimiter limiter, Predicate<Stored> moving) {
     TableView tables = wiring.tables(pipeline);

@@ -25,7 +25,7 @@ final class RepairRequest {
   private static final int NOT_FOUND = 404;
   private static final int MAX_IDS = 500;
 
-  /** Well below the size limit of an HTTP request to the instance. */
+  /** The maximum total length of the ids in one request; well below the instance's size limit. */
   private static final int MAX_CHARACTERS = 256 << 10;
 
   private static final JsonWriterSettings CANONICAL =
@@ -44,9 +44,10 @@ final class RepairRequest {
   private record Batch(Namespace namespace, List<String> ids) {}
 
   /**
-   * Finds out whether the instance would repair, before a comparison that can take hours.
+   * Checks that the instance would accept a repair, before a comparison that can take hours.
    *
-   * @throws CommandFailure if none answers, it refuses the token, or it does not run the pipeline
+   * @throws CommandFailure if no instance answers, it refuses the token, or it does not run the
+   *     pipeline
    */
   void requirePossible() {
     Response response =

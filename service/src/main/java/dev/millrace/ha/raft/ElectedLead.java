@@ -35,7 +35,7 @@ final class ElectedLead implements Lead {
    * @param majority asks whether this instance is still the leader; completes normally if a
    *     majority confirms it
    * @param leave hands the leadership over to another instance
-   * @param lease how long after such a request no other leader can be elected
+   * @param lease how long a confirmation is valid, counted from the call of {@code majority}
    */
   ElectedLead(Supplier<CompletableFuture<?>> majority, Runnable leave, Duration lease) {
     this.majority = majority;
@@ -76,7 +76,8 @@ final class ElectedLead implements Lead {
     } catch (TimeoutException e) {
       return false;
     } catch (ExecutionException e) {
-      // The leader may not be ready yet. If it was replaced, lose() is called.
+      // Let the caller retry: this instance may be elected but not ready yet. If it was replaced,
+      // RaftNode calls lose(), which ends the retries.
       pause();
       return false;
     } catch (InterruptedException e) {

@@ -59,7 +59,7 @@ final class ElectionTimeouts {
   /**
    * Records the current election state, and adapts the timeouts.
    *
-   * @param term the number of the last election; elections without a result are not counted
+   * @param term the current Raft term, whose increase is taken as the number of elections
    * @param hasLeader whether a leader is known
    * @param nanos the current {@link System#nanoTime}
    * @return whether the timeouts have changed

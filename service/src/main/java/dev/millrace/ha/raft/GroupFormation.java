@@ -110,7 +110,8 @@ record GroupFormation(int size, Duration replaceAfter) {
 
   /**
    * Returns how long a member has been silent. Time before {@code countFrom} does not count,
-   * because no heartbeat was expected then.
+   * because no heartbeat was expected then. A member that is no longer registered counts as silent
+   * for long enough to be replaced at once.
    */
   private Duration silence(Roster roster, String id, Instant countFrom) {
     Instance registered = roster.instances().get(id);

@@ -160,8 +160,8 @@ public final class RaftLeadership implements Leadership {
   }
 
   /**
-   * Records that the database is unavailable, and warns once per outage. The leader keeps its role
-   * while the database is unavailable.
+   * Records that the database is unavailable or a Raft operation has failed, and warns once per
+   * outage. The leader keeps its role while the database is unavailable.
    */
   private void noteStoreUnavailable(Exception e) {
     steadySince = null;

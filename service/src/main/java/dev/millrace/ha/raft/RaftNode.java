@@ -53,7 +53,7 @@ final class RaftNode implements AutoCloseable {
 
   /**
    * For how long Ratis confirms a leader without asking the majority again, as a fraction of the
-   * shortest election timeout.
+   * shortest election timeout. This time stays the same when the timeouts grow.
    */
   private static final double RATIS_LEASE_RATIO = 0.5;
 
@@ -72,8 +72,9 @@ final class RaftNode implements AutoCloseable {
   private static final Duration STEP_DOWN_WAIT = Duration.ofSeconds(1);
 
   /**
-   * After this many checks (about one a second) without a leader, this instance reconnects to the
-   * others. An election takes one or two checks, or more on a busy machine.
+   * After this many checks (calls of {@code follow}, about one a second) without a leader, this
+   * instance reconnects to the others. An election takes one or two checks, or more on a busy
+   * machine.
    */
   private static final int MAX_LEADERLESS_CHECKS = 5;
 
@@ -120,10 +121,10 @@ final class RaftNode implements AutoCloseable {
   private volatile @Nullable RaftGroupId group;
   private volatile RaftServer server;
 
-  /** Whether the Raft server has been in a group, and so may have cached its addresses. */
+  /** Whether the Raft server has been in a group, and so may have cached the members' addresses. */
   private boolean hasCachedPeers;
 
-  /** The number of consecutive checks that found no leader. */
+  /** The number of consecutive checks without a leader, since the last reconnection. */
   private int leaderless;
 
   /**
@@ -258,7 +259,8 @@ final class RaftNode implements AutoCloseable {
   }
 
   /**
-   * Joins this group, leaves any other, and checks whether its elections are stuck.
+   * Joins this group, leaves any other, and recovers from stuck elections. Call it about once a
+   * second, because the recovery counts these calls.
    *
    * @param next empty if this instance is not a member
    * @throws IOException if that fails; the caller may retry

@@ -7,7 +7,8 @@ import java.util.List;
  * The options of {@code cdc-relay} that do not come from environment variables.
  *
  * @param snapshot whether the pipeline takes a snapshot, and whether it exits afterwards
- * @param replacesTable whether an unsuitable table with the configured name is renamed
+ * @param replacesTable whether an existing table that Millrace cannot use, such as the Python
+ *     relay's, is renamed so that a new table can take its name
  */
 public record CdcRelay(Snapshot snapshot, boolean replacesTable) {
   /** The command's name. Its pipeline is named {@code cdc-relay.DATABASE.COLLECTION}. */

@@ -51,7 +51,7 @@ public final class CrateCheck {
     }
   }
 
-  /** Warns of existing tables of these collections whose names differ from the settings. */
+  /** Returns warnings if these collections have tables that are not named as the settings ask. */
   static List<Finding> names(CrateTarget config, Set<Namespace> collections) {
     if (collections.isEmpty()) {
       return List.of();
@@ -68,6 +68,9 @@ public final class CrateCheck {
   /**
    * Finds the tables of these collections that already contain rows which do not belong to this
    * pipeline. See {@link dev.millrace.targets.TargetDefaults#foreignRows}.
+   *
+   * @param recorded the collections that the pipeline's checkpoint already lists
+   * @return a text such as {@code table users} for each collection with such rows
    */
   static Map<Namespace, String> foreignRows(
       CrateTarget config, Set<Namespace> collections, Set<Namespace> recorded) {
