@@ -64,6 +64,8 @@ final class ChangedTypes {
   }
 
   /**
+   * Adds the table to {@code all} if any of its columns must change its type.
+   *
    * @param prefix for a child table, the array's path and a dot; otherwise empty
    */
   private void add(List<Changed> all, Namespace namespace, String table, String prefix)
@@ -146,9 +148,10 @@ final class ChangedTypes {
   }
 
   /**
-   * Changes the columns of one table, and asks for a snapshot of its collection.
+   * Changes the column types of a collection's table and its child tables, and requests a snapshot
+   * of the collection. Fails if types must change but snapshots are off.
    *
-   * @return the number of its rows; 0 if there is nothing to change
+   * @return the number of rows in {@code part}, but at least 1; 0 if there is nothing to change
    */
   long apply(Part part, Checkpoint at, SuspendedTables suspended, CommitTable commits)
       throws SQLException {

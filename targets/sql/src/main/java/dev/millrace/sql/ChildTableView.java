@@ -98,9 +98,10 @@ record ChildTableView(
   }
 
   /**
-   * Appends rows to a document as one more field: an array in which each row follows its position.
+   * Appends child rows to a document as one more field. Its value is an array that alternates
+   * between a row's position and an object with that row's columns.
    *
-   * @param json ends with the document
+   * @param json a buffer that ends with the document
    */
   void show(List<Element> rows, JsonBuffer json) {
     FieldValues.reopen(json, "$rows of " + path).ascii('[');

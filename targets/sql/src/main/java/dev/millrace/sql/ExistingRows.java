@@ -47,7 +47,13 @@ public final class ExistingRows {
     return found.map(text -> Finding.warning(dialect.code(AdoptedTables.OVERWRITE_CODE), text));
   }
 
-  /** See {@link dev.millrace.targets.TargetDefaults#foreignRows}. */
+  /**
+   * Finds the collections whose tables contain rows of another program or pipeline. Implements
+   * {@link dev.millrace.targets.TargetDefaults#foreignRows}.
+   *
+   * @param recorded the collections that this pipeline's checkpoint already lists
+   * @return for each collection found, a text such as {@code table users}
+   */
   public static Map<Namespace, String> tablesFilledByOthers(
       Database database,
       TableOptions config,

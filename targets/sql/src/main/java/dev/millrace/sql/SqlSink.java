@@ -92,7 +92,7 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
    * Closing the sink closes the database.
    *
    * @param key converts an {@code _id} to the unique key of its row
-   * @param pipeline the name of its row in {@code millrace_state}
+   * @param pipeline the pipeline's name, which identifies its row in {@code millrace_state}
    */
   public SqlSink(
       Database database, TableOptions config, Function<RawValue, String> key, String pipeline) {

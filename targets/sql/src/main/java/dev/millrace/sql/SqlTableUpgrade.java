@@ -97,7 +97,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   /**
    * Closing the upgrade closes the database.
    *
-   * @param pipeline the name of its row in {@code millrace_state}
+   * @param pipeline the pipeline's name, which identifies its row in {@code millrace_state}
    */
   public SqlTableUpgrade(Database database, TableOptions config, String pipeline) {
     this.database = database;
@@ -159,7 +159,10 @@ public final class SqlTableUpgrade implements TableUpgrade {
     return layout == Layout.TYPED || layout == Layout.UPGRADED;
   }
 
-  /** Returns this pipeline's tables. Other pipelines may use the same schema. */
+  /**
+   * Returns this pipeline's tables. If it has no checkpoint that lists its collections, the result
+   * also includes the tables of other pipelines in the same schema.
+   */
   private Map<Namespace, String> own(Connection connection, TableNames tables) throws SQLException {
     Optional<Checkpoint> checkpoint = state.read(connection).flatMap(Stored::checkpoint);
     return checkpoint.isPresent() ? tables.ofPipeline(checkpoint.get()) : tables.known();
@@ -258,7 +261,10 @@ public final class SqlTableUpgrade implements TableUpgrade {
         });
   }
 
-  /** Repeats a transaction instead of waiting for a lock, which would keep other readers out. */
+  /**
+   * Runs a transaction, and repeats it after a pause if it cannot get a lock. One long wait for the
+   * lock would block the table's readers.
+   */
   private <T> T retryWhileLocked(String doing, Database.Work<T> work) {
     for (int attempt = 1; ; attempt++) {
       try {
@@ -295,7 +301,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
    * A page of rows whose field columns are not filled yet.
    *
    * @param last the last id that was read
-   * @param read the number of rows read; more than {@code rows} if Millrace did not write them all
+   * @param read the number of rows read. This includes rows that another program wrote, which
+   *     {@code rows} leaves out
    */
   private record Page(Map<String, Row> rows, String last, long read) {}
 
@@ -335,7 +342,12 @@ public final class SqlTableUpgrade implements TableUpgrade {
     return new Page(rows, last, read);
   }
 
-  /** Null for a row that Millrace did not write. */
+  /**
+   * Converts a stored row to one that also has the values for its field columns. Returns null if
+   * its document or version is missing or invalid, as in a row that another program wrote.
+   *
+   * @param marked whether the row is marked as deleted
+   */
   private @Nullable Row row(
       Namespace namespace, byte @Nullable [] document, @Nullable String version, boolean marked) {
     if (document == null || RowVersion.time(version) == ClusterTime.NONE || version == null) {

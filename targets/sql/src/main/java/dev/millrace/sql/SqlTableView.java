@@ -115,7 +115,10 @@ public final class SqlTableView implements TableView {
     }
   }
 
-  /** Each table as it was first read, so that a column added meanwhile disturbs no comparison. */
+  /**
+   * The cached definition of each table. An entry is kept if the table only gains field columns or
+   * child tables, so that documents and rows are compared on the same columns.
+   */
   private final Map<Namespace, Found> known = new HashMap<>();
 
   @Override

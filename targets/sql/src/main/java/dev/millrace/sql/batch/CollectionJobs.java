@@ -167,7 +167,10 @@ final class CollectionJobs {
         .collect(Collectors.groupingBy(Job::name, LinkedHashMap::new, Collectors.toList()));
   }
 
-  /** Returns false, and undoes the work, if one of the tables rejects it. */
+  /**
+   * Runs the jobs under one savepoint. Undoes them and returns false if a table rejects its work.
+   * Returns false without running them if one of their collections is in {@code toSuspend}.
+   */
   private boolean succeedsTogether(List<Job> some) throws SQLException {
     Set<Namespace> names = byCollection(some).keySet();
     if (!Collections.disjoint(names, toSuspend.keySet())) {
@@ -273,8 +276,9 @@ final class CollectionJobs {
   }
 
   /**
-   * Fails the transaction if a suspension would not help. The next start handles missing tables,
-   * and a pipeline without snapshots could never recover the skipped changes.
+   * Fails the transaction if suspending these collections would not help. That is the case if a
+   * table is missing, which the next start handles; if snapshots are off, so that skipped changes
+   * could not be recovered; or if {@code blocksAllCollections} is true.
    */
   private <E extends Exception> void throwUnlessSuspensionHelps(Set<Namespace> names, E failure)
       throws E, SQLException {

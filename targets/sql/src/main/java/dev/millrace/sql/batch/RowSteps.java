@@ -177,9 +177,9 @@ public final class RowSteps {
   }
 
   /**
-   * If the table has accepted no document, throws the first error of unknown cause, so that the
-   * table is blamed instead of its rows. Ignores the errors of refreshed rows (documents that were
-   * read again), so a dead letter whose retry fails stays a dead letter.
+   * If the table has accepted none of the documents in {@code rows}, throws the first error of
+   * unknown cause, so that the table is blamed instead of its rows. Ignores the errors of refreshed
+   * rows (documents that were read again), so a dead letter whose retry fails stays a dead letter.
    */
   private void throwIfCausedByTable(List<RowChange> rows, Map<RowChange, SQLException> rejected)
       throws SQLException {

@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
  */
 final class StatementSize {
   /**
-   * The size also doubles after this many full statements, however slow they are. Otherwise one
-   * statement that a user cancels, which looks like a timeout, would limit it forever.
+   * {@code maxRows} also doubles after this many statements that reached it, however slow they are.
+   * Otherwise one statement that a user cancels, which looks like a timeout, would keep it low
+   * forever.
    */
   static final int GROWS_AFTER_STATEMENTS = 100;
 
@@ -44,7 +45,10 @@ final class StatementSize {
     }
   }
 
-  /** Halves the size after a timeout. Do not call it for a statement with a single row. */
+  /**
+   * Records that a statement with this many rows timed out, and limits later ones to half as many.
+   * Do not call it for a statement with a single row.
+   */
   void exceeded(int rows) {
     limitNanos = nanoClock.getAsLong() - began;
     maxRows = rows / 2;

@@ -372,7 +372,10 @@ public final class Catalog {
         && !dialect.metadata().exists(connection, name.get());
   }
 
-  /** Call it after a commit. If a recreated table is dropped again, that is reported again. */
+  /**
+   * Call it after a commit. The tables that the transaction has recreated then no longer count as
+   * dropped, so that {@code isGone} detects another drop.
+   */
   public void committed() {
     mismatches().committed();
     adopted.committed();

@@ -19,7 +19,10 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.jspecify.annotations.Nullable;
 
-/** Puts the cells of documents into the columns of one table. */
+/**
+ * Converts cells, which are the values of a document's fields, to the column values of one table.
+ * Counts mismatches: the values that do not fit their columns.
+ */
 public final class FieldValues {
   private static final int NO_COLUMN = -1;
 
@@ -176,7 +179,10 @@ public final class FieldValues {
     json.ascii('}');
   }
 
-  /** Takes the last brace of a document away, and begins one more field. */
+  /**
+   * Removes the closing brace of the document that ends the buffer, and appends the name of one
+   * more field. The caller must append the value and a closing brace.
+   */
   public static JsonBuffer reopen(JsonBuffer json, String field) {
     int last = json.size() - 1;
     while (json.array()[last] != '}') {

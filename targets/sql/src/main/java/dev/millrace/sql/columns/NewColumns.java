@@ -16,12 +16,12 @@ import java.util.stream.Stream;
 /** Gives new columns their names, and the types that the settings ask for. */
 public final class NewColumns {
   /**
-   * Limits the length of a name. SQLite limits only the length of a statement, which contains each
-   * name three times.
+   * The maximum length of a column name. SQLite has no such limit of its own, but it limits the
+   * length of a statement, and an upsert contains each name three times.
    */
   private static final int NAME_BYTES = 200;
 
-  /** How many characters remain of a longer name. */
+  /** A name above {@code NAME_BYTES} is cut to this many characters, followed by a hash. */
   private static final int SHORTENED = 40;
 
   private static final int HASH_DIGITS = 8;
@@ -65,7 +65,12 @@ public final class NewColumns {
     return columns;
   }
 
-  /** As above, with the types that the collection's validator declares for top-level fields. */
+  /**
+   * Returns the columns for these fields, preferring the declared types to those in {@code fields}.
+   *
+   * @param declared the types that the collection's validator declares for top-level fields
+   * @param present the names of the columns that the table has
+   */
   public List<FieldColumn> columns(
       Map<String, ColumnType> fields,
       Map<String, ColumnType> declared,
@@ -96,8 +101,8 @@ public final class NewColumns {
   }
 
   /**
-   * Names the column for the {@code _id} as text. It gets a suffix if a typed {@code _id} column
-   * needs the plain name.
+   * Names the column that stores the {@code _id} as text. It gets the suffix {@code _text} if the
+   * plain name is taken, or if a new typed {@code _id} column needs that name.
    */
   private String nameOfTextId(Set<String> fields, Set<String> taken) {
     String name = rules.columnName(FieldRules.ID, prefix);

@@ -150,7 +150,10 @@ public final class TableColumns {
         rules.maxColumns() - byField.size() + (byField.containsKey(FieldRules.ID_AS_TEXT) ? 1 : 0));
   }
 
-  /** Returns the objects whose keys are data, such as ids. One column stores each of them whole. */
+  /**
+   * Returns the paths of the fields that hold objects whose keys are data, such as user ids. One
+   * column stores each such object whole.
+   */
   public Set<String> maps() {
     return maps;
   }
@@ -159,7 +162,10 @@ public final class TableColumns {
     return flattened.contains(field);
   }
 
-  /** Whether a field has priority for a column: it is part of the key, or a setting names it. */
+  /**
+   * Whether a field has priority for a column: it is the {@code _id} or a part of it, or a setting
+   * names it.
+   */
   boolean isRequired(String field) {
     return rules.isNamed(path(field))
         || FieldRules.steps(path(field)).getFirst().equals(FieldRules.ID);
@@ -175,7 +181,10 @@ public final class TableColumns {
         && !rules.isNamed(path(field));
   }
 
-  /** Whether documents can have a field although the table has no column for it. */
+  /**
+   * For a field without a column in this table: whether the stored documents may still contain it,
+   * as when {@code max_columns} is reached or a user has dropped the column.
+   */
   public boolean mayOmit(String field) {
     return room() == 0
         || field.equals(FieldRules.ID_AS_TEXT)

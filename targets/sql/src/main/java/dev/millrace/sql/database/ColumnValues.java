@@ -34,7 +34,10 @@ public interface ColumnValues extends ColumnStorage {
   /** Returns the expression that a query must select for {@link #read}. */
   String selected(FieldColumn column);
 
-  /** Reads a value in the form of {@link #stored}. One that a user wrote can have another form. */
+  /**
+   * Reads column {@code at} of the row, in the form that {@link #stored} returns; null for SQL
+   * NULL. A value that a user wrote can have another form.
+   */
   @Nullable Object read(ResultSet row, int at, ColumnType type) throws SQLException;
 
   /** Converts a stored value back to a cell's value. The result may be only an approximation. */

@@ -33,8 +33,9 @@ public interface Database extends AutoCloseable {
   <T> T write(String doing, Work<T> work);
 
   /**
-   * Like {@link #write}, but the {@code early} rows may become durable even if the transaction
-   * fails. The work must write the pipeline's state before any row.
+   * Like {@link #write}, but other connections may write the snapshot rows in {@code early}, so
+   * these may become durable even if the transaction fails. The work must write the pipeline's
+   * state before any row.
    */
   default <T> T writeBatch(String doing, EarlyWrites early, Work<T> work) {
     return write(doing, work);

@@ -34,7 +34,9 @@ public interface Dialect extends ColumnNames {
   /** Whether the database or Millrace reserves this table name. */
   boolean isReserved(String name);
 
-  /** The inverse of {@link #storable}. */
+  /**
+   * Restores a text in which {@link #storable} has escaped characters for the database's encoding.
+   */
   default String original(String stored) {
     return stored;
   }

@@ -17,13 +17,15 @@ public final class ManyIds {
 
   private ManyIds() {}
 
-  /** Takes a statement with all of its parameters. */
+  /** Runs or queues the statement for one chunk of ids. The parameters end with these ids. */
   @FunctionalInterface
   private interface Use {
     void of(String sql, Object[] parameters) throws SQLException;
   }
 
   /**
+   * Adds an UPDATE or DELETE for each chunk of ids to the connection's statement queue.
+   *
    * @param sql ends with {@code IN}
    * @param first the parameters before the ids
    */
@@ -34,7 +36,10 @@ public final class ManyIds {
   }
 
   /**
-   * @param sql builds the statement from a {@code VALUES} list, which can repeat an id
+   * Adds an INSERT for each chunk of ids to the connection's statement queue.
+   *
+   * @param sql builds the statement from a {@code VALUES} list of ids. The statement must tolerate
+   *     duplicates, because the list is padded with its last id
    * @param first the parameters before the ids
    */
   public static void insert(

@@ -35,7 +35,7 @@ public final class Queries {
     }
   }
 
-  /** Runs a statement that changes rows at once, and returns their number. */
+  /** Runs a statement at once, and returns the number of rows that it changed. */
   public static int update(Connection connection, String sql, String... parameters)
       throws SQLException {
     try (PreparedStatement update = connection.prepareStatement(sql)) {
@@ -53,7 +53,7 @@ public final class Queries {
     queue.await();
   }
 
-  /** Whether the query finds a row. It should find few. */
+  /** Whether the query finds a row. This reads the whole result, so keep that small. */
   public static boolean any(Connection connection, String sql, String... parameters)
       throws SQLException {
     return !texts(connection, sql, parameters).isEmpty();
@@ -67,7 +67,7 @@ public final class Queries {
     return texts;
   }
 
-  /** The second column of all rows, by the first. */
+  /** Runs a query, and returns a map from each row's first column to its second. */
   public static Map<String, String> pairs(Connection connection, String sql, String... parameters)
       throws SQLException {
     Map<String, String> pairs = new LinkedHashMap<>();

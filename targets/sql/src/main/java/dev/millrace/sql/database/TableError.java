@@ -15,7 +15,8 @@ public enum TableError {
   /** Another session locks the table. */
   LOCK,
   /**
-   * The table rejects all rows, because of its columns, a privilege, or an object with its name.
+   * The table rejects all rows: its columns do not match, a privilege is missing, or another
+   * database object has its name.
    */
   TABLE,
   /** The error does not show its cause. */
@@ -31,7 +32,9 @@ public enum TableError {
   }
 
   /**
-   * @param collection the one that the statement wrote, if any
+   * Translates this error to the diagnosis from which the engine chooses how to recover.
+   *
+   * @param collection the collection whose table the failed statement wrote to; null if none
    */
   public Diagnosis diagnosis(@Nullable Namespace collection) {
     return switch (this) {

@@ -69,7 +69,10 @@ public final class ColumnCatalog {
     return template.formatted(dialect.quoted(NAME));
   }
 
-  /** The table's columns, in their order. */
+  /**
+   * Returns the table's recorded columns for fields, in their order. This includes those that the
+   * table lacks, such as dropped ones.
+   */
   public List<FieldColumn> of(String table) throws SQLException {
     List<FieldColumn> columns = new ArrayList<>();
     Queries.select(
@@ -117,7 +120,8 @@ public final class ColumnCatalog {
   }
 
   /**
-   * The tables that lacked a column when they were last opened; for a child table, its parent too.
+   * Returns the tables that lacked a recorded column when they were last opened. If one of them is
+   * a child table, the result includes its parent table too.
    */
   public Set<String> tablesWithMissingColumns() throws SQLException {
     if (!dialect.metadata().hasColumn(connection, NAME, "is_missing")) {

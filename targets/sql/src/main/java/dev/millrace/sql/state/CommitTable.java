@@ -84,7 +84,10 @@ public final class CommitTable {
   }
 
   /**
-   * @param deadLetters how many documents the tables lack, though their changes count as applied
+   * Stores the commit point in the pipeline's row.
+   *
+   * @param deadLetters the number of rejected documents. The tables lack their changes even if the
+   *     row reports a consistent state
    */
   public void write(Connection connection, CommitPoint point, long deadLetters)
       throws SQLException {

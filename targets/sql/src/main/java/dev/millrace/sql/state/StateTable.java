@@ -112,7 +112,7 @@ public final class StateTable {
     return all;
   }
 
-  /** Whether this term is the newest. Does not read the checkpoint, which can be large. */
+  /** Whether the stored term equals this one. Does not read the checkpoint, which can be large. */
   public boolean hasTerm(Connection connection, Term term) throws SQLException {
     try (PreparedStatement select =
         prepare(connection, "SELECT 1 FROM %s WHERE pipeline = ? AND term = ?")) {
@@ -282,10 +282,12 @@ public final class StateTable {
   }
 
   /**
-   * Writes the checkpoint if the stored row has the same term and the previous batch's mark. A mark
-   * is the unique id of a batch in its checkpoint, so another mark reveals lost commits.
+   * Writes the link's checkpoint if the stored row has the same term and the previous batch's mark.
+   * A mark is a batch's unique id, and is stored in its checkpoint. So a different stored mark
+   * shows that the database has lost commits. If the link has no previous mark, only the term is
+   * checked.
    *
-   * @param database its name, for messages
+   * @param database the database's name, for messages
    * @throws MillraceException {@code Fenced} after a takeover; {@code Transient} if the database
    *     has lost commits
    */

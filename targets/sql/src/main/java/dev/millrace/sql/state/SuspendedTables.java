@@ -68,7 +68,10 @@ public final class SuspendedTables extends Suspensions {
             .formatted(table(), dialect.ddl().timestampType()));
   }
 
-  /** Whether a suspension of the collection is stored. Older schemas have no such table. */
+  /**
+   * Whether a suspension of the collection is stored. False if {@code millrace_suspended} does not
+   * exist, as in a schema that an older Millrace has created.
+   */
   public boolean isStored(Connection connection, Namespace collection) throws SQLException {
     String sql =
         "SELECT 1 FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?"
@@ -170,7 +173,10 @@ public final class SuspendedTables extends Suspensions {
   }
 
   /**
-   * Suspends incomplete tables, so that they get new snapshots. Only warns if snapshots are off.
+   * Suspends the collections whose tables are incomplete, so that they get new snapshots. Only
+   * warns if snapshots are off.
+   *
+   * @param incomplete the collections, each with the reason. This method clears the map
    */
   public void addIncomplete(
       Connection connection, Map<Namespace, String> incomplete, Checkpoint through)

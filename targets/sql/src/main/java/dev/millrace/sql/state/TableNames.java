@@ -134,7 +134,11 @@ public final class TableNames {
         dialect.storable(namespace.collection()));
   }
 
-  /** Reserves the name of a dropped or renamed table for its former collection. */
+  /**
+   * Reserves the name of a dropped or renamed table for its former collection. Does nothing for a
+   * temporary collection, such as that of {@code $out}, unless the table has a child table or a
+   * history.
+   */
   public void reserve(Namespace namespace, String table) throws SQLException {
     if (!PrivateFields.isTemporary(namespace) || related.existFor(table)) {
       former.add(namespace, configured(namespace), table);
@@ -142,8 +146,8 @@ public final class TableNames {
   }
 
   /**
-   * Warns if a table lacks the configured name because a collection of another MongoDB database has
-   * a table of that name.
+   * Returns a warning if the collection's table did not get the configured name because a
+   * collection of another MongoDB database has a table of that name.
    */
   public Optional<Finding> sharedName(Namespace namespace, String table) throws SQLException {
     if (table.equals(configured(namespace)) || PrivateFields.isTemporary(namespace)) {
@@ -160,14 +164,21 @@ public final class TableNames {
         .findFirst();
   }
 
-  /** Whether {@link #free} gives this name if the configured one is taken. */
+  /**
+   * Whether {@code table} is one of the names that {@link #free} falls back to:
+   * {@code database.collection}, with or without leading underscores.
+   */
   public boolean isSubstitute(Namespace namespace, String table) {
     return Stream.iterate(dialect.fitting(namespace.toString()), it -> dialect.fitting("_" + it))
         .limit(table.chars().takeWhile(c -> c == '_').count() + 1)
         .anyMatch(it -> dialect.isSameName(it, table));
   }
 
-  /** Whether the collection cannot have this name, even if no other collection has it. */
+  /**
+   * Whether the collection's table cannot get this name because it is reserved, or used by a child
+   * table, a history or another kind of database object. Does not check whether another
+   * collection's table has the name now.
+   */
   public boolean isWithheld(Namespace namespace, String name) throws SQLException {
     return dialect.isReserved(name)
         || dialect.metadata().isNameBlocked(connection, name)
@@ -207,8 +218,10 @@ public final class TableNames {
   }
 
   /**
-   * Returns the history that remains under this name if an older version of Millrace has dropped
-   * the table without recording its collection.
+   * Returns the name of the history table that a dropped table has left behind, if it is unknown
+   * which collection that table belonged to. Older versions of Millrace did not record this.
+   *
+   * @param name the name of the dropped table
    */
   public Optional<String> historyWithoutOwner(String name) throws SQLException {
     if (!related.existFor(name) || former.ownerOf(name).isPresent()) {

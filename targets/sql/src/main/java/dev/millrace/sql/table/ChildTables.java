@@ -209,8 +209,8 @@ public final class ChildTables implements RelatedRows {
   }
 
   /**
-   * Returns the rows for which the parent table stores no newer version. An older stored version
-   * passes too, even after the write, because a snapshot does not write unchanged rows.
+   * Returns the rows for which the parent table stores no newer version. The stored version can be
+   * older even after the write, because a snapshot does not write unchanged rows.
    */
   private Map<String, Row> current(Map<String, Row> rows) throws SQLException {
     if (!parent.columns().versioned()) {
@@ -242,7 +242,10 @@ public final class ChildTables implements RelatedRows {
     return versions;
   }
 
-  /** Also deletes the rows whose parents another program deleted. */
+  /**
+   * Deletes the child rows of the parent rows that match the condition. Also deletes those whose
+   * parent row is missing, as after another program has deleted it.
+   */
   @Override
   public void removing(String condition) throws SQLException {
     keepOnlyWithParent("NOT (%s)".formatted(condition));

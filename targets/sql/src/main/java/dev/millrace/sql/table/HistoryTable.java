@@ -38,7 +38,8 @@ public final class HistoryTable implements RelatedRows {
   private static final String CHANGED = "held.changed_at";
 
   /**
-   * Lets the server choose the join. Replaces {@link KeyRanges#ROW_BY_ROW} in statements whose
+   * A value for the {@code lookup} parameters, which end a subquery. It lets the server choose the
+   * join, whereas {@link KeyRanges#ROW_BY_ROW} forces one lookup per row. Used in statements whose
    * plans the server caches.
    */
   private static final String ANY_JOIN = "";
@@ -164,9 +165,9 @@ public final class HistoryTable implements RelatedRows {
   }
 
   /**
-   * Returns SQL that copies to the history the columns of rows that were written again with the
-   * same document, as by a snapshot that fills new columns. Conditions on {@code past.id} can
-   * follow.
+   * Returns SQL that updates each current state in place if its columns differ from its row in the
+   * collection's table. This happens if a row is written again with the same document, as by a
+   * snapshot that fills new columns. The caller can append conditions on {@code past.id}.
    */
   private String refreshColumnsSql() {
     return """

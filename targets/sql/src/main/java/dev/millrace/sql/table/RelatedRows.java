@@ -28,16 +28,17 @@ public interface RelatedRows extends AutoCloseable {
   default void writing(Map<String, Row> rows) throws SQLException {}
 
   /**
-   * Called before rows are deleted or marked as deleted.
+   * Called before a bulk statement deletes rows or marks them as deleted. Deletes of single
+   * documents are passed to {@code writing} instead.
    *
-   * @param condition the SQL condition that selects them; it may name the table
+   * @param condition the SQL condition that selects the rows; it may name the table
    */
   default void removing(String condition) throws SQLException {}
 
   /** Called after the write that {@link #writing} announced. */
   void written(Map<String, Row> rows) throws SQLException;
 
-  /** Called after rows were deleted or marked as deleted. */
+  /** Called after the bulk removal that {@code removing} announced. */
   default void removed(String version) throws SQLException {}
 
   /** Called when all of the table's rows may have been replaced, as after a collection rename. */

@@ -5,7 +5,7 @@ import java.sql.SQLException;
 
 /**
  * Writes rows that a table has rejected as a group. A row that also fails alone becomes a dead
- * letter.
+ * letter, or stops the pipeline if the configuration asks for that.
  */
 @FunctionalInterface
 public interface RowsOneByOne {

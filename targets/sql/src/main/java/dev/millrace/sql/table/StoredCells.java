@@ -54,7 +54,10 @@ public final class StoredCells {
     return new FieldValues.Fitted(stored, mismatchesOf(fields, row.getString(at + stored.length)));
   }
 
-  /** Keeps only the mismatches of these columns. A stored row can also list newer ones. */
+  /**
+   * Reduces a stored value of {@code _mismatches} to the names in {@code fields}; null if none
+   * remains. The row can also list fields whose columns were added after {@code fields} was read.
+   */
   private static @Nullable String mismatchesOf(List<FieldColumn> fields, @Nullable String stored) {
     if (stored == null) {
       return null;

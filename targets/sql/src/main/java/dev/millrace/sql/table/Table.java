@@ -56,7 +56,7 @@ public final class Table implements AutoCloseable {
     return shape;
   }
 
-  /** Throws if the table stores only whole documents. */
+  /** Returns the columns for fields. Throws if the table stores only whole documents. */
   public TableColumns columns() {
     return typed.orElseThrow().columns();
   }
@@ -65,7 +65,10 @@ public final class Table implements AutoCloseable {
     return shape.columns().versioned();
   }
 
-  /** Lets repeated snapshots leave unchanged rows alone. */
+  /**
+   * Makes repeated snapshots skip unchanged rows, and list them in {@code notes} instead. Does
+   * nothing for a table without the column {@code version}.
+   */
   public void compareSnapshots(Namespace collection, UnchangedRows notes) {
     if (isVersioned()) {
       comparison =
@@ -141,7 +144,10 @@ public final class Table implements AutoCloseable {
     }
   }
 
-  /** Removes these rows, of any version. */
+  /**
+   * Deletes these rows regardless of their versions, even with soft deletes. Does not update child
+   * tables or the history.
+   */
   public void remove(Collection<String> ids) throws SQLException {
     forEach(ids, "DELETE FROM %s WHERE id IN");
   }
@@ -153,7 +159,8 @@ public final class Table implements AutoCloseable {
   }
 
   /**
-   * Deletes the matching rows, or marks them as deleted. A marked row keeps its time of deletion.
+   * Deletes the matching rows, or with soft deletes marks them as deleted. A row that is already
+   * marked keeps its time of deletion.
    *
    * @param version the version of the change that removes them
    */

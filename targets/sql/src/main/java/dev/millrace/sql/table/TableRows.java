@@ -40,7 +40,7 @@ public final class TableRows {
    */
   private static final int FIRST_FIELD = 5;
 
-  /** The condition that holds for each row. */
+  /** A SQL condition that matches all rows. */
   public static final String ALL = "id IS NOT NULL";
 
   private final Connection connection;
@@ -112,8 +112,10 @@ public final class TableRows {
   }
 
   /**
-   * Whether a table has a row for which a condition holds. A search without an index needs {@link
-   * KeyRanges#hasRowWhere}.
+   * Whether any row matches the condition, found with one query. If no index supports the
+   * condition, use {@link KeyRanges#hasRowWhere}, which searches the table in ranges.
+   *
+   * @param table the quoted name of the table
    */
   public static boolean hasRowWhere(Connection connection, String table, String condition)
       throws SQLException {
@@ -121,8 +123,9 @@ public final class TableRows {
   }
 
   /**
-   * Copies all rows to another table, replacing rows with the same id. A row without a version
-   * counts as the oldest. Soft-deleted rows are left out if that table has no {@code deleted_at}.
+   * Copies all rows to the table {@code to}, replacing its rows with the same id regardless of
+   * their versions. A row without a version gets the empty one, which counts as the oldest.
+   * Soft-deleted rows are left out if {@code to} has no {@code deleted_at}.
    */
   public void copy(Namespace namespace, TableShape to, RowsOneByOne oneByOne) throws SQLException {
     boolean mayDuplicate =
@@ -226,8 +229,9 @@ public final class TableRows {
   }
 
   /**
-   * Tries the work in ranges, and then in one statement. Rows that refer to each other by a foreign
-   * key may be accepted only together.
+   * Runs the work in ranges of ids, and returns whether it succeeded. After a failure on a database
+   * that supports statement timeouts, it tries once more in a single statement: rows that refer to
+   * each other by a foreign key may be accepted only together.
    */
   private boolean isAccepted(InRanges work) throws SQLException {
     return succeeds(() -> work.run(ranges()))
@@ -282,7 +286,13 @@ public final class TableRows {
     } while (last != null);
   }
 
-  /** Returns the last id of the page; null after the last page. */
+  /**
+   * Reads the page that follows the id {@code after}, and puts its converted rows into
+   * {@code rows}.
+   *
+   * @param document the SQL expression that selects the document, or {@code NO_DOCUMENT}
+   * @return the last id that was read; null if the page is empty
+   */
   private @Nullable String page(
       String document,
       String condition,

@@ -119,7 +119,10 @@ public final class TypedTables {
     return catalog.present(table);
   }
 
-  /** Returns the columns that Millrace adds to the standard ones of a table of documents. */
+  /**
+   * Returns the names of the table's recorded columns for fields, and {@code changed_at} and
+   * {@code _mismatches}.
+   */
   public List<String> ownColumns(String table) throws SQLException {
     List<String> own = new ArrayList<>(List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES));
     catalog.of(table).forEach(column -> own.add(column.name()));
@@ -225,7 +228,10 @@ public final class TypedTables {
     return planner.planLike(table, other);
   }
 
-  /** Empties the columns of newly private fields after the collection's snapshot is complete. */
+  /**
+   * Call it when the collection's snapshot is complete. Empties the columns of newly private fields
+   * in the rows that the snapshot did not rewrite, such as soft-deleted ones.
+   */
   public void swept(Namespace namespace, TableShape table) throws SQLException {
     new PrivateColumns(dialect, connection, declared.privatePaths(namespace))
         .swept(table, warnings);
@@ -250,9 +256,10 @@ public final class TypedTables {
   }
 
   /**
-   * Adds columns, at once if the table allows it.
+   * Adds the planned columns, or postpones that if the table cannot be altered now.
    *
-   * @param isUnused whether the table may be created again, to put the columns in the fields' order
+   * @param isUnused whether the table has no rows and nothing of a user's, such as a view. If it
+   *     has no columns for fields either, it is created again, to put them before {@code document}
    */
   public void add(TableColumns table, ColumnPlan plan, boolean isUnused) throws SQLException {
     String name = table.name();
@@ -269,12 +276,21 @@ public final class TypedTables {
     }
   }
 
-  /** Adds columns after this transaction, which would otherwise block readers for too long. */
+  /**
+   * Records the planned columns, but postpones adding them until after this transaction. Use it in
+   * a long transaction, in which the lock of {@code ALTER TABLE} would block readers until the
+   * commit.
+   */
   public void addLater(TableColumns table, ColumnPlan plan) throws SQLException {
     review.added(table, plan, extend(table.namespace(), table.name(), plan.fields(), true));
   }
 
-  /** Adds a column for each field, unless a user has prepared one. */
+  /**
+   * Adds a column for each field, or adopts one that a user has created for it in advance. Returns
+   * the columns of both kinds.
+   *
+   * @param mustWait whether to postpone adding the columns without trying it now
+   */
   private List<FieldColumn> extend(
       Namespace namespace, String table, Map<String, ColumnType> fields, boolean mustWait)
       throws SQLException {
@@ -388,7 +404,10 @@ public final class TypedTables {
     return found;
   }
 
-  /** Runs the statements. If they open the collection's table, it does not update its history. */
+  /**
+   * Runs the statements. If they open the collection's table, it is opened without its history, so
+   * its changes are not recorded there.
+   */
   public void withoutHistory(Namespace namespace, StatementQueue.Task statements)
       throws SQLException {
     pausedHistories.add(namespace);
@@ -404,7 +423,10 @@ public final class TypedTables {
     new HistoryTable(connection, dialect, shape, names, late).replaced(version);
   }
 
-  /** Warns if the collection's history can lack states. Asks the source once. */
+  /**
+   * Warns if the collection has a history but no post-images, so that the history can miss states
+   * of a document. Asks the source once for each collection.
+   */
   public void reviewImages(TableColumns table) {
     Namespace namespace = table.namespace();
     if (hasHistory(namespace)

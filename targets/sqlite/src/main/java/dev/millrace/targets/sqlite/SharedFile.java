@@ -53,8 +53,8 @@ final class SharedFile implements Database {
       return work.apply(own());
     }
     if (!shared.reserve(LOCK_TIMEOUT)) {
-      // The sink's connection is busy or closed, so use a separate one. But if it is busy and the
-      // file was deleted, wait for it, because a new connection would create an empty file.
+      // The sink's connection is busy or closed, so use a separate one. But if the file was
+      // deleted, wait for the busy connection, because a new one would create an empty file.
       return work.apply(shared.isClosed() || Files.exists(file) ? own() : shared);
     }
     try {

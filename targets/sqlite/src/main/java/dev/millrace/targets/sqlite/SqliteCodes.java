@@ -6,7 +6,7 @@ import dev.millrace.codes.Reaction;
 import dev.millrace.sql.ColumnCodes;
 import java.util.List;
 
-/** The codes of SQLite as a target. */
+/** Documents the error codes of the SQLite target, each with its cause and remedy. */
 public final class SqliteCodes implements CodeSection {
   @Override
   public String title() {

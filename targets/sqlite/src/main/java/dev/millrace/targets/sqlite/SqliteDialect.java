@@ -79,7 +79,10 @@ enum SqliteDialect implements Dialect {
     return quote(name);
   }
 
-  /** These also mean the row number, so ALTER TABLE refuses to add, rename or drop them. */
+  /**
+   * These names are SQLite's aliases for the row number, so ALTER TABLE refuses to add, rename or
+   * drop such columns.
+   */
   @Override
   public List<String> fixedColumnNames() {
     return List.of("rowid", "oid", "_rowid_");

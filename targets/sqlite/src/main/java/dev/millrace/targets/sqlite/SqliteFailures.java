@@ -58,7 +58,8 @@ final class SqliteFailures {
               : TableError.DOCUMENT;
       // Too large, or of a type that a strict table does not accept.
       case TOOBIG, MISMATCH -> TableError.DOCUMENT;
-      // SQLite's general code: only the text shows whether a definition is wrong.
+      // SQLite's general code: only the message shows whether the error is about the schema, such
+      // as a missing table or column.
       case ERROR ->
           ABOUT_DEFINITION.matcher(String.valueOf(e.getMessage())).find()
               ? TableError.TABLE

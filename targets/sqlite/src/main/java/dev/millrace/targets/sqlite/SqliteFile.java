@@ -142,8 +142,9 @@ final class SqliteFile implements Database {
   }
 
   /**
-   * Makes the driver believe that a transaction is open, so that it begins none itself. This class
-   * begins and ends transactions in SQL, because the driver would hold the write lock between them.
+   * Sets the connection's pragmas, and makes the driver believe that a transaction is open, so that
+   * it begins none itself. This class begins and ends transactions in SQL, because the driver would
+   * hold the write lock between them.
    */
   private void takeOverTransactions() throws SQLException {
     connection.setAutoCommit(false);
@@ -152,7 +153,8 @@ final class SqliteFile implements Database {
     // Otherwise the file's free space would keep deleted documents, and the clear values of a field
     // that became private.
     execute("PRAGMA secure_delete=ON");
-    // Overwriting a dropped table makes the log as large as the table. Shrink it afterwards.
+    // secure_delete overwrites a dropped table, which makes the write-ahead log as large as that
+    // table. This limit shrinks the log afterwards.
     execute("PRAGMA journal_size_limit=" + 2 * CHECKPOINT_PAGES * PAGE_BYTES);
     // A rename must not rewrite users' views, or fail because of them.
     execute("PRAGMA legacy_alter_table=ON");
@@ -350,8 +352,9 @@ final class SqliteFile implements Database {
   }
 
   /**
-   * Moves the write-ahead log's commits into the open file. Otherwise a moved file would lack them,
-   * and a new file at its path would receive them.
+   * Moves the write-ahead log's commits into the open database file. If a user has moved that file,
+   * the log is still at the old path. So the moved file would otherwise lack these commits, and a
+   * new file at the old path would receive them.
    */
   private void emptyLog() {
     try {

@@ -25,7 +25,10 @@ final class SqliteLibrary {
 
   private SqliteLibrary() {}
 
-  /** Has an effect only before the first connection of the process. */
+  /**
+   * Points the driver to the cached library, unless there is no cache folder or the driver already
+   * has a path. Has an effect only before the first connection of the process.
+   */
   static void useCached() {
     String cache = System.getProperty("millrace.cache");
     if (cache == null || System.getProperty(DRIVER_LOOKS_IN) != null) {
@@ -46,7 +49,8 @@ final class SqliteLibrary {
     Path folder = cache.resolve("sqlite-" + SQLiteJDBCLoader.getVersion() + platform);
     Path library = folder.resolve(LibraryLoaderUtil.getNativeLibName());
     if (!Files.exists(library)) {
-      // Move it atomically, so that no process finds a partial file, even after a power failure.
+      // Write a temporary file and move it atomically, so that no process finds a partial library,
+      // even after a power failure.
       Path part = Files.createTempFile(Files.createDirectories(folder), "unpacking-", "");
       try {
         Files.write(part, read(resources + "/" + library.getFileName()), StandardOpenOption.DSYNC);

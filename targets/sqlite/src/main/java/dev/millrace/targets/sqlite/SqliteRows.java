@@ -94,7 +94,10 @@ final class SqliteRows implements RowWriter {
             columns.versioned() ? " WHERE excluded.version >= coalesce(held.version, '')" : "");
   }
 
-  /** Parameters: id; the time of deletion with soft deletes; the version if the table has one. */
+  /**
+   * Returns SQL that deletes a row or marks it as deleted. Its parameters are the id, the time of
+   * deletion (only with soft deletes), and the version (only if the table has that column).
+   */
   private String deleteSql() {
     if (!softDeletes) {
       return "DELETE FROM %s WHERE id = ?1%s"

@@ -34,7 +34,8 @@ public final class SqliteType implements TargetType {
   @Override
   public Optional<TargetAddress> recognize(String address, String database) {
     String file = address.replaceFirst("^(jdbc:)?sqlite:(//)?", "");
-    // A colon before the first slash ends the scheme of another target's address.
+    // Accept an address with the sqlite: prefix, or a path with a SQLite extension. A colon before
+    // the first slash indicates another target's URL, so that is not a path.
     boolean isFile = !file.equals(address) || address.matches("(?i)(?![^/]*:).+\\.(db|sqlite)3?");
     return Values.path(file)
         .filter(any -> isFile)

@@ -77,8 +77,8 @@ enum SqliteValues implements ColumnValues {
   }
 
   /**
-   * A NUMERIC column turns a whole double into an integer. Above 2^53, that has other digits than
-   * the shortest text of the double.
+   * Converts a whole double to a long if it fits, as a NUMERIC column does, so that it equals the
+   * value that is read back. Above 2^53, the long and the double can print with different digits.
    */
   private static Object asStored(double number) {
     if (number == Math.rint(number) && Math.abs(number) < 0x1p63) {

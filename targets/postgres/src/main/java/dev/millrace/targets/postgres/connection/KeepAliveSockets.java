@@ -27,7 +27,10 @@ public final class KeepAliveSockets extends SocketFactory {
   private static final ThreadLocal<Consumer<DrainingSocket>> OBSERVER =
       new InheritableThreadLocal<>();
 
-  /** Shows the observer each socket that the driver creates, which the driver's API hides. */
+  /**
+   * Runs {@code connect}, and passes each socket that the driver creates meanwhile to
+   * {@code observer}. The driver's API gives no access to its sockets.
+   */
   static Connection observing(Consumer<DrainingSocket> observer, Supplier<Connection> connect) {
     OBSERVER.set(observer);
     try {

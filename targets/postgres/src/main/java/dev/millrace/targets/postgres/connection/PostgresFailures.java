@@ -43,8 +43,9 @@ public final class PostgresFailures {
   private static final Set<String> TRANSLATION = Set.of("22P05", "22021");
 
   /**
-   * The server functions that refuse all writes until a VACUUM. They report the same SQLSTATE as a
-   * row that is too large.
+   * The names of the server functions that refuse writes until a VACUUM, to prevent a wraparound of
+   * transaction ids. Only the name distinguishes their error from that of a row that is too large,
+   * which has the same SQLSTATE.
    */
   private static final Pattern WRAPAROUND = Pattern.compile("GetNew(Transaction|MultiXact)Id");
 
@@ -123,7 +124,10 @@ public final class PostgresFailures {
     };
   }
 
-  /** Returns the first server message in the chain of exceptions, which a failed JDBC batch has. */
+  /**
+   * Returns the first server message in {@code e} or the exceptions chained to it; null if there is
+   * none. A failed JDBC batch has the message in a chained exception.
+   */
   public static @Nullable ServerErrorMessage serverMessage(SQLException e) {
     for (Throwable each : e) {
       if (each instanceof PSQLException failed && failed.getServerErrorMessage() != null) {
@@ -134,8 +138,8 @@ public final class PostgresFailures {
   }
 
   /**
-   * Whether only the table's owner may run the statement. This reads the text, because the SQLSTATE
-   * is the same as for a missing grant.
+   * Whether the statement failed because only the table's owner may run it. This reads the error's
+   * text, because the SQLSTATE is the same as for a missing grant.
    */
   public static boolean needsOwner(SQLException e) {
     return state(e).equals("42501") && reason(e).contains("must be owner");

@@ -26,7 +26,10 @@ final class BinaryValues {
   private BinaryValues() {}
 
   /**
-   * @param stored as {@link PostgresValues#stored} returns it; JSON stays as it is
+   * Encodes a column's value. JSON is returned unchanged, so it still lacks the version byte of
+   * {@code jsonb}.
+   *
+   * @param stored a result of {@link PostgresValues#stored}
    */
   static byte[] of(ColumnType type, Object stored) {
     return switch (type) {
@@ -61,8 +64,10 @@ final class BinaryValues {
   }
 
   /**
-   * @param text as {@code 2026-11-21T12:00:00.000Z}; it may lack the milliseconds, have more digits
-   *     of the year, or end with {@code BC}
+   * Encodes a {@code timestamptz}: the microseconds since the start of the year 2000.
+   *
+   * @param text a time such as {@code 2026-11-21T12:00:00.000Z}. It may lack the milliseconds, have
+   *     a year of more than four digits, or end with {@code BC}
    */
   static byte[] time(String text) {
     int at = text.indexOf('-');

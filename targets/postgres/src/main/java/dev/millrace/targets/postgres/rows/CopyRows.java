@@ -8,8 +8,9 @@ import org.postgresql.copy.CopyIn;
 import org.postgresql.util.ByteConverter;
 
 /**
- * Sends rows in the binary format of {@code COPY}; the server works on them meanwhile. In the text
- * format it would search each byte for the ends of rows and values, a quarter of its work.
+ * Streams rows in the binary format of {@code COPY}, so the server stores the first ones while
+ * later ones are encoded. With the text format, the server would spend a quarter of its work on
+ * searching for the ends of rows and values.
  */
 final class CopyRows implements AutoCloseable {
   private static final int SENT_FROM_BYTES = 64 << 10;
@@ -45,7 +46,9 @@ final class CopyRows implements AutoCloseable {
   }
 
   /**
-   * @param binary as {@link BinaryValues} makes it
+   * Adds the next value of the current row.
+   *
+   * @param binary the value, encoded by {@link BinaryValues}; null for SQL NULL
    */
   void value(byte @Nullable [] binary) {
     if (binary == null) {

@@ -87,7 +87,10 @@ public final class PostgresRows implements RowWriter {
         : PartitionedTables.upsert(table, names, rows, sets, guard);
   }
 
-  /** Casts only to JSON types. A cast to a text type of limited length would truncate silently. */
+  /**
+   * Returns the cast to the type of the column {@code document} if that is a JSON type; otherwise
+   * an empty string. A cast to a text type of limited length would truncate silently.
+   */
   private String cast() {
     return switch (columns.documentType()) {
       case "json", "jsonb" -> "::" + columns.documentType();

@@ -69,7 +69,7 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   public String selected(FieldColumn column) {
     String name = Identifiers.quote(column.name());
     return switch (column.type()) {
-      // The same format as in a cell, including years after 9999 and BC.
+      // Select the same text that Millrace writes for a date, also for years after 9999 and BC.
       case TIMESTAMP ->
           "to_char(%1$s AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') || CASE WHEN %1$s < '0001-01-01 00:00:00+00' THEN ' BC' ELSE '' END"
               .formatted(name);

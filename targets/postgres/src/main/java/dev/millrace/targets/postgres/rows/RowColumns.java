@@ -21,7 +21,8 @@ final class RowColumns {
   private long bytes;
 
   /**
-   * @param isJsonb whether documents are {@code jsonb}
+   * @param isJsonb whether the column {@code document} is {@code jsonb}, so that U+0000 in
+   *     documents must be escaped
    */
   RowColumns(boolean isJsonb) {
     this.isJsonb = isJsonb;

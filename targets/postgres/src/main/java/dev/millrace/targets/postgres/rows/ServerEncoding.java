@@ -47,7 +47,12 @@ public record ServerEncoding(Optional<Charset> narrow) {
     return narrow.isEmpty() || isAscii(text) || narrow.get().newEncoder().canEncode(text);
   }
 
-  /** Returns JSON or a name, with JSON escapes if the database cannot store it otherwise. */
+  /**
+   * Returns the text unchanged if the database can store it. Otherwise replaces every non-ASCII
+   * character with its JSON escape.
+   *
+   * @param text JSON, or plain text such as a name
+   */
   public String storable(String text) {
     if (canStore(text)) {
       return text;

@@ -24,8 +24,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes the rows of a snapshot with {@code COPY}, for which the server fills whole pages and logs
- * them together. {@code COPY} cannot replace a row, so it gets only new ones. After its first
- * failure, of whatever kind, the table gets upserts, and these report what is wrong. Thread-safe.
+ * them together. {@code COPY} cannot replace a row, so it gets only new ones. Once a {@code COPY}
+ * has failed for any reason, this class leaves all rows to the caller's upserts, which report the
+ * error if it remains. Thread-safe.
  */
 final class SnapshotCopy {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
