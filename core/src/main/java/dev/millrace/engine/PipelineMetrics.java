@@ -13,7 +13,9 @@ import org.jspecify.annotations.Nullable;
 public final class PipelineMetrics {
   final MetricsRecorder recorder = new MetricsRecorder();
 
-  /** The number of changes that the target has stored. */
+  /**
+   * The number of change events, snapshot rows and refreshed documents that the target has stored.
+   */
   public long events() {
     return recorder.events.sum();
   }
@@ -36,7 +38,10 @@ public final class PipelineMetrics {
     return recorder.bytesIn.sum();
   }
 
-  /** The number of batches that the target has stored. */
+  /**
+   * The number of batches that the target has stored. Batches that it commits together count as
+   * one.
+   */
   public long parcels() {
     return recorder.batches.sum();
   }
@@ -70,8 +75,8 @@ public final class PipelineMetrics {
   }
 
   /**
-   * The estimated time until the oplog no longer reaches back to the resume position, if that
-   * stands still; -1 if unknown.
+   * The estimated time until the oplog loses the resume position, assuming that the position stops
+   * advancing; -1 if unknown.
    */
   public long historyLeftSeconds() {
     return recorder.historyLeftSeconds();
@@ -87,7 +92,7 @@ public final class PipelineMetrics {
     return recorder.savedPosition();
   }
 
-  /** Seconds since a position was last written; -1 before the first. */
+  /** Seconds since a position was last written; -1 before the first save, and on a follower. */
   public long savedAgeSeconds() {
     return recorder.savedAgeSeconds();
   }

@@ -24,7 +24,8 @@ import java.util.function.Supplier;
  * @param saveEvery the shortest interval between two saves of the position
  * @param stopWithin the time limit for a stop
  * @param memory can lower the limits, if the pipeline shares the heap; not part of the public API
- * @param settings each start warns if they differ from those in the checkpoint
+ * @param settings the settings whose change does not affect data that is already written.
+ *     Checkpoints store them, so that a start can warn of a change
  */
 public record PipelinePlan(
     String name,
@@ -40,7 +41,7 @@ public record PipelinePlan(
     CopyPlan copy,
     MemoryShare memory,
     List<LastingSetting> settings) {
-  /** Creates the plan of a pipeline that stores no settings. */
+  /** Creates the plan of a pipeline whose checkpoints record no settings. */
   public PipelinePlan(
       String name,
       SourceOpener source,

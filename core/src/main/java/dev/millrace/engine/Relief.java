@@ -57,10 +57,10 @@ public final class Relief implements AutoCloseable {
   }
 
   /**
-   * Whether to give up leadership now: no pipeline has run for the whole wait, none is starting,
-   * and at least one waits for a retry. A stopped pipeline is no reason, because it needs an
-   * operator on any instance. Nor is a slow start, which may be removing the stale rows after a
-   * snapshot.
+   * Whether to give up leadership now: during the last {@code waitNanos} no pipeline was running,
+   * none is starting, and at least one waits for a retry. A stopped pipeline causes no handover,
+   * because it needs an operator on any instance. Nor does a slow start, which may be removing the
+   * stale rows after a snapshot.
    *
    * @param now as {@link System#nanoTime}
    */

@@ -116,8 +116,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * Describes a wait for the target or the source that is too long. The pipeline is not healthy
-   * then.
+   * Returns an error if the target or the source has not answered for too long. The pipeline is not
+   * healthy then.
    */
   public Optional<Failure> silence() {
     return watchdog
@@ -148,8 +148,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * Counts the document values that are missing from their columns; none while the pipeline does
-   * not run.
+   * Counts the document values that are missing from their columns, by collection and field path;
+   * empty while the pipeline does not run.
    */
   public Map<Namespace, Map<String, Long>> missingValues() {
     Pipeline pipeline = running;
@@ -157,7 +157,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * The changes of tables that the sink has yet to complete; none while the pipeline does not run.
+   * The schema changes, such as new columns, that the sink has yet to complete; empty while the
+   * pipeline does not run.
    */
   public List<Finding> postponedChanges() {
     Pipeline pipeline = running;
@@ -186,8 +187,9 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * Asks a running pipeline that takes snapshots to deliver all changes that happened before it
-   * started, and to commit them at once. Snapshots may still be pending then.
+   * Asks the pipeline to deliver all changes from before the start of its current run, and to
+   * commit them at once. It must be running, with snapshots enabled. This does not wait for pending
+   * snapshots.
    *
    * @return completes when the target has stored all changes up to that time, and {@link #copy} is
    *     not older than this call; fails with a {@link MillraceException} if this run ends first
@@ -225,8 +227,9 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * Sets a test for access errors that should be retried even at the first start. The supervising
-   * thread calls the test after each error, and the test may call {@link #reconnect}.
+   * Sets the test that decides whether a denied access is retried even if the pipeline never ran.
+   * By default such an error stops the pipeline. The supervising thread calls the test after each
+   * error, and the test may call {@link #reconnect}.
    */
   @Internal
   public void retryIf(Predicate<Failure> test) {
@@ -497,7 +500,10 @@ public final class Supervisor implements AutoCloseable {
     }
   }
 
-  /** Stops the pipeline within the plan's time limit, and waits for that. Thread-safe. */
+  /**
+   * Stops the pipeline and waits for its end, at most for the plan's {@code stopWithin} plus five
+   * seconds. Thread-safe.
+   */
   @Override
   public void close() {
     boolean first;

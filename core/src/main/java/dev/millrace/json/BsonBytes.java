@@ -73,7 +73,10 @@ public final class BsonBytes {
     return Utf8.isValid(bytes, 0, bytes.length);
   }
 
-  /** Whether the text of the string at {@code offset}, which ends at {@code end}, has a NUL. */
+  /**
+   * Whether the BSON string at {@code offset} contains a NUL besides its terminator. {@code end} is
+   * the first position after that terminator.
+   */
   public static boolean hasNul(byte[] bson, int offset, int end) {
     return Utf8.hasNul(bson, offset + 4, end - 1);
   }

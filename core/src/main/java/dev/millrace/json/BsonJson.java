@@ -5,12 +5,13 @@ import java.util.Arrays;
 import org.bson.types.Decimal128;
 
 /**
- * Converts BSON bytes to Extended JSON v2 bytes, without intermediate objects.
+ * Converts BSON bytes to Extended JSON v2 bytes, without intermediate objects. In mode {@code
+ * PLAIN}, {@code PlainJson} writes the values as ordinary JSON instead.
  *
- * <p>The output is byte for byte what the MongoDB Java driver 5.17.0 prints for the same document
- * with {@code JsonWriterSettings} of output mode {@code RELAXED} or {@code EXTENDED}, so a consumer
- * may parse it with any Extended JSON reader. As in the driver, the Unicode tables of the running
- * JDK decide which characters above 127 are escaped. One type differs: the driver writes a
+ * <p>Extended JSON output is byte for byte what the MongoDB Java driver 5.17.0 prints for the same
+ * document with {@code JsonWriterSettings} of output mode {@code RELAXED} or {@code EXTENDED}, so a
+ * consumer may parse it with any Extended JSON reader. As in the driver, the Unicode tables of the
+ * running JDK decide which characters above 127 are escaped. One type differs: the driver writes a
  * DBPointer in relaxed JSON as a reference, here it is {@code $dbPointer} in both modes, as
  * MongoDB's specification of Extended JSON requires.
  *
@@ -84,7 +85,9 @@ public final class BsonJson {
         : value(type, bson, offset, bson.length, mode, out, 0);
   }
 
-  /** Appends a document in any mode: the modes differ only in their values. */
+  /**
+   * Appends a document in any mode: the modes differ only in how they write the values of fields.
+   */
   static int fields(
       byte[][] skip, byte[] bson, int offset, int limit, JsonMode mode, JsonBuffer out, int depth) {
     BsonBytes.checkDepth(depth, offset);

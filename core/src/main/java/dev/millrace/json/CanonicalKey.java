@@ -16,15 +16,15 @@ import org.bson.BsonValue;
  * <ul>
  *   <li>ObjectId: 24 lower-case hexadecimal digits.
  *   <li>Numbers: digits when integral and within 64 bits; else {@link Double#toString(double)} when
- *       a double has exactly this value; else, for a decimal, its stripped {@link
- *       java.math.BigDecimal#toString} and an {@code m}; {@code NaN}, {@code Infinity} and {@code
- *       -Infinity}.
+ *       a double has exactly this value; else, for a decimal, its {@link
+ *       java.math.BigDecimal#toString} without trailing zeros, followed by {@code m}; {@code NaN},
+ *       {@code Infinity} and {@code -Infinity}.
  *   <li>Strings: unchanged. A string is quoted as in JSON if it contains a control character, or
  *       could be mistaken for another entry of this list.
  *   <li>{@code true}, {@code false}, {@code null}.
  *   <li>Other types: Extended JSON v2 (canonical) without spaces, with numbers as above, strings
- *       always quoted, and a {@code $} before the {@code $} of a field's own name. A single {@code
- *       $} therefore always marks a type: <code>{"$oid":…}</code> is an ObjectId, <code>
+ *       always quoted, and the leading {@code $} of a field name doubled. A single {@code $}
+ *       therefore always marks a type: <code>{"$oid":…}</code> is an ObjectId, <code>
  *       {"$$oid":…}</code> a document.
  * </ul>
  *

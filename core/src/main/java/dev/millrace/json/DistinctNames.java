@@ -50,8 +50,8 @@ public final class DistinctNames {
         SPECIAL.matcher(CAMEL_CASE_BOUNDARY.matcher(name).replaceAll("$1_$2")).replaceAll("_");
     String plain = DROPPED.matcher(name).replaceAll("").strip();
     String kept = REPLACED.matcher(plain).replaceAll("_").toLowerCase(Locale.ROOT);
-    // If a target would remove all letters and digits of the name, no suffix can help, so ignore
-    // that target's rule.
+    // Two of the rules remove or replace all non-ASCII characters. Ignore both if the name has no
+    // ASCII letter or digit.
     boolean isKept = kept.chars().anyMatch(Character::isLetterOrDigit);
     return isKept
         ? List.of("r" + replaced, "w" + words.toLowerCase(Locale.ROOT), "k" + kept)

@@ -26,7 +26,8 @@ import org.jspecify.annotations.Nullable;
  * one batch while the previous one is in flight, and sends it when it is full or nothing else
  * waits. So latency is low under low load, and throughput is high under high load.
  *
- * <p>A transaction of the source stays in one batch, unless it exceeds the limit.
+ * <p>A transaction of the source stays in one batch, unless it exceeds {@code transactionBytes} or
+ * the number of changes that a batch can hold.
  *
  * <p>A position goes to the {@link SaveStage} only after the target has stored everything before
  * it. This is why no change is lost.
@@ -45,7 +46,10 @@ public final class DeliverStage implements Stage {
    */
   private static final int FIRST_BATCH_CHANGES = 10;
 
-  /** The size of the largest batches that targets prefer. A reduced share of memory lowers it. */
+  /**
+   * The size of the largest batches that targets prefer. While the share of memory is reduced, a
+   * batch is limited to the corresponding fraction of this size.
+   */
   private static final long FULL_BYTES = 8L << 20;
 
   private final Lead lead;
@@ -209,7 +213,11 @@ public final class DeliverStage implements Stage {
     }
   }
 
-  /** Waits for the rest of a transaction. On a stop, leaves all of it to the next start. */
+  /**
+   * Returns {@code IDLE} while the rest of a transaction can still arrive. Once the queue is closed
+   * and empty, discards the unsent batch and ends the stage. The next start reads those changes
+   * again.
+   */
   private Progress awaitRest() {
     if (!queue.isDrained()) {
       return Progress.IDLE;
@@ -327,7 +335,7 @@ public final class DeliverStage implements Stage {
     };
   }
 
-  /** Waits until few other pipelines hold an oversized batch. */
+  /** Waits for a permit to hold an oversized batch. Only a few pipelines have one at a time. */
   private void awaitTurn() {
     reportMemory();
     // The batch in flight may hold a permit for oversized batches, which it must release first.

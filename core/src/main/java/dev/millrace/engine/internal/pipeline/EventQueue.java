@@ -15,8 +15,9 @@ final class EventQueue implements StreamInput {
   private static final long LONG_POLL_MILLIS = 1_000;
 
   /**
-   * The length of a poll while work waits for the stream to advance. A poll reports a new position
-   * only when it ends. This interval costs about 1 % of a core.
+   * How long a poll of the source may wait for an event, while other work, such as a snapshot,
+   * waits for the stream to advance. A poll reports a new position only when it ends. This interval
+   * costs about 1 % of a core.
    */
   private static final long SHORT_POLL_MILLIS = 50;
 
@@ -54,7 +55,7 @@ final class EventQueue implements StreamInput {
     return batch;
   }
 
-  /** Waits until a batch is removed. May return early. */
+  /** Waits until a batch is removed, at most for {@code millis}. May return early. */
   synchronized void awaitSpace(long millis) throws InterruptedException {
     if (!closed) {
       wait(millis);

@@ -105,7 +105,8 @@ final class Lag {
    * As {@link #reached(Position)}, when there is nothing to deliver. The lag need not be 0 then:
    * the source may send a backlog slowly, or be a secondary that lags.
    *
-   * @param idleDelay as {@link dev.millrace.source.Source#idleDelay}
+   * @param idleDelay how far the position can stay behind the source's time although no change
+   *     waits
    */
   synchronized void drained(Position position, Duration idleDelay) {
     reached(position);

@@ -132,7 +132,10 @@ public final class LeadershipTerm {
         null);
   }
 
-  /** Accepts a target that has lost data only if a new snapshot follows. */
+  /**
+   * Fences the target, and returns the checkpoint to resume from. If the target reports that it has
+   * lost data, this throws, unless {@code acceptsDataLoss} is set.
+   */
   private static Optional<Checkpoint> fence(Sink sink, Begun begun, boolean acceptsDataLoss) {
     try {
       return sink.fence(begun.term(), begun.checkpoint());

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One run of a pipeline, with a thread for each {@link Stage}. It ends at the first error of any
- * thread, when its work is done, or by {@link #stop}. Recovery starts a new instance.
+ * thread, when its work is done, or by {@link #stop}. A restart creates a new {@code Pipeline}.
  */
 public final class Pipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);

@@ -21,7 +21,8 @@ import java.util.function.LongSupplier;
 /**
  * The connected stages of a pipeline, without threads, so that tests can step them.
  *
- * @param snapshotReaders the stage for short requests, then those for chunks; may be empty
+ * @param snapshotReaders first the stage for short requests, such as listing the collections, then
+ *     those that read snapshot rows; empty if the pipeline takes no snapshots
  */
 record PipelineParts(
     ResourceStack resources,

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * <p>The order of opening keeps two writers apart: acquire the term, fence the target and read its
  * checkpoint, save the start position, and only then deliver.
  *
- * @param lead confirmed before each batch
+ * @param lead this instance's leadership, which is checked before each batch is sent
  * @param copySource null if the pipeline takes no snapshots
  * @param start the target has everything up to this checkpoint
  */
@@ -130,9 +130,10 @@ public record PipelineStart(
   }
 
   /**
-   * Adapts the snapshot progress to a changed scope. If only the selection of collections has
-   * changed, it is enough to list the source's collections again. Another filter, projection or set
-   * of private fields requires new snapshots of the collections that it applies to.
+   * Adapts the snapshot progress to a changed scope, that is, which collections, documents and
+   * fields the pipeline reads. If only the selection of collections has changed, it is enough to
+   * list the source's collections again. Another filter, projection or set of private fields
+   * requires new snapshots of the collections that it applies to.
    */
   private static CopyState adaptToChangedScope(
       PipelinePlan plan, CopyState copy, String before, String now) {
@@ -192,7 +193,10 @@ public record PipelineStart(
     return copySource != null && copySource.filters(collection);
   }
 
-  /** If the checkpoint has no snapshot progress, the first snapshot begins with this start. */
+  /**
+   * Returns the snapshot progress to start with; {@code NONE} if snapshots are off. If the stored
+   * checkpoint has no progress, the first snapshot begins with this start.
+   */
   private static CopyState copyState(
       PipelinePlan plan, Optional<Checkpoint> stored, Sink sink, boolean historyLost) {
     if (!plan.copy().isOn()) {

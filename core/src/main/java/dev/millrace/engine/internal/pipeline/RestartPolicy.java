@@ -40,7 +40,10 @@ public final class RestartPolicy {
   /** How often another process took the term since the last delivery. */
   private int takeovers;
 
-  /** The position of the last successful start; null before the first. */
+  /**
+   * The position of the last successful start, or the one reached at a later loss of history; null
+   * before the first start. It shows whether the pipeline has advanced between two losses.
+   */
   private @Nullable Position began;
 
   /** The target has everything up to here; null before the first successful start. */

@@ -13,12 +13,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the newest acknowledged checkpoint, at most a few times a second. It has its own thread, so
- * a slow or unavailable store does not delay changes.
+ * Saves the newest acknowledged checkpoint, at most once in {@code everyMillis}, and when the
+ * pipeline stops. It has its own thread, so a slow or unavailable store does not delay changes.
  *
- * <p>A position that advances without changes is saved at most every ten seconds, to keep it within
- * the oplog. It is not saved if only the store's own write advanced it: each save would cause the
- * next. If saves are costly, it also waits until the {@link OplogReach} requires one.
+ * <p>The position also advances without changes, and must be saved before the oplog loses it. Such
+ * a position is saved ten seconds after the last save at the earliest. It is not saved if only the
+ * store's own write advanced it: each save would cause the next.
+ *
+ * <p>Saves are <em>costly</em> if each takes as much work as a batch, as an Iceberg commit does. A
+ * position without changes then also waits until {@link OplogReach} reports that the last saved one
+ * is too old.
+ *
+ * <p>These limits on positions without changes do not apply at a stop, or if other work waits for
+ * the save (see {@code Move}).
  */
 final class SaveStage implements Stage {
   private static final Logger LOG = LoggerFactory.getLogger(SaveStage.class);
@@ -96,7 +103,9 @@ final class SaveStage implements Stage {
     }
   }
 
-  /** Receives a {@link Move} from the delivering thread. */
+  /**
+   * Receives a position that advanced without a batch (a {@link Move}) from the delivering thread.
+   */
   void idle(Checkpoint checkpoint, boolean awaited) {
     synchronized (monitor) {
       idle = new Move(checkpoint, awaited);

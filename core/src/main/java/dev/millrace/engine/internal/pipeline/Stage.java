@@ -7,7 +7,10 @@ package dev.millrace.engine.internal.pipeline;
 interface Stage {
   long LONGEST_WAIT_MILLIS = 1_000;
 
-  /** Does a limited amount of work. Blocks only in calls of source, sink, store or leadership. */
+  /**
+   * Does a limited amount of work. Blocks only in calls of source, sink, store or leadership, and
+   * while it waits for memory for a large batch.
+   */
   Progress step();
 
   /** Waits until another step may find work. */

@@ -31,7 +31,10 @@ final class ChangedKeys {
     return times.isEmpty();
   }
 
-  /** Removes the changes that precede all open windows, once there are many entries. */
+  /**
+   * Removes the changes up to {@code oldestWindow}, a cluster time before which no open window
+   * began. Does nothing until there are many entries.
+   */
   void prune(long oldestWindow) {
     if (times.size() >= WORTH_PRUNING && times.size() >= 2 * sizeAfterPruning) {
       times.values().removeIf(time -> !ClusterTime.isAfter(time, oldestWindow));

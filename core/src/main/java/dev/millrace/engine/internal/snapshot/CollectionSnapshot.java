@@ -157,7 +157,9 @@ final class CollectionSnapshot {
     return ranges.stream().mapToInt(range -> range.windows.size()).sum();
   }
 
-  /** The opening time of the oldest open window; {@code otherwise} if none is open. */
+  /**
+   * The earliest cluster time among {@code otherwise} and the opening times of all open windows.
+   */
   long oldestWindow(long otherwise) {
     long oldest = otherwise;
     for (RangeSnapshot range : ranges) {

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes commit points, the cluster times at which the target equals the source, and withdraws
- * them before a snapshot. A further point requires new data and the configured interval.
+ * them before a snapshot. A further point follows only after new data or a withdrawal, and not
+ * before the configured interval has passed.
  */
 final class CommitPoints {
   private final SnapshotContext context;
@@ -121,7 +122,10 @@ final class CommitPoints {
         : rules.commitPoint(progress.state(), durable.copy(), durable.covered());
   }
 
-  /** Whether a point follows as soon as a stored position covers the delivered data. */
+  /**
+   * Whether a new point is needed, and no pending snapshot prevents it. It may still have to wait
+   * for the stream, a save or the configured interval.
+   */
   private boolean isDue() {
     return !progress.isAnyPending() && (!progress.isConsistent() || hasNewData);
   }

@@ -9,8 +9,9 @@ import java.util.function.BiFunction;
 import org.bson.BsonValue;
 
 /**
- * Periodically delivers the current documents of dead letters again. The target may accept them
- * after its table or a conflicting document has changed. The pause doubles while it accepts none.
+ * Periodically reads the documents that the target has rejected (dead letters) from the source, and
+ * delivers them again. The target may accept them after its table or a conflicting document has
+ * changed. The pause doubles while it accepts none.
  */
 final class DeadLetterRetries {
   private static final long FIRST_PAUSE = TimeUnit.SECONDS.toNanos(5);
@@ -26,7 +27,7 @@ final class DeadLetterRetries {
   /** The time of the next attempt, in nanoseconds. */
   private long dueAt;
 
-  /** Completes when the target has stored the last attempt. */
+  /** Completes when the target has stored the last attempt, or that attempt has failed. */
   private CompletableFuture<Void> inFlight = CompletableFuture.completedFuture(null);
 
   /**

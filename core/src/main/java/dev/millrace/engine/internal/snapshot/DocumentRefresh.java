@@ -59,8 +59,8 @@ final class DocumentRefresh {
   }
 
   /**
-   * Starts recording events that supersede the documents. They must be read at this cluster time or
-   * later.
+   * Starts recording events that supersede the documents. The documents must be read at the cluster
+   * time {@code at} or later.
    */
   void open(long at) {
     openedAt = at;
@@ -93,8 +93,9 @@ final class DocumentRefresh {
   }
 
   /**
-   * Returns the changes to emit, without the documents that an event has superseded. Ids that the
-   * reply did not reach remain wanted.
+   * Returns the changes to emit, without the documents that an event has superseded. An id that a
+   * complete reply lacks becomes a delete. If the reply is incomplete, such an id remains for the
+   * next read.
    *
    * <p>The changes are stamped with the stream's current time, not the older time of the read.
    * Otherwise a snapshot that began meanwhile would remove their rows as stale.

@@ -84,7 +84,7 @@ public final class DurableState {
     return newest().checkpoint().copy();
   }
 
-  /** The cluster time up to which the durable checkpoint covers all events. */
+  /** The cluster time up to which all events are delivered, and a restart would not repeat them. */
   long covered() {
     return newest().covered();
   }

@@ -208,8 +208,9 @@ public final class OperatorRequests {
   }
 
   /**
-   * Rejects names of collections that do not exist. A collection that is not followed may be
-   * paused, so that its snapshot waits when it is added.
+   * Runs {@code then} if all collections that the request names exist or are paused already, and
+   * fails the request otherwise. Unknown names are looked up in the source, so {@code then} may run
+   * later. This lets an operator pause a collection before adding it to the pipeline.
    */
   private void ifAllExist(Submission it, Runnable then) {
     Set<Namespace> followed = new HashSet<>();

@@ -166,8 +166,8 @@ final class Prefetch {
   }
 
   /**
-   * Handles a failed request: its chunks are read again after a short delay, with fewer rows. After
-   * {@code MAX_FAILURES} errors in a row it throws, which restarts the pipeline.
+   * Handles a failed request: its chunks are read again after a short delay, usually with fewer
+   * rows. After {@code MAX_FAILURES} errors in a row it throws, which restarts the pipeline.
    */
   private void failed(List<Read> some, MillraceException failure) {
     for (Read each : some) {

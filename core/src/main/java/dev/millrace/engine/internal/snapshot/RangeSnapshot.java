@@ -29,7 +29,10 @@ final class RangeSnapshot {
   /** No window opens while a split is pending. */
   Split split = Split.NONE;
 
-  /** Whether the next read may use a later time, because the server no longer had the exact one. */
+  /**
+   * Whether the next chunk may be read at a later cluster time than the requested one, because the
+   * server could not read the last chunk at exactly its time.
+   */
   boolean inexact;
 
   /** The state of a split of this range. */

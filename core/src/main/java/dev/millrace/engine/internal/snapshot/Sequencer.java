@@ -20,14 +20,14 @@ import org.jspecify.annotations.Nullable;
  * run is finished before the next begins.
  *
  * <p>{@link #next} returns a change, and {@link #taken} confirms that it is in the batch: the
- * change is then <em>emitted</em>. After an announcement or an event about a whole collection,
- * {@link #next} returns null until {@link #checkpoint} is called. So the batch ends there, and a
- * restart resumes exactly after it.
+ * change is then <em>emitted</em>. After an announcement or, if snapshots are enabled, an event
+ * about a whole collection, {@link #next} returns null until {@link #checkpoint} is called. So the
+ * batch ends there, and a restart resumes exactly after it.
  */
 public final class Sequencer {
   /**
-   * Transactions over several shards can overlap endlessly. The batch ends after this time anyway,
-   * or snapshots and requests would starve.
+   * Transactions over several shards can overlap endlessly. Once their events span this many
+   * seconds of cluster time, the batch ends anyway, or snapshots and requests would starve.
    */
   private static final int MAX_OVERLAP_SECONDS = 4;
 
@@ -131,7 +131,8 @@ public final class Sequencer {
    * Returns the next change, and the same one again until it is {@link #taken}. Returns null if no
    * change waits or the batch must end.
    *
-   * @param mayWait false to return null instead of waiting for the documents of the next reply
+   * @param mayWait false to return null instead of waiting while the source looks up the documents
+   *     for the updates in the stream's next reply
    * @throws dev.millrace.model.MillraceException if the next change cannot be read, or the pipeline
    *     must restart; earlier changes stay valid
    */
@@ -366,8 +367,8 @@ public final class Sequencer {
   }
 
   /**
-   * Whether more events of the current transaction may follow in this batch. A transaction that
-   * creates a collection is split at that event.
+   * Whether more events of the current transaction may follow in this batch. If snapshots are
+   * enabled, a transaction that creates a collection is split at that event.
    */
   public boolean isInsideTransaction() {
     return transactionEnd != ClusterTime.NONE

@@ -19,7 +19,10 @@ public final class SinkTraits {
   private final boolean needsOrderedSnapshots;
   private final KeptRows keptRows;
 
-  /** Caches {@link Sink#copiesBeside}, which may query the target. */
+  /**
+   * Whether the target can receive each collection's snapshot together with its changes. Caches
+   * {@link Sink#copiesBeside}, which may query the target.
+   */
   private final Map<Namespace, Boolean> copiesBeside = new HashMap<>();
 
   /**

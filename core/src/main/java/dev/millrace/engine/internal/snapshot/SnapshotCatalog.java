@@ -147,7 +147,10 @@ final class SnapshotCatalog {
         .map(Map.Entry::getKey);
   }
 
-  /** Marks a collection as no longer followed, so that a later snapshot sweeps its stale rows. */
+  /**
+   * Marks a collection as no longer followed, so that a later snapshot sweeps its stale rows.
+   * Forgets it instead if it cannot be copied, or was only found in the target.
+   */
   private void markUnfollowed(CollectionSnapshot it) {
     if (it.copy().status() == Status.NOT_COPYABLE || it.copy().isFound()) {
       progress.forget(it.namespace);
@@ -234,7 +237,10 @@ final class SnapshotCatalog {
     }
   }
 
-  /** Whether the stream has passed the time when the collection was missing, without an event. */
+  /**
+   * Whether the collection was found missing or replaced, and both the stream and the listing at
+   * {@code listedAt} have passed that time without a drop or rename event.
+   */
   private boolean isMissingWithoutEvent(CollectionSnapshot it, long listedAt) {
     return it.presence() instanceof Presence.Missing(long at)
         && ClusterTime.isAfter(watermarks.frontier(), at)
@@ -269,7 +275,10 @@ final class SnapshotCatalog {
     removals.reset(name, copy, () -> progress.become(name, copy).markPresent(entry));
   }
 
-  /** Removes the rows of a collection that no longer exists, if no drop event will do so. */
+  /**
+   * Requests the removal of the rows of a collection that no longer exists. Call it only if no drop
+   * event will remove them.
+   */
   private void removeRowsOfMissing(Namespace name) {
     commits.withdraw("collection " + name + " no longer exists");
     CollectionCopy gone = CollectionCopy.empty(null, newGeneration());

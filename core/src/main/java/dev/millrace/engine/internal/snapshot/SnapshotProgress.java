@@ -206,7 +206,10 @@ final class SnapshotProgress {
     }
   }
 
-  /** Begins or ends the snapshot of a collection. */
+  /**
+   * Replaces the progress of a collection, as when its snapshot begins or ends. Adds the collection
+   * if it is unknown.
+   */
   CollectionSnapshot become(Namespace namespace, CollectionCopy copy) {
     CollectionSnapshot snapshot = collections.get(namespace);
     if (snapshot == null) {

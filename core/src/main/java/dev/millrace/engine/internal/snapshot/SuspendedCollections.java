@@ -18,10 +18,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the repair of the collections that a {@link dev.millrace.sink.SuspendingSink} skips: by
- * {@link CatchUp} if the target has a valid {@link Bookmark}, and otherwise by a new snapshot. Each
- * attempt tests whether the table accepts writes again. The pause before it doubles with every
- * rejection.
+ * Schedules the repair of <em>suspended</em> collections: a {@link
+ * dev.millrace.sink.SuspendingSink} skips their changes, because their tables reject writes. If the
+ * target has a valid {@link Bookmark}, the position from which it skipped, {@link CatchUp} delivers
+ * the missed changes. Otherwise the collection gets a new snapshot. Each attempt tests whether the
+ * table accepts writes again. The pause before it doubles with every rejection.
  *
  * <p>The target's report, its list of suspended collections, describes acknowledged batches only.
  * So it is ignored for a collection whose snapshot began or ended in a later batch.
@@ -166,7 +167,10 @@ final class SuspendedCollections {
     }
   }
 
-  /** Returns the changes that a suspended collection has missed; null if it needs a snapshot. */
+  /**
+   * Returns the gap of a suspended collection: its UUID, and the position after which it has missed
+   * changes. Returns null if it needs a snapshot instead.
+   */
   private @Nullable Gap reportedGap(Namespace name, CollectionCopy copy) {
     Gap known = copy.recovery().gap();
     UUID uuid = known == null ? copy.uuid() : known.uuid();
