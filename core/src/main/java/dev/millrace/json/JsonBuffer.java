@@ -206,7 +206,7 @@ public final class JsonBuffer {
   }
 
   /**
-   * Appends the C string at {@code offset} as a field's name, with the colon and the space.
+   * Appends the NUL-terminated field name at {@code offset} in quotes, then a colon and a space.
    *
    * @return the first position after its NUL, which must be before the limit
    */
@@ -327,9 +327,10 @@ public final class JsonBuffer {
   }
 
   /**
-   * Counts the bytes of a word, from the lowest, that need no escaping: printable ASCII except
-   * quote and backslash. A borrow or carry can wrongly flag only bytes above a special byte, so the
-   * lowest flag is always right.
+   * Counts how many of these eight bytes, starting at the lowest, precede the first special one: a
+   * quote, a backslash, or anything but printable ASCII. The arithmetic flags each special byte in
+   * its high bit. A borrow or carry can wrongly flag only bytes above a special one, so the lowest
+   * flag is always right.
    */
   private static int plainBytes(long word) {
     long special =
@@ -366,7 +367,7 @@ public final class JsonBuffer {
     }
   }
 
-  /** Escapes UTF-16 units one by one, halves of a surrogate pair too. */
+  /** As {@code escaped}, for UTF-16 units. Each surrogate becomes an escape, even if unpaired. */
   void escapedUnits(char[] units) {
     for (char unit : units) {
       if (Character.isSurrogate(unit)) {
@@ -405,7 +406,8 @@ public final class JsonBuffer {
   }
 
   /**
-   * Appends text that is not UTF-8. {@code String} decides how many replacement characters it gets.
+   * Appends all the remaining text, which is not valid UTF-8, and returns {@code end}. Invalid
+   * bytes become U+FFFD, as when a {@code String} decodes them.
    */
   private int escapedMalformed(byte[] utf8, int from, int end) {
     byte[] replaced =

@@ -29,12 +29,13 @@ import org.bson.types.ObjectId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses a {@link CanonicalKey} into a value that MongoDB treats as the same {@code _id}. A whole
- * number gets the smallest integer type that holds it, and a symbol becomes a string.
+ * Parses a {@link CanonicalKey}, the text form of an {@code _id}, into a value that MongoDB treats
+ * as the same {@code _id}. A whole number gets the smallest integer type that holds it, and a
+ * symbol becomes a string.
  *
- * <p>Text that is not UTF-8 is read as by {@link ExactBson}. A repeated field name and unsorted
- * options of a regular expression are lost, so a caller that needs the same {@code _id} compares
- * its key.
+ * <p>Bytes that are not UTF-8 become unpaired surrogates, as in {@link ExactBson}. The result keeps
+ * only the last value of a repeated field name, and sorts the options of a regular expression. To
+ * detect such a change, compare the result's canonical key with the input.
  */
 public final class KeyReader {
   /** Limits the recursion. MongoDB stores nothing that is nested deeper than 200 levels. */
@@ -51,7 +52,7 @@ public final class KeyReader {
   /**
    * Returns a value whose canonical key is this text.
    *
-   * @throws IllegalArgumentException for text that {@link CanonicalKey} does not produce
+   * @throws IllegalArgumentException if the text cannot be parsed as a {@link CanonicalKey}
    */
   public static BsonValue read(String key) {
     if (key.isEmpty()) {

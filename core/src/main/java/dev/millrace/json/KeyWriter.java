@@ -4,11 +4,13 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 
 /**
- * Writes a BSON value as a {@link CanonicalKey}. The caller handles strings that need no quotes.
+ * Writes a BSON value as a {@link CanonicalKey}, the text form of an {@code _id}. It quotes every
+ * string, so the caller itself must write a string {@code _id} that needs no quotes.
  */
 final class KeyWriter {
   /**
-   * Marks a field name that is not UTF-8. A real name differs: its leading {@code $} is doubled.
+   * Precedes the Base64 of a field name that is not UTF-8. No other name is written with this
+   * prefix, because a name's own leading {@code $} is doubled.
    */
   static final String NAME_PREFIX = "$utf8:";
 
@@ -17,7 +19,7 @@ final class KeyWriter {
 
   private KeyWriter() {}
 
-  /** Returns the first position after the value. */
+  /** Appends the value at {@code offset}, and returns the position in {@code bson} after it. */
   static int value(byte type, byte[] bson, int offset, int limit, JsonBuffer out, int depth) {
     // skipValue also validates the value, except for nested documents.
     int end = BsonBytes.skipValue(type, bson, offset, limit);

@@ -17,8 +17,8 @@ final class Numbers {
   private static final BigInteger DECIMAL_COEFFICIENTS = BigInteger.TEN.pow(34);
 
   /**
-   * A decimal with a smaller exponent is written in scientific notation, as in {@link
-   * java.math.BigDecimal#toString}.
+   * A decimal is written in scientific notation if its first digit stands for a lower power of ten
+   * than this, as in {@link java.math.BigDecimal#toString}.
    */
   private static final int MIN_PLAIN_EXPONENT = -6;
 
@@ -70,7 +70,8 @@ final class Numbers {
   }
 
   /**
-   * Appends a Decimal128 that has a small coefficient and needs no exponent.
+   * Appends a Decimal128 that has a coefficient of at most 63 bits, and whose text needs no
+   * exponent.
    *
    * @return false for any other value; nothing is appended then
    */
@@ -104,7 +105,10 @@ final class Numbers {
     return true;
   }
 
-  /** Whether a Decimal128 can be converted to a double without losing digits. */
+  /**
+   * Whether a double is sure to preserve the digits of this Decimal128: it has at most 15
+   * significant digits, and is well within the range of doubles.
+   */
   static boolean isExactInDouble(long high, long low) {
     boolean isSmall =
         (high & DECIMAL_SPECIAL) != DECIMAL_SPECIAL

@@ -15,10 +15,11 @@ import org.jspecify.annotations.Nullable;
  * The columns that a Singer target creates for a stream: a name and one type for each field. A
  * field with values of several types becomes text.
  *
- * <p>Before the schema with a column is sent, integers and fractions together make it a number.
- * Afterwards it can change only to a type that is written as text. The reason: targets made with
- * Meltano's SDK 0.54 keep an integer column if the schema changes to {@code number}, and PostgreSQL
- * then rounds fractions without an error. A change to text is either applied or rejected.
+ * <p>Numbers are the exception. An integer column that gets a fraction becomes a number column, but
+ * only if it was not yet sent to the target in a schema. A column that was sent can change only to
+ * a type that is written as text. The reason: targets made with Meltano's SDK 0.54 keep an integer
+ * column if the schema changes to {@code number}, and PostgreSQL then rounds fractions without an
+ * error. A change to text is either applied or rejected.
  *
  * <p>Not thread-safe.
  */
@@ -40,8 +41,9 @@ public final class SingerColumns {
   /**
    * Creates an empty set of columns.
    *
-   * @param hasLegacyColumns whether the target already has columns from Millrace 0.1.0. These keep
-   *     their names and that version's types: no integer columns, and text for the key.
+   * @param hasLegacyColumns whether the target already has columns from Millrace 0.1.0. If so,
+   *     columns that are derived from documents before the first schema is written get the field's
+   *     unchanged name and that version's types: no integer columns, and text for the key.
    */
   public SingerColumns(boolean hasLegacyColumns) {
     this.hasLegacyColumns = hasLegacyColumns;
@@ -186,7 +188,8 @@ public final class SingerColumns {
   /**
    * Returns the column of a field, after creating or widening it for this value.
    *
-   * @return null if there is none: the field never had a value, or there are too many fields
+   * @return null if the field has no column: its values were all null so far, or the limit of
+   *     columns is reached
    */
   @Nullable Column of(byte type, byte[] bson, int name, int value, int limit) {
     Type needed = type(type, bson, value, limit);
@@ -222,7 +225,10 @@ public final class SingerColumns {
     return needed == null ? Type.TEXT : needed;
   }
 
-  /** Searches from the previous match on, because documents usually have the same field order. */
+  /**
+   * Looks for a field name in the few columns after the previous match, because documents usually
+   * have the same field order. After a null result, the caller must still look in {@code byField}.
+   */
   private @Nullable Column find(byte[] bson, int from, int to) {
     int size = columns.size();
     for (int i = 0, at = searchStart; i < Math.min(size, MAX_LINEAR_SEARCH); i++, at++) {
@@ -325,8 +331,9 @@ public final class SingerColumns {
   }
 
   /**
-   * Returns the fields whose existing columns have changed to text since the last call. Some
-   * targets lose the old values of such a column.
+   * Returns the fields whose columns were already sent to the target, and have changed to {@code
+   * TEXT} or {@code DECIMAL} since the last call. Some targets lose the old values of such a
+   * column.
    */
   public Set<String> retyped() {
     Set<String> fields = new LinkedHashSet<>(retyped);

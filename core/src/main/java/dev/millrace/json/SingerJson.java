@@ -94,7 +94,10 @@ public final class SingerJson {
     return value(type, bson, offset, limit, null, out, 1);
   }
 
-  /** Whether values of this type are written as a JSON string or null anyway. */
+  /**
+   * Whether this is a common BSON type whose JSON is a string or null, and so needs no conversion
+   * for a text column.
+   */
   private static boolean isText(byte type) {
     return switch (type) {
       case BsonBytes.STRING,
@@ -126,7 +129,10 @@ public final class SingerJson {
     value(type, bson, offset, bson.length, null, out, 0);
   }
 
-  /** Appends a time as a JSON string, in UTC with microseconds. */
+  /**
+   * Appends a time as a JSON string, in UTC with microseconds. A time outside the years 1 to 9999
+   * becomes the nearest time within them.
+   */
   public static void time(long millis, JsonBuffer out) {
     out.ascii('"');
     long inRange = Math.clamp(millis, IsoTime.FIRST_MILLIS, IsoTime.LAST_MILLIS);

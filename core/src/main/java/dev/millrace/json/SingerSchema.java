@@ -13,15 +13,16 @@ import org.jspecify.annotations.Nullable;
  * The JSON Schema of a Singer stream, derived from the documents. It has two modes:
  *
  * <ul>
- *   <li>It describes only times and fractions (doubles and decimals), and the objects and arrays
- *       that contain them. It only grows, and each field also accepts any other value ({@code
- *       anyOf: [… , {}]}). So every record fits the current schema and all later ones.
- *   <li>It gives every field {@link SingerColumns one type}, for targets that create columns from
- *       the schema.
+ *   <li>Without {@code columns}, it describes only times and fractions (doubles and decimals), and
+ *       the objects and arrays that contain them. It only grows, and each field also accepts any
+ *       other value ({@code anyOf: [… , {}]}). So every record fits the current schema and all
+ *       later ones.
+ *   <li>With {@code columns}, it gives every field {@link SingerColumns one type}, for targets that
+ *       create columns from the schema.
  * </ul>
  *
- * <p>If field names are data, the schema would grow for ever. So it describes at most {@value
- * #MAX_PROPERTIES} fields.
+ * <p>If documents use data, such as ids, as field names, the schema would grow for ever. So the
+ * first mode describes at most {@value #MAX_PROPERTIES} fields; the second has its own limit.
  */
 public final class SingerSchema {
   /** Limits the schema, because it is sent again in full each time it grows. */
@@ -109,7 +110,8 @@ public final class SingerSchema {
     }
 
     /**
-     * Returns the schema of the field with this name; null for a new field if the schema is full.
+     * Returns the schema of the field whose name is in these bytes, and adds the field if it is
+     * new. Returns null if it is new and the limit of fields is reached.
      */
     @Nullable AnyOf of(byte[] bson, int from, int to) {
       int size = names.size();

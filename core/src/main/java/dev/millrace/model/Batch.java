@@ -26,7 +26,8 @@ public interface Batch {
 
   /**
    * A 64-bit cluster time such that no later batch has an earlier event. It is {@link
-   * ClusterTime#NONE} if the batch shows nothing beyond its own events. Call it after iterating.
+   * ClusterTime#NONE} if the batch cannot promise such a time, as in the middle of a split event.
+   * Call it after iterating.
    */
   long frontier();
 
@@ -39,8 +40,8 @@ public interface Batch {
   }
 
   /**
-   * False while the source is still fetching what the first changes need. {@link #changes} would
-   * wait for that, so a caller that has earlier changes should deliver them first.
+   * False while the source still runs queries whose results the first changes need. {@link
+   * #changes} would wait for those, so a caller that has earlier changes should deliver them first.
    */
   default boolean isReady() {
     return true;

@@ -110,9 +110,9 @@ public sealed interface Change {
   /** A collection was dropped with all its documents. */
   record Dropped(Event event) implements Streamed {
     /**
-     * The new name, if this drop stands for a rename to a name with another filter, projection or
-     * set of private fields. The target must not move the rows, so the new collection needs a
-     * snapshot.
+     * The new name if the collection was in fact renamed; empty for a real drop. A rename arrives
+     * as a drop if the new name has another filter, projection or set of private fields. The target
+     * must then not move the rows, so the new collection needs a snapshot.
      */
     public Optional<Namespace> renamedTo() {
       return event.raw().toDocument().get("to") instanceof BsonDocument to
@@ -171,9 +171,9 @@ public sealed interface Change {
    * The snapshot is complete, and the target must remove the rows that are older than its
    * generation. Their documents were deleted while Millrace did not follow the stream.
    *
-   * <p>A row is older unless its version sorts after all events at the generation's {@code since}.
-   * Every existing document was read at {@code since} or later, or changed by a later event. So
-   * rows need not record which snapshot wrote them.
+   * <p>A row stays only if its version sorts after all events whose cluster time is the
+   * generation's {@code since}. Every existing document was read at {@code since} or later, or
+   * changed by a later event. So rows need not record which snapshot wrote them.
    *
    * <p>If a snapshot was restarted, this may arrive without a {@link Reset} of the same generation.
    *

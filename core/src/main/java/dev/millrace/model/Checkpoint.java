@@ -15,11 +15,13 @@ import org.jspecify.annotations.Nullable;
  * @param term the term of the leader that wrote it
  * @param deployment the id of the replica set or cluster that the position belongs to; empty if
  *     unknown
- * @param scope the fingerprint of what the pipeline followed; empty if unknown. If the scope has
- *     changed, the stream is opened at the position's cluster time instead of its token.
+ * @param scope a fingerprint of the followed collections and their rules, such as filters; empty if
+ *     unknown. If the scope has changed, the stream is opened at the position's cluster time
+ *     instead of its token.
  * @param mark text that the sink gets back at the next start, in its own format; may be empty
  * @param copy the progress of the snapshots
- * @param settings the {@link LastingSetting}s that the target was written with; empty if unknown
+ * @param settings the values that the target was written with, for each {@link LastingSetting} (a
+ *     setting whose change does not affect existing data); empty if unknown
  */
 public record Checkpoint(
     Position position,
@@ -41,8 +43,8 @@ public record Checkpoint(
   }
 
   /**
-   * The version of the stored format. Increase it if older versions of Millrace cannot read a
-   * change. The number 3 is taken by checkpoint deltas.
+   * The version of the stored format. Increase it if the format changes so that older versions of
+   * Millrace cannot read it. Skip 3, which {@code CheckpointDelta} uses.
    */
   public static final int FORMAT = 2;
 

@@ -3,8 +3,8 @@ package dev.millrace.model;
 import java.time.Instant;
 
 /**
- * Arithmetic on MongoDB's cluster times. A time is an unsigned 64-bit number: the seconds, then the
- * increment. It is not an object, because every event has one.
+ * Arithmetic on MongoDB's cluster times. A time is an unsigned 64-bit number: Unix seconds in the
+ * upper half, and an increment in the lower. A plain {@code long} avoids an object for every event.
  */
 public final class ClusterTime {
   /** Stands for no time, and sorts before all real times. */

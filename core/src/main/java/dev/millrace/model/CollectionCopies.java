@@ -20,9 +20,10 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The collections of a {@link CopyState} by name, unmodifiable, with their stored form. Thousands
- * of them are part of every checkpoint and seldom change. So checkpoints share this map, and it
- * caches their JSON and whether any snapshot is pending. Thread-safe.
+ * An unmodifiable map of the snapshot progress of each collection in a {@link CopyState}, which
+ * also converts it to and from BSON. A checkpoint can have thousands of entries, and they seldom
+ * change. So checkpoints share this map, and it caches their JSON and whether any snapshot is
+ * pending. Thread-safe.
  */
 final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
   /**
@@ -85,7 +86,10 @@ final class CollectionCopies extends AbstractMap<Namespace, CollectionCopy> {
     return text;
   }
 
-  /** Returns the collections that were written last, if their JSON begins at {@code start}. */
+  /**
+   * Returns the instance that was last converted to JSON, if {@code text} contains that JSON at
+   * index {@code start}; otherwise null.
+   */
   static @Nullable CollectionCopies recentAt(String text, int start) {
     CollectionCopies known = recent.get();
     return known != null && text.startsWith(known.toJson(), start) ? known : null;

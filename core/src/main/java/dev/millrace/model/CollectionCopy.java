@@ -62,8 +62,8 @@ public record CollectionCopy(
     /** The snapshot is complete, or the collection never needed one. */
     DONE,
     /**
-     * No snapshot is possible, for example of a view. The status shows it, but nothing waits for
-     * it.
+     * No snapshot is possible, for example of a view. The pipeline's status lists the collection,
+     * but it does not count as pending.
      */
     NOT_COPYABLE,
     /** The pipeline no longer follows the collection. Its rows stay in the target unchanged. */

@@ -7,10 +7,11 @@ import java.util.List;
  *
  * @param time the target has every change up to this 64-bit cluster time. If the target is not
  *     consistent, this is the last such time, or 0.
- * @param consistent whether the point is valid; false from when a snapshot is needed until the next
- *     point
+ * @param consistent whether the target is consistent. It becomes false when a collection needs a
+ *     snapshot, and true again with the next commit point.
  * @param reason why the target is not consistent, for display; empty if it is
- * @param excluded the collections that the operator has excluded from the point
+ * @param excluded the collections that the operator has removed from the running pipeline; the
+ *     commit point does not cover them
  */
 public record CommitPoint(long time, boolean consistent, String reason, List<String> excluded) {
   public CommitPoint {

@@ -21,8 +21,10 @@ import org.bson.BsonTimestamp;
  * listing is a request to MongoDB for the existing collections.
  *
  * @param active whether the pipeline takes snapshots; if not, all other fields are empty
- * @param revision increases with every change; at the same position, the higher one is newer
- * @param listed whether the collections that existed at the start were listed
+ * @param revision increases whenever this state changes; of two states at the same position, the
+ *     one with the higher revision is newer
+ * @param listed whether the followed collections were listed; false again when they have changed,
+ *     or after changes were lost
  * @param collections the progress of each known collection
  * @param barrier the earliest cluster time that a commit point may have: that of the latest
  *     snapshot read, listing, or event that began or ended a snapshot. 0 if there never was a
@@ -46,8 +48,8 @@ public record CopyState(
     Set<String> keptBy) {
 
   /**
-   * The smallest nonzero {@code barrier}. A nonzero one also means that the target may have rows of
-   * collections that this state does not list.
+   * The smallest nonzero {@code barrier}. It delays no commit point. Like any nonzero barrier, it
+   * records that the target may have rows of collections that this state does not list.
    */
   private static final long EARLIEST = 1;
 

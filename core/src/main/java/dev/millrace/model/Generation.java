@@ -6,9 +6,9 @@ import java.util.OptionalLong;
  * Identifies one snapshot of a collection. A drop, a rename or a new snapshot begins a new
  * generation, and no row of an older one is delivered afterwards.
  *
- * <p>If an event begins a generation, it has that event's token and time. Others begin when
- * Millrace finds the collection in MongoDB's list, on an operator's request, or when the oplog has
- * lost the resume position. Such a generation has the time from which its snapshot reads.
+ * <p>A generation that begins with an event has that event's token and time. Other generations
+ * begin when Millrace finds the collection in MongoDB's list, on an operator's request, or when the
+ * oplog has lost the resume position. Such a generation has the time from which its snapshot reads.
  *
  * @param id unique for the collection: the event's resume token in hex or, without an event, the
  *     time and two counters
@@ -20,8 +20,8 @@ public record Generation(String id, long since) {
   public static final Generation NONE = new Generation("", 0);
 
   /**
-   * The value of {@code CopyState.revision}, which counts the changes of snapshot progress, at
-   * which this generation began; empty if an event began it.
+   * Returns the revision of the snapshot progress ({@code CopyState.revision}) at which this
+   * generation began. It is the first counter in the id; empty if an event began the generation.
    */
   public OptionalLong revision() {
     return id.matches("\\w+\\.\\d+\\.\\d+")

@@ -6,11 +6,13 @@ import java.util.List;
 
 /**
  * Loads the classes of one plugin. The plugin's own version of a library takes precedence over
- * Millrace's version. Only the types that both exchange always come from Millrace.
+ * Millrace's version. The exceptions are the JDK, and the packages whose types Millrace and the
+ * plugin pass to each other.
  */
 final class PluginClassLoader extends URLClassLoader {
   /**
-   * The packages that always come from Millrace: its own, and those of the libraries in its API.
+   * The packages whose classes are looked up in Millrace first: its own, and those of the libraries
+   * in its API.
    */
   private static final List<String> SHARED =
       List.of("dev.millrace.", "org.bson.", "com.mongodb.", "org.slf4j.", "org.jspecify.");

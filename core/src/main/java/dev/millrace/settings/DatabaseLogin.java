@@ -16,7 +16,10 @@ public record DatabaseLogin(String user, Secret password) {
   /** The settings that {@link #in} reads. */
   public static final List<Setting<?>> SETTINGS = List.of(USER, PASSWORD);
 
-  /** Replaces a password whose error was reported, so that no check reports it as missing too. */
+  /**
+   * Stands in for an invalid password. That error is already reported, and later checks must not
+   * also report the password as missing.
+   */
   private static final Secret PLACEHOLDER = new Secret("invalid");
 
   /** Reads the login; empty if the configuration has no user. */
@@ -25,9 +28,11 @@ public record DatabaseLogin(String user, Secret password) {
   }
 
   /**
-   * Reads the login; empty if the configuration has neither {@code user} nor {@code password}.
+   * Reads the login; empty if the configuration has neither {@code user} nor {@code password}. A
+   * password without any user is reported as an error, and the result is empty too.
    *
-   * @param userOfAddress applies if only {@code password} is set
+   * @param userOfAddress the user name in the database's address; used if only {@code password} is
+   *     set
    */
   public static Optional<DatabaseLogin> in(Settings settings, Optional<String> userOfAddress) {
     Optional<String> configuredUser = settings.find(USER);
@@ -43,7 +48,10 @@ public record DatabaseLogin(String user, Secret password) {
     return user.map(name -> new DatabaseLogin(name, password.orElse(PLACEHOLDER)));
   }
 
-  /** Reads the login for this address, and warns if it overrides a different one in the address. */
+  /**
+   * Reads the login, and warns if it overrides a different one in {@code address}. The warning
+   * names {@code key}, the setting that holds the address.
+   */
   public static Optional<DatabaseLogin> in(Settings settings, String key, String address) {
     AddressParts parts = new AddressParts(address);
     Optional<DatabaseLogin> login = in(settings, parts.user());

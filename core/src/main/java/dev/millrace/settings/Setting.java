@@ -63,7 +63,10 @@ public final class Setting<T> {
     return of(key, description, expected, (from, it) -> from.value(key, parser, expected));
   }
 
-  /** As {@link #value}, for passwords and addresses that may contain one. */
+  /**
+   * As {@link #value}, but messages never show the configured value. Use it for a password, or an
+   * address that may contain one.
+   */
   public static <T> Setting<T> secret(
       String key, String description, Function<String, Optional<T>> parser, String expected) {
     return of(key, description, expected, (from, it) -> from.secret(key, parser, expected));
@@ -167,8 +170,8 @@ public final class Setting<T> {
   /**
    * Returns a copy that every configuration must set.
    *
-   * @param placeholder replaces an invalid value while Millrace looks for more errors; a pipeline
-   *     never gets it
+   * @param placeholder replaces a missing or invalid value while Millrace looks for more errors; a
+   *     pipeline never gets it
    */
   public Setting<T> required(T placeholder) {
     return new Setting<>(key, description, expected, reader, placeholder, "", true);

@@ -10,7 +10,10 @@ import java.util.function.Function;
  * user sees all of them at once. Not thread-safe.
  */
 public interface Settings {
-  /** Whether the configuration has the key, with any value. */
+  /**
+   * Whether the configuration has the key, with any value. Asking also registers the key as a known
+   * one, for the JSON Schema and for suggestions in messages.
+   */
   boolean has(String key);
 
   /**
@@ -74,9 +77,11 @@ public interface Settings {
   }
 
   /**
-   * The value, or the setting's default.
+   * Returns the value, or the setting's default if the value is missing or invalid.
    *
-   * @throws InvalidSettingException if there is neither; the error is reported already
+   * @throws InvalidSettingException if the default is needed and there is none. An invalid value or
+   *     a missing required key is then already reported. A missing optional key is not, so use
+   *     {@code find} for an optional setting without a default.
    */
   default <T> T get(Setting<T> setting) {
     return setting.readOrDefault(this);

@@ -20,7 +20,7 @@ public abstract class CountingParcel implements Parcel {
   /**
    * Converts a change and keeps the result, by the rules of {@link #add}.
    *
-   * @return how many more bytes the batch holds
+   * @return the number of bytes that this change has added to the batch
    */
   protected abstract long take(Change change);
 

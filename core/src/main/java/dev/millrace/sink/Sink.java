@@ -45,15 +45,16 @@ public interface Sink extends SinkDefaults, AutoCloseable {
   Parcel newParcel();
 
   /**
-   * Makes a waiting {@link Delivery#await} fail at once with {@code Transient}, even if the target
-   * does not respond. Thread-safe.
+   * Closes the sink, and makes a waiting {@link Delivery#await} fail at once with {@code
+   * Transient}, even if the target does not respond. Thread-safe.
    */
   @Override
   void close();
 
   /**
-   * Whether {@link Change.Renamed} moves the documents to the new name. If not, the engine takes a
-   * snapshot of the renamed collection. Called once, after {@link #fence}.
+   * Whether the sink moves a collection's rows to the new name when it gets {@link Change.Renamed}.
+   * If not, the engine takes a snapshot of the renamed collection. Called once, after {@link
+   * #fence}.
    */
   default boolean movesRenamed() {
     return keepsCheckpoint();

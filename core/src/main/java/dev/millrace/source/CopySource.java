@@ -38,7 +38,8 @@ public interface CopySource extends AutoCloseable {
   /**
    * Lists the followed collections.
    *
-   * @param after a time that the source has reported; the listing is not older
+   * @param after the listing must show the state at this time or later; a time that the source has
+   *     reported
    */
   Listing list(long after);
 
@@ -76,7 +77,7 @@ public interface CopySource extends AutoCloseable {
   /** Reads the next rows of a range, in the order of their {@code _id}. */
   Outcome read(Chunk chunk);
 
-  /** Reads chunks of small collections, at once if it can, and returns an outcome for each. */
+  /** Reads chunks of small collections, in parallel if it can, and returns an outcome for each. */
   default List<Outcome> readAll(List<Chunk> chunks) {
     return chunks.stream().map(this::read).toList();
   }
@@ -85,7 +86,7 @@ public interface CopySource extends AutoCloseable {
    * Reads documents by their {@code _id}s. With a collation, other documents may match too.
    *
    * @return {@code NotAtThatTime}, {@code Refused}, or {@code Rows} with the documents that exist.
-   *     If these are not complete, request the remaining ids again.
+   *     If {@code Rows.complete} is false, request the remaining ids again.
    */
   Outcome find(Wanted wanted);
 
@@ -110,7 +111,8 @@ public interface CopySource extends AutoCloseable {
   /** One collection of a listing. */
   sealed interface Entry {
     /**
-     * @param exact whether it can be read as of a cluster time; capped collections cannot
+     * @param exact whether the collection can be read as of a cluster time; capped collections
+     *     cannot
      * @param rows an estimate; -1 if unknown
      * @param bytes an estimate; -1 if unknown
      * @param hasCollation whether a collation determines its order of strings
@@ -144,8 +146,9 @@ public interface CopySource extends AutoCloseable {
    * A request for the first rows of a span.
    *
    * @param uuid the UUID that the collection must still have
-   * @param at the time to read at, or the earliest time if not {@code exact}. A sharded cluster is
-   *     never read at a time before that of the listing that showed the collection.
+   * @param at the time to read at; unless {@code exact} is set, a later time is allowed too. A
+   *     sharded cluster is never read at a time before that of the listing that showed the
+   *     collection.
    * @param rows the maximum number of rows
    * @param replaces whether the target may have rows from before this snapshot
    */
@@ -167,8 +170,8 @@ public interface CopySource extends AutoCloseable {
    * A request for documents by {@code _id}.
    *
    * @param ids at most a few thousand
-   * @param at the time to read at, or the earliest time if not {@code exact}
-   * @param idsAlone whether the other fields may be omitted
+   * @param at the time to read at; unless {@code exact} is set, a later time is allowed too
+   * @param idsAlone whether the caller needs only the {@code _id} of each document
    */
   record Wanted(
       Namespace namespace, List<BsonValue> ids, long at, boolean exact, boolean idsAlone) {}

@@ -84,8 +84,8 @@ public record PrivateFields(List<Field> fields, String hashKey) {
     }
 
     /**
-     * Whether, in some collection, both rules may name the same field, or one a field inside the
-     * other.
+     * Whether both rules can apply to the same collection, and their paths match the same field or
+     * one path lies inside the other.
      */
     public boolean overlaps(Field other) {
       List<String> mine = names();
@@ -105,14 +105,18 @@ public record PrivateFields(List<Field> fields, String hashKey) {
    * The private fields of a collection. All rules apply to a temporary collection, because it can
    * be renamed to any other.
    *
-   * @param deployment whether the rules name collections with their database
+   * @param deployment whether the rules name collections as {@code database.collection}
    */
   public List<Field> of(Namespace collection, boolean deployment) {
     String name = deployment ? collection.toString() : collection.collection();
     return isTemporary(collection) ? fields : fields.stream().filter(it -> it.isIn(name)).toList();
   }
 
-  /** Whether MongoDB fills this collection in order to rename it. */
+  /**
+   * Whether the name is that of a temporary collection. For {@code $out}, {@code mapReduce} and
+   * renames between databases, MongoDB writes the documents to such a collection first, and then
+   * gives it the final name.
+   */
   public static boolean isTemporary(Namespace collection) {
     return TEMPORARY.matcher(collection.collection()).matches();
   }

@@ -52,21 +52,24 @@ public interface Source extends AutoCloseable {
   default void limitMemory(DoubleSupplier fraction) {}
 
   /**
-   * Gives the source a call to make before it reads a document that exceeds its buffers. That call
-   * waits while other pipelines hold such documents. Called once, before the first {@link #poll}.
+   * Sets a callback that the source must run before it reads a document that exceeds its buffers.
+   * The callback blocks while other pipelines hold such documents. Called once, before the first
+   * {@link #poll}.
    */
   default void beforeLargeDocument(Runnable awaitRoom) {}
 
   /**
-   * How far the position can stay behind {@link Batch#sourceTime} although no change waits. The
-   * default suits a sharded cluster, which waits until each idle shard has advanced its time.
+   * How far the stream's position can lag {@link Batch#sourceTime} even though all changes were
+   * read. The default suits a sharded cluster, which waits until each idle shard has advanced its
+   * time.
    */
   default Duration idleDelay() {
     return Duration.ofSeconds(20);
   }
 
   /**
-   * Describes the current wait for the server, if it is too long for a healthy one. Thread-safe.
+   * Returns an error to display if a running request has waited longer than a healthy server needs
+   * to answer; otherwise empty. Thread-safe.
    */
   default Optional<Failure> silence() {
     return Optional.empty();

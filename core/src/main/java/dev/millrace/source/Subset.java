@@ -19,7 +19,8 @@ import org.bson.BsonValue;
  * @param projection empty for whole documents. Otherwise it has either paths with 1, which are
  *     included with the {@code _id}, or paths with 0, which are excluded.
  * @param rules for collections with a filter and a projection of their own; the first that matches
- *     applies. Use {@link #of} before asking about a collection's documents.
+ *     applies. Methods such as {@code filter} and {@code isFiltering} ignore the rules, so call
+ *     them on the result of {@link #of}.
  */
 public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> rules) {
   public static final Subset ALL = new Subset(new BsonDocument(), new BsonDocument());
@@ -28,7 +29,7 @@ public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> ru
   private static final int HASH_BYTES = 8;
 
   /**
-   * The subset of some collections.
+   * Gives the matching collections their own filter and projection, instead of the general ones.
    *
    * @param collections a name or a pattern, as {@code database.collection}
    * @param subset has no rules itself
@@ -85,7 +86,10 @@ public record Subset(BsonDocument filter, BsonDocument projection, List<Rule> ru
     return !projection.isEmpty();
   }
 
-  /** Whether the projection lists excluded fields, rather than included ones. */
+  /**
+   * Whether the projection lists excluded fields, rather than included ones. Also true for an empty
+   * projection.
+   */
   public boolean isExcluding() {
     return projection.values().stream().noneMatch(Subset::isTrue);
   }

@@ -28,8 +28,8 @@ public interface Tables extends AutoCloseable {
   }
 
   /**
-   * Returns the error, with its remedy, if the server has no change streams and no cluster times;
-   * otherwise empty.
+   * Returns the error, with its remedy, if the server is a standalone, which has no change streams
+   * and no cluster times; otherwise empty.
    */
   Optional<Failure> noChanges();
 
@@ -40,7 +40,7 @@ public interface Tables extends AutoCloseable {
    */
   List<String> databases(Optional<String> login);
 
-  /** Lists a database's collections by name, without views and system collections. */
+  /** Lists a database's collections, sorted by name, without views and system collections. */
   List<Found> collections(String database);
 
   /** Returns the top-level field names in a sample of the documents; empty if they are unknown. */

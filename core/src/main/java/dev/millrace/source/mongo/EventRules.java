@@ -15,7 +15,8 @@ import org.bson.BsonValue;
  * Selects the changes for a target that writes change events, rather than a table of documents.
  *
  * @param events a query that change events must match; empty for all. Other events are skipped,
- *     whereas a {@link Subset} deletes a document that no longer matches.
+ *     whereas the filter of a {@link Subset} delivers a delete for a document that no longer
+ *     matches.
  * @param snapshot a query that the documents of a snapshot must match; empty for all
  * @param keepsUpdates whether an update is delivered even without its document, which was deleted
  *     before the lookup or has no post-image. If false, Millrace looks the document up again, and
@@ -23,7 +24,8 @@ import org.bson.BsonValue;
  * @param keepsDeletes whether a delete on a sharded cluster is delivered although a document with
  *     its {@code _id} still exists. Use it if the key of a record includes the shard key.
  * @param snapshotOf as {@code snapshot}, for one collection; a document must match both
- * @param laterSnapshotOf a further query for all snapshots but the first, as after a rename
+ * @param laterSnapshotOf a further query that documents must match if the target may already have
+ *     records from before the snapshot, for example after a rename
  */
 public record EventRules(
     BsonDocument events,
@@ -42,7 +44,7 @@ public record EventRules(
   public static final EventRules NONE =
       new EventRules(new BsonDocument(), new BsonDocument(), false);
 
-  /** Creates rules for records whose key is the {@code _id} alone. */
+  /** Creates rules without {@code keepsDeletes}, for records whose key is the {@code _id} alone. */
   public EventRules(BsonDocument events, BsonDocument snapshot, boolean keepsUpdates) {
     this(events, snapshot, keepsUpdates, false);
   }
@@ -68,7 +70,7 @@ public record EventRules(
     return new EventRules(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, queries);
   }
 
-  /** Whether MongoDB may need the document of an update to test the event. */
+  /** Whether the {@code events} query may read an event's {@code fullDocument} or its pre-image. */
   @Internal
   public boolean testsDocuments() {
     return testsDocuments(events);
@@ -105,13 +107,16 @@ public record EventRules(
     return new Subset(events, new BsonDocument()).fingerprint();
   }
 
-  /** The documents of a subset that a snapshot delivers. */
+  /** Narrows a subset to the documents that match {@code snapshot} and {@code snapshotOf}. */
   @Internal
   public Subset ofSnapshot(Subset subset, Namespace collection) {
     return ofSnapshot(subset, collection, new BsonDocument());
   }
 
-  /** Narrows a subset to the documents that match the snapshot queries and {@code further}. */
+  /**
+   * Narrows a subset to the documents that match {@code snapshot}, {@code snapshotOf} and {@code
+   * further}.
+   */
   @Internal
   public Subset ofSnapshot(Subset subset, Namespace collection, BsonDocument further) {
     List<BsonDocument> queries =

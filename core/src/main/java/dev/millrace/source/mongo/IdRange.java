@@ -24,7 +24,10 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
 
   private static final BsonString ID = new BsonString("$documentKey._id");
 
-  /** The ranges between these keys, which are in ascending order. */
+  /**
+   * Splits all {@code _id}s into ranges at these ascending keys. The first range has no lower
+   * bound, and the last no upper bound.
+   */
   public static List<IdRange> between(List<BsonValue> cuts) {
     List<IdRange> ranges = new ArrayList<>();
     BsonValue from = null;
@@ -62,8 +65,8 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
   }
 
   /**
-   * Fills the open bounds of a span with those of this range. Its other bounds are already inside,
-   * because they come from a snapshot of this range.
+   * Limits a span to this range, by replacing its missing bounds with those of the range. Bounds
+   * that the span has are already inside the range, because they come from a snapshot of it.
    */
   @Internal
   public Span cut(Span span) {

@@ -90,7 +90,7 @@ public final class Members {
     SILENT
   }
 
-  /** Asks every server in the URI. */
+  /** Connects directly to each server in the URI, and returns the state of each. */
   public static List<Member> ask(String uri) {
     List<Member> members = new ArrayList<>();
     for (String host : ConnectionStrings.parse(uri).getHosts()) {
@@ -100,7 +100,9 @@ public final class Members {
   }
 
   /**
-   * Replaces a connection error by a more specific one, if a direct connection reveals the cause.
+   * Replaces a connection error by a more specific one, if a direct connection reveals the cause. A
+   * transient error can become fatal in this way. If the servers are asked and reveal no cause, the
+   * result is transient.
    */
   public static Failure explain(String uri, Failure failure) {
     if (cannotAsk(uri, failure)
@@ -281,7 +283,10 @@ public final class Members {
     }
   }
 
-  /** Waits until the member that was just initiated is primary, half a minute at most. */
+  /**
+   * Waits until the member that was just initiated is primary, or for 30 seconds. Reaching that
+   * limit is not an error.
+   */
   public static void awaitPrimary(Member member) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(30);
     try (MongoClient client = direct(member.uri(), new ServerAddress(member.address()))) {

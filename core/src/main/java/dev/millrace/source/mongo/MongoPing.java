@@ -12,8 +12,8 @@ import org.bson.BsonInt32;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Pings a deployment's primary. Without a primary, Millrace can neither replicate nor save
- * positions.
+ * Pings a deployment's primary. A deployment without a primary fails the probe, even if its
+ * secondaries respond.
  */
 public final class MongoPing implements Probe {
   private final Secret uri;

@@ -162,8 +162,9 @@ public final class MongoSourceOpener implements SourceOpener {
   }
 
   /**
-   * Adds a diagnosis to a connection error. It is skipped for an outage of a URI that has worked
-   * before, because it would delay the retry.
+   * Replaces an error by a more specific one, if direct connections to the servers reveal its
+   * cause. That would delay a retry, so a transient error is examined only if it is a timeout and
+   * the URI has never worked.
    */
   private MillraceException diagnosed(MillraceException e) {
     boolean mayBeWrongUri = !hasReachedServer && e.getCause() instanceof MongoTimeoutException;
@@ -256,7 +257,7 @@ public final class MongoSourceOpener implements SourceOpener {
     }
   }
 
-  /** Compares whole seconds; false if the newest time is unknown. */
+  /** Whether {@code time} is in a later second than {@code newest}; false if that is unknown. */
   private static boolean isAfter(long time, long newest) {
     return newest != ClusterTime.NONE && ClusterTime.seconds(time) > ClusterTime.seconds(newest);
   }
