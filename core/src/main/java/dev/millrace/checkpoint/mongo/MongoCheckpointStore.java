@@ -78,8 +78,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   private final BiFunction<MongoException, String, MillraceException> failures;
 
   /**
-   * The last known state of the document. A save filters on its write id, and can restore a
-   * deleted document from it. Null until this store has begun, resumed or saved.
+   * The last known state of the document. A save filters on its write id, and can restore a deleted
+   * document from it. Null until this store has begun, resumed or saved.
    */
   private volatile @Nullable KnownState knownState;
 

@@ -165,8 +165,8 @@ public final class TableNames {
   }
 
   /**
-   * Whether {@code table} is one of the names that {@link #free} falls back to:
-   * {@code database.collection}, with or without leading underscores.
+   * Whether {@code table} is one of the names that {@link #free} falls back to: {@code
+   * database.collection}, with or without leading underscores.
    */
   public boolean isSubstitute(Namespace namespace, String table) {
     return Stream.iterate(dialect.fitting(namespace.toString()), it -> dialect.fitting("_" + it))

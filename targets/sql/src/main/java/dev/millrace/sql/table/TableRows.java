@@ -287,8 +287,8 @@ public final class TableRows {
   }
 
   /**
-   * Reads the page that follows the id {@code after}, and puts its converted rows into
-   * {@code rows}.
+   * Reads the page that follows the id {@code after}, and puts its converted rows into {@code
+   * rows}.
    *
    * @param document the SQL expression that selects the document, or {@code NO_DOCUMENT}
    * @return the last id that was read; null if the page is empty

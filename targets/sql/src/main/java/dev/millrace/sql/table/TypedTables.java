@@ -120,8 +120,8 @@ public final class TypedTables {
   }
 
   /**
-   * Returns the names of the table's recorded columns for fields, and {@code changed_at} and
-   * {@code _mismatches}.
+   * Returns the names of the table's recorded columns for fields, and {@code changed_at} and {@code
+   * _mismatches}.
    */
   public List<String> ownColumns(String table) throws SQLException {
     List<String> own = new ArrayList<>(List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES));

@@ -28,8 +28,8 @@ public final class KeepAliveSockets extends SocketFactory {
       new InheritableThreadLocal<>();
 
   /**
-   * Runs {@code connect}, and passes each socket that the driver creates meanwhile to
-   * {@code observer}. The driver's API gives no access to its sockets.
+   * Runs {@code connect}, and passes each socket that the driver creates meanwhile to {@code
+   * observer}. The driver's API gives no access to its sockets.
    */
   static Connection observing(Consumer<DrainingSocket> observer, Supplier<Connection> connect) {
     OBSERVER.set(observer);

@@ -89,8 +89,8 @@ public final class PostgresAttachments {
   /**
    * Describes each attachment for messages; empty if the table has none, or does not exist.
    *
-   * @param own the columns that Millrace has added besides {@code id}, {@code document},
-   *     {@code version} and {@code deleted_at}, so that they are not reported as a user's columns
+   * @param own the columns that Millrace has added besides {@code id}, {@code document}, {@code
+   *     version} and {@code deleted_at}, so that they are not reported as a user's columns
    */
   public static List<String> of(
       Connection connection, String schema, String table, Collection<String> own)
