@@ -15,7 +15,12 @@ final class NatsOptions {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
-  private static final Pattern USER_INFO = Pattern.compile("//[^@/\\s]*@");
+
+  /** Matches a user and password, or a token. An address need not have a scheme before it. */
+  private static final Pattern USER_INFO = Pattern.compile("[^@/\\s]*@");
+
+  /** Matches the options of a URL, which may contain a token for a WebSocket gateway. */
+  private static final Pattern QUERY = Pattern.compile("\\?\\S+");
 
   private NatsOptions() {}
 
@@ -51,7 +56,7 @@ final class NatsOptions {
     }
   }
 
-  /** Returns the server URLs without user and password, for messages. */
+  /** Returns the server URLs without logins and options, for messages. */
   static String where(List<Secret> servers) {
     return servers.stream()
         .map(server -> redact(server.reveal()))
@@ -59,6 +64,6 @@ final class NatsOptions {
   }
 
   static String redact(String text) {
-    return USER_INFO.matcher(text).replaceAll("//");
+    return USER_INFO.matcher(QUERY.matcher(text).replaceAll("")).replaceAll("");
   }
 }
