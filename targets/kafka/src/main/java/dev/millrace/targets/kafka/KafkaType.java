@@ -145,7 +145,7 @@ public final class KafkaType implements TargetType {
               "Remove it, or set `value: event`"));
     }
     return new KafkaTarget(
-        settings.find(SERVERS).orElse(List.of(DEFAULT_SERVER)),
+        servers(settings),
         new TopicNames(settings.get(TOPIC), pipeline.severalDatabases()),
         settings.find(STATE_TOPIC).orElse(TopicNames.legal("millrace." + pipeline.pipeline())),
         settings.get(VALUE),
@@ -157,6 +157,16 @@ public final class KafkaType implements TargetType {
         settings.find(REPLICAS).orElse(0),
         settings.get(MisfitPolicy.SETTING),
         settings.find(PROPERTIES).orElse(Map.of()));
+  }
+
+  private static List<String> servers(Settings settings) {
+    List<String> servers = settings.find(SERVERS).orElse(List.of(DEFAULT_SERVER));
+    // Reject token@host:port here, because an error of the setting's parser would quote the token.
+    if (servers.stream().anyMatch(it -> it.contains("@"))) {
+      settings.fault(
+          SERVERS, "an address with a login", "host:port, and the login in `sink.kafka`");
+    }
+    return servers;
   }
 
   /** Parses {@code host:port}; returns empty if it is invalid. */

@@ -66,6 +66,17 @@ class KafkaConfigTest {
   }
 
   @Test
+  void rejectsALoginInABrokerAddressWithoutShowingIt() throws IOException {
+    for (String servers : List.of("ann:s3cret@a:1", "s3cret@a:1", "a:1, s3cret@b:2")) {
+      assertThat(problems(", servers: '%s'".formatted(servers)))
+          .singleElement()
+          .asString()
+          .contains("sink.servers")
+          .doesNotContain("s3cret");
+    }
+  }
+
+  @Test
   void namesWhatIsWrong() throws IOException {
     assertThat(problems(", kafka: {sasl.jass.config: x, acks: 1}, topic: \"a b\", servers: a"))
         .hasSize(4)
