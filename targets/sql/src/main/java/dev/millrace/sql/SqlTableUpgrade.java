@@ -49,6 +49,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonInvalidOperationException;
 import org.bson.json.JsonParseException;
@@ -94,6 +95,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
   /** The last id that was read from each table. */
   private final Map<String, String> lastIds = new HashMap<>();
 
+  private Predicate<Namespace> isReplicated = any -> true;
+
   /**
    * Closing the upgrade closes the database.
    *
@@ -110,6 +113,11 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   private Dialect dialect() {
     return database.dialect();
+  }
+
+  @Override
+  public void limitTo(Predicate<Namespace> collections) {
+    isReplicated = collections;
   }
 
   @Override
@@ -160,12 +168,17 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   /**
-   * Returns this pipeline's tables. If it has no checkpoint that lists its collections, the result
-   * also includes the tables of other pipelines in the same schema.
+   * Returns this pipeline's tables. If it has no checkpoint that lists its collections, as with
+   * {@code snapshot: never}, {@link #limitTo} separates them from those of other pipelines.
    */
   private Map<Namespace, String> own(Connection connection, TableNames tables) throws SQLException {
     Optional<Checkpoint> checkpoint = state.read(connection).flatMap(Stored::checkpoint);
-    return checkpoint.isPresent() ? tables.ofPipeline(checkpoint.get()) : tables.known();
+    if (checkpoint.isPresent() && !checkpoint.get().copy().collections().isEmpty()) {
+      return tables.ofPipeline(checkpoint.get());
+    }
+    Map<Namespace, String> own = tables.known();
+    own.keySet().removeIf(isReplicated.negate());
+    return own;
   }
 
   private ChangedTypes changedTypes(Connection connection) {

@@ -7,6 +7,7 @@ import dev.millrace.lab.EdgeValues;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
@@ -79,6 +80,21 @@ public abstract class TableUpgradeCases extends ColumnFixture {
     BsonDocument changed = BsonDocument.parse("{_id: 5, total: 9, at: {$date: 0}}");
     deliver(source.update(ORDERS, changed));
     assertSame(OPTIONS, "5", changed);
+  }
+
+  @Test
+  void leavesOutOtherPipelinesTablesIfTheCheckpointListsNoCollections() {
+    sink = place().open(TableOptions.USUAL.with(ColumnOptions.NONE), "users");
+    sink.fence(TERM, Optional.empty());
+    deliver(source.insert(new Namespace("shop", "users"), BsonDocument.parse("{_id: 1, age: 5}")));
+    close();
+    open(ColumnOptions.NONE);
+    deliver(order("{_id: 1, total: 5}"));
+    close();
+    try (TableUpgrade upgrade = place().upgrade(OPTIONS, "orders")) {
+      upgrade.limitTo(ORDERS::equals);
+      assertThat(upgrade.left()).extracting(Part::table).containsExactly("orders");
+    }
   }
 
   @Test
