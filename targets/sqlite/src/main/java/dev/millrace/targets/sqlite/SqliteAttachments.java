@@ -40,6 +40,9 @@ final class SqliteAttachments {
       ORDER BY 1, 2
       """;
 
+  /** Matches {@code main.} before a table's name. A closing quote can follow {@code main}. */
+  private static final String OPTIONAL_SCHEMA = "(?:main[\"'`\\]]?\\s*\\.)?";
+
   private SqliteAttachments() {}
 
   /**
@@ -56,7 +59,10 @@ final class SqliteAttachments {
     }
     Pattern named =
         Pattern.compile(
-            "(?<![\\p{L}\\p{N}_.])" + Pattern.quote(lower(table)) + "(?![\\p{L}\\p{N}_])");
+            "(?<![\\p{L}\\p{N}_.])"
+                + OPTIONAL_SCHEMA
+                + Pattern.quote(lower(table))
+                + "(?![\\p{L}\\p{N}_])");
     List<String> found = new ArrayList<>();
     try (PreparedStatement select = connection.prepareStatement(OBJECTS)) {
       select.setString(1, table);
