@@ -105,10 +105,8 @@ public final class StoredCells {
                 dialect.columnValues().original(column.type(), stored)));
       }
     }
-    if (values.mismatches() != null) {
-      for (String field : FieldValues.fieldNames(values.mismatches())) {
-        cells.add(new Cell(field, types.getOrDefault(field, ColumnType.TEXT), null));
-      }
+    for (String field : fieldNamesIfValid(values.mismatches())) {
+      cells.add(new Cell(field, types.getOrDefault(field, ColumnType.TEXT), null));
     }
     return cells;
   }
@@ -127,7 +125,7 @@ public final class StoredCells {
     Map<String, Long> counts = new HashMap<>();
     StatementQueue.RowReader reader =
         row -> {
-          for (String field : FieldValues.fieldNames(row.getString(1))) {
+          for (String field : fieldNamesIfValid(row.getString(1))) {
             counts.merge(field, row.getLong(2), Long::sum);
           }
         };
