@@ -6,11 +6,11 @@ import dev.millrace.client.RunningInstance;
 import dev.millrace.config.HttpConfig;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
 
 /** Asks the instance that is stored as a pipeline's owner whether it still runs the pipeline. */
 public final class PipelineOwners {
   private static final Set<String> FINAL_STATES = Set.of("stopped", "ended");
+  private static final String UNLISTED = "unlisted";
 
   private final HttpConfig http;
 
@@ -35,32 +35,37 @@ public final class PipelineOwners {
 
   /** Whether the owner reports the pipeline as stopped or ended. */
   public boolean isOver(Owner owner, String pipeline) {
+    return state(owner, pipeline).filter(FINAL_STATES::contains).isPresent();
+  }
+
+  /**
+   * Whether the owner answers and does not report the pipeline as stopped or ended. A pipeline that
+   * it does not list counts as active, so that no command takes over without evidence of a stop.
+   */
+  public boolean isActive(Stored stored, String pipeline) {
+    return running(stored)
+        .flatMap(owner -> state(owner, pipeline))
+        .filter(state -> !FINAL_STATES.contains(state))
+        .isPresent();
+  }
+
+  /** Whether the owner reports the pipeline as running. */
+  public boolean isDelivering(Stored stored, String pipeline) {
+    return running(stored)
+        .flatMap(owner -> state(owner, pipeline))
+        .filter("running"::equals)
+        .isPresent();
+  }
+
+  /** Returns the reported state or {@link #UNLISTED}; empty if the owner does not answer. */
+  private Optional<String> state(Owner owner, String pipeline) {
     return RunningInstance.patient(owner.address(), http)
         .pipelines()
-        .filter(all ->
+        .map(all ->
             all.values().stream()
                 .filter(one -> one.path("name").asString("").equals(pipeline))
-                .anyMatch(one -> FINAL_STATES.contains(one.path("state").asString(""))))
-        .isPresent();
-  }
-
-  /** Whether the owner answers and has not stopped the pipeline. */
-  public boolean isActive(Stored stored, String pipeline) {
-    return answersAndIsNotIn(stored, pipeline, FINAL_STATES::contains);
-  }
-
-  /** Whether the owner answers, and either reports the pipeline as running or does not list it. */
-  public boolean isDelivering(Stored stored, String pipeline) {
-    return answersAndIsNotIn(stored, pipeline, state -> !state.equals("running"));
-  }
-
-  private boolean answersAndIsNotIn(Stored stored, String pipeline, Predicate<String> state) {
-    return running(stored)
-        .flatMap(owner -> RunningInstance.patient(owner.address(), http).pipelines())
-        .filter(all ->
-            all.values().stream()
-                .filter(one -> one.path("name").asString("").equals(pipeline))
-                .noneMatch(one -> state.test(one.path("state").asString(""))))
-        .isPresent();
+                .map(one -> one.path("state").asString(""))
+                .findFirst()
+                .orElse(UNLISTED));
   }
 }
