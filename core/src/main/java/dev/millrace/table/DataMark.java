@@ -92,8 +92,8 @@ public record DataMark(String place, long written) {
   }
 
   /**
-   * Returns this mark as a checkpoint stores it; empty before the first write, when the id may
-   * change.
+   * Returns this mark as a checkpoint stores it; empty before the first write, because the random
+   * id is not final until then.
    */
   public String text() {
     return written == 0 ? "" : toString();

@@ -44,8 +44,8 @@ public final class RowVersion {
   }
 
   /**
-   * Whether {@code afterAll} made this version. For a row, this means that a snapshot or a refresh
-   * read its document.
+   * Whether {@code afterAll} made this version. For a row, this means that it comes from a snapshot
+   * or a re-read of its document, not from a change event.
    */
   public static boolean isOfSnapshot(String version) {
     return version.endsWith(LAST);

@@ -47,8 +47,8 @@ public final class BatchTransaction {
   private final CascadeWatch cascades;
 
   /**
-   * The batch's commit points: cluster times at which all tables are consistent with the source.
-   * They are written after the rows, because they include the number of dead letters.
+   * The batch's commit points: cluster times up to which the tables have every change. They are
+   * written after the rows, because they include the number of dead letters.
    */
   private final List<CommitPoint> points = new ArrayList<>();
 

@@ -113,8 +113,8 @@ public final class FieldValues {
       }
       FieldColumn column = columns.get(index);
       if (cell.value() instanceof FlattenedObject object) {
-        // An object whose keys are data is stored whole. Other objects are stored in the columns of
-        // their fields.
+        // A map, such as an object with user ids as keys, is stored as JSON in this column.
+        // For other objects it stays null, because their fields have their own columns.
         stored[index] =
             column.isMap() && column.type() == ColumnType.JSON
                 ? database.stored(column, object.json())
@@ -170,7 +170,8 @@ public final class FieldValues {
   }
 
   /**
-   * Appends the columns to a document as one more field, so that {@code verify} compares both.
+   * Adds the field {@code $columns}, an object with the row's column values, to the document's
+   * JSON. So {@code verify} checks the columns as well as the document.
    *
    * @param json a buffer that ends with the document
    */

@@ -163,7 +163,8 @@ final class StaleKeys {
                 stale.add(new PartitionKey(partition, ByteBuffer.wrap(key)));
               } else if (partition != topic.partition(key)) {
                 // This is an outdated record of a document whose current record is in another
-                // partition. Only warn: consumers could read a tombstone here after the current
+                // partition. Warn, but write no tombstone: consumers could read it after the
+                // current
                 // record, and delete a document that exists.
                 withOldVersions.add(partition);
               }

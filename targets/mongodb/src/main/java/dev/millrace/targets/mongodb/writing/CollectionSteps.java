@@ -328,8 +328,8 @@ public final class CollectionSteps {
 
   /**
    * Whether a step is unfinished, for a collection that still has the name and UUID that the step
-   * recorded. A drop or rename is then unfinished. Other steps are unfinished while the helper
-   * collection of written ids exists.
+   * recorded. A drop or rename is then unfinished. The start or end of a snapshot is unfinished
+   * while the helper collection exists that lists the ids written during the snapshot.
    */
   private static boolean isUnfinished(String step, TargetCollection collection) {
     return step.equals("drop") || step.equals("rename") || collection.writtenIds().isPresent();

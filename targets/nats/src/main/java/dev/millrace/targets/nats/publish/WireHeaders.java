@@ -3,8 +3,9 @@ package dev.millrace.targets.nats.publish;
 import io.nats.client.impl.Headers;
 
 /**
- * Headers that are already bytes. This avoids the client's map for each message, and its check of
- * each character. It overrides only the methods that the client calls to publish.
+ * Headers that are already bytes. The NATS client then need not build a header map for each
+ * message, or validate each character. It overrides only the methods that the client calls to
+ * publish.
  */
 final class WireHeaders extends Headers {
   private final byte[] bytes;
