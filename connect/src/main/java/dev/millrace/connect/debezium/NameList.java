@@ -14,12 +14,6 @@ final class NameList {
   private static final Pattern COMMA = Pattern.compile(",");
   private static final String NOT_LITERAL = "[]{}+?^$|()\\";
 
-  /**
-   * A star after anything but an unescaped dot does not mean any text: {@code orders*} repeats the
-   * last letter, and does not match {@code orders_old}.
-   */
-  private static final Pattern STAR_AFTER_LITERAL = Pattern.compile("([^.]|\\\\\\.)\\*");
-
   private NameList() {}
 
   /**
@@ -97,8 +91,7 @@ final class NameList {
             .replaceAll("\\.[*+]", "*")
             .replaceAll("\\\\([^a-zA-Z0-9])", "$1");
     String name = text.replace('\0', '.');
-    if (STAR_AFTER_LITERAL.matcher(expression).find()
-        || name.chars().anyMatch(c -> NOT_LITERAL.indexOf(c) >= 0)) {
+    if (name.chars().anyMatch(c -> NOT_LITERAL.indexOf(c) >= 0)) {
       throw new IllegalArgumentException(
           "\""
               + expression

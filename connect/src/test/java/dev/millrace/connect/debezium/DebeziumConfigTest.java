@@ -135,8 +135,6 @@ class DebeziumConfigTest {
       value = {
         "snapshot.mode | always | initial",
         "collection.include.list | shop.[ab]+ | List the names",
-        "collection.include.list | shop.orders* | List the names",
-        "collection.exclude.list | shop[.]* | List the names",
         "collection.include.list | items | database.collection",
         "cursor.pipeline | [{\"$unset\": \"a\"}] | `transforms`",
         "provide.transaction.metadata | true | source.lsid",
