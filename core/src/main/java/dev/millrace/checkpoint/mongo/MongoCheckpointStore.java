@@ -203,7 +203,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     }
     Optional<Checkpoint> checkpoint = checkpointIn(found);
     knownState = KnownState.in(found, checkpoint);
-    return new Begun(termIn(found), checkpoint.isPresent() ? checkpoint : connectorCheckpoint());
+    return new Begun(termIn(found), checkpoint.or(this::connectorCheckpoint));
   }
 
   /** Reads the document without waiting for a majority. Use the result only for comparisons. */
@@ -230,7 +230,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
           }
           Optional<Checkpoint> checkpoint = checkpointIn(found);
           knownState = KnownState.in(found, checkpoint);
-          return new Begun(term, checkpoint);
+          return new Begun(term, checkpoint.or(this::connectorCheckpoint));
         });
   }
 
@@ -364,7 +364,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
                 .map(
                     checkpoint -> new Stored(Term.NONE, Optional.of(checkpoint), Optional.empty()));
           }
-          return Optional.of(new Stored(termIn(found), checkpointIn(found), ownerIn(found)));
+          Optional<Checkpoint> checkpoint = checkpointIn(found).or(this::connectorCheckpoint);
+          return Optional.of(new Stored(termIn(found), checkpoint, ownerIn(found)));
         });
   }
 

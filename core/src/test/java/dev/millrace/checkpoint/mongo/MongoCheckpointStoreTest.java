@@ -83,6 +83,15 @@ class MongoCheckpointStoreTest extends CheckpointCostContractTest {
   }
 
   @Test
+  void keepsTheTokenOfTheConnectorUntilTheFirstSave() {
+    leave("000000000000000000000001", next(Term.NONE).position());
+    Begun begun = open().begin(OWNER);
+    Checkpoint inherited = begun.checkpoint().orElseThrow();
+    assertThat(open().resume(begun.term()).checkpoint()).contains(inherited);
+    assertThat(open().read().orElseThrow().checkpoint()).contains(inherited);
+  }
+
+  @Test
   void resumesFromTheNewestTokenOfTheConnector() {
     Position older = next(Term.NONE).position();
     Position newer = next(Term.NONE).position();
