@@ -342,6 +342,46 @@ class CollectionScenariosTest {
 
   @ParameterizedTest
   @EnumSource
+  void resumesOnlyTheNamedCollectionHoweverItWasPaused(SinkKind kind) {
+    for (List<String> paused :
+        List.of(List.<String>of(), List.of(A.collection(), B.collection()))) {
+      Scenario.play(
+          kind,
+          s -> {
+            s.given(A, 0);
+            s.given(B, 0);
+            s.start();
+            s.untilCommitted();
+            s.demand(new CopyRequest.Pause(paused));
+            s.demand(new CopyRequest.Again(List.of()));
+            int reads = s.witness.reads(B).size();
+            s.demand(new CopyRequest.Resume(List.of(A.toString())));
+            s.untilCopied(A);
+            s.let(5);
+            assertThat(s.witness.reads(B)).hasSize(reads);
+            s.demand(new CopyRequest.Resume(List.of(B.collection())));
+            s.untilCopied(B);
+          });
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void takesANewSnapshotOfACollectionThatIsNamedTwice(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          s.given(A, 0);
+          s.start();
+          s.untilCommitted();
+          s.ask(new CopyRequest.Again(List.of(A.collection(), A.toString())));
+          s.until("an answer", () -> s.answer().isDone());
+          assertThat(s.answer()).isCompleted();
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void deliversWhatChangedWhileACollectionWasRemovedForAMoment(SinkKind kind) {
     Scenario.play(
         kind,

@@ -22,6 +22,7 @@ import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -171,8 +172,8 @@ public final class OperatorRequests {
         snapshotAddedBack(edits.removed(), edits.removed());
         edit(new Edits(new TreeSet<>(), new TreeSet<>(), edits.paused()), it, true);
       }
-      case CopyRequest.Pause pause -> ifAllExist(it, () -> pause(it));
-      case CopyRequest.Resume resume -> ifAllExist(it, () -> resume(it));
+      case CopyRequest.Pause pause -> ifAllExist(it, known -> pause(it));
+      case CopyRequest.Resume resume -> ifAllExist(it, known -> resume(it, known));
       case CopyRequest.Again again -> requestNewSnapshots(names, again.keepsRows(), it);
       case CopyRequest.Renew renew -> refreshes.submit(renew, it.answer());
     }
@@ -199,24 +200,45 @@ public final class OperatorRequests {
     edit(new Edits(edits.added(), edits.removed(), with(edits.paused(), orAll(names))), it, false);
   }
 
-  private void resume(Submission it) {
+  private void resume(Submission it, Set<Namespace> known) {
     Edits edits = progress.edits();
     List<String> names = it.request().names();
-    NavigableSet<String> paused =
-        names.isEmpty() ? new TreeSet<>() : without(edits.paused(), names);
+    NavigableSet<String> paused = names.isEmpty() ? new TreeSet<>() : stillPaused(names, known);
     edit(new Edits(edits.added(), edits.removed(), paused), it, false);
+  }
+
+  /**
+   * Returns the names that stay paused. A name can cover several collections: {@code *}, or one
+   * without a database. If one of them is resumed, the full names of the others replace that name.
+   */
+  private NavigableSet<String> stillPaused(List<String> resumed, Set<Namespace> known) {
+    NavigableSet<String> paused = without(progress.edits().paused(), resumed);
+    Set<String> replaced = new HashSet<>();
+    known.stream()
+        .filter(each -> isAmong(each, resumed))
+        .forEach(each -> replaced.addAll(List.of("*", each.collection(), each.toString())));
+    replaced.retainAll(paused);
+    paused.removeAll(replaced);
+    for (Namespace each : known) {
+      if ((replaced.contains("*") || isAmong(each, replaced)) && !isAmong(each, resumed)) {
+        paused.add(each.toString());
+      }
+    }
+    return paused;
   }
 
   /**
    * Runs {@code then} if all collections that the request names exist or are paused already, and
    * fails the request otherwise. Unknown names are looked up in the source, so {@code then} may run
    * later. This lets an operator pause a collection before adding it to the pipeline.
+   *
+   * @param then receives the pipeline's collections, and the source's if they were looked up
    */
-  private void ifAllExist(Submission it, Runnable then) {
+  private void ifAllExist(Submission it, Consumer<Set<Namespace>> then) {
     Set<Namespace> followed = new HashSet<>();
     progress.all().forEach(each -> followed.add(each.namespace));
     if (unknownNames(it, followed).isEmpty()) {
-      then.run();
+      then.accept(followed);
       return;
     }
     awaitingListing.add(it);
@@ -228,7 +250,7 @@ public final class OperatorRequests {
               List<String> unknown = unknownNames(it, followed);
               if (awaitingListing.remove(it) && !it.answer().isDone()) {
                 if (unknown.isEmpty()) {
-                  then.run();
+                  then.accept(followed);
                 } else {
                   it.answer().completeExceptionally(unknownCollections(unknown, followed));
                 }
@@ -259,6 +281,10 @@ public final class OperatorRequests {
 
   private static boolean isNamed(Namespace namespace, String name) {
     return name.equals(namespace.collection()) || name.equals(namespace.toString());
+  }
+
+  private static boolean isAmong(Namespace namespace, Collection<String> names) {
+    return names.contains(namespace.collection()) || names.contains(namespace.toString());
   }
 
   private static MillraceException unknownCollections(List<String> unknown, Set<Namespace> known) {
@@ -299,13 +325,14 @@ public final class OperatorRequests {
   private void requestNewSnapshots(List<String> names, boolean keepsRows, Submission it) {
     List<CollectionSnapshot> chosen = new ArrayList<>();
     for (CollectionSnapshot each : progress.all()) {
-      boolean meant =
-          names.isEmpty() || names.stream().anyMatch(name -> isNamed(each.namespace, name));
+      boolean meant = names.isEmpty() || isAmong(each.namespace, names);
       if (meant && (each.copy().isPending() || each.copy().status() == Status.DONE)) {
         chosen.add(each);
       }
     }
-    if (chosen.size() < names.size()) {
+    Predicate<String> isChosen =
+        name -> chosen.stream().anyMatch(each -> isNamed(each.namespace, name));
+    if (!names.stream().allMatch(isChosen)) {
       it.answer()
           .completeExceptionally(
               Failure.fatal(
