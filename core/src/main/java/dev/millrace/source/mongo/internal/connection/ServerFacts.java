@@ -160,6 +160,7 @@ public record ServerFacts(
           ? settings.getObjectId("replicaSetId").getValue().toHexString()
           : setName;
     } catch (MongoCommandException notAllowed) {
+      MongoFailures.throwIfWorthRetrying(notAllowed);
       return setName;
     }
   }
