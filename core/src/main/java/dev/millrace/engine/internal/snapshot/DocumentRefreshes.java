@@ -9,10 +9,11 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Wanted;
-import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.bson.BsonValue;
@@ -35,8 +36,8 @@ final class DocumentRefreshes {
   private final ReadRequests reads;
   private final Predicate<Namespace> followed;
   private final Consumer<CompletableFuture<Void>> emitted;
-  private final ArrayDeque<DocumentRefresh> waiting = new ArrayDeque<>();
-  private @Nullable DocumentRefresh open;
+  private final Queue<DocumentRefresh> waiting = new ConcurrentLinkedQueue<>();
+  private volatile @Nullable DocumentRefresh open;
 
   /**
    * @param emitted receives the future of a finished request, to complete it when the batch is
@@ -74,8 +75,8 @@ final class DocumentRefreshes {
 
   /** Starts the next request if none is running. Call it only between changes. */
   void advance() {
-    if (open == null && watermarks.isAnchored() && !waiting.isEmpty()) {
-      DocumentRefresh next = waiting.remove();
+    DocumentRefresh next = open == null && watermarks.isAnchored() ? waiting.poll() : null;
+    if (next != null) {
       open = next;
       read(next, true);
     }
@@ -187,13 +188,14 @@ final class DocumentRefreshes {
             && change.namespace().database().equals(namespace.database()));
   }
 
-  /** Fails all open requests. */
+  /** Fails all open requests. Any thread may call it. */
   void close() {
     DocumentRefresh it = open;
     if (it != null) {
       it.answer().completeExceptionally(OperatorRequests.notRunningError());
     }
-    waiting.forEach(
-        each -> each.answer().completeExceptionally(OperatorRequests.notRunningError()));
+    for (DocumentRefresh next = waiting.poll(); next != null; next = waiting.poll()) {
+      next.answer().completeExceptionally(OperatorRequests.notRunningError());
+    }
   }
 }
