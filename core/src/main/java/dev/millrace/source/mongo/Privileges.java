@@ -61,8 +61,9 @@ final class Privileges {
               "the URI has no user: this works only if the MongoDB server does not require authentication"));
       return;
     }
-    String user =
-        auth.getArray("authenticatedUsers").get(0).asDocument().getString("user").getValue();
+    BsonDocument login = auth.getArray("authenticatedUsers").get(0).asDocument();
+    String userDatabase = login.getString("db").getValue();
+    String user = login.getString("user").getValue();
     List<BsonValue> privileges = auth.getArray("authenticatedUserPrivileges").getValues();
     List<String> missing = new ArrayList<>();
     String database = scope.database() == null ? "" : scope.database();
@@ -83,7 +84,7 @@ final class Privileges {
                       isAtlasFreeOrFlex
                           ? "grant them to the database user in Atlas"
                           : "to create and grant a role with all that Millrace requires, run in mongosh: "
-                              + smallestRole(database, user))));
+                              + smallestRole(database, user, userDatabase))));
     }
   }
 
@@ -117,7 +118,7 @@ final class Privileges {
         && (collection.isEmpty() || collection.equals(on.collection()));
   }
 
-  private String smallestRole(String database, String user) {
+  private String smallestRole(String database, String user, String userDatabase) {
     StringBuilder role = new StringBuilder();
     role.append(
         "db.getSiblingDB(\"admin\").createRole({role: \"millrace\", roles: [], privileges: [");
@@ -128,9 +129,8 @@ final class Privileges {
         role.append(
             ", {resource: {db: \"%s\", collection: \"%s\"}, actions: [\"find\", \"insert\", \"update\", \"createCollection\"]}"
                 .formatted(namespace.database(), namespace.collection())));
-    return role.append("]}); db.getSiblingDB(\"admin\").grantRolesToUser(\"")
-        .append(user)
-        .append("\", [\"millrace\"])")
+    return role.append("]}); db.getSiblingDB(\"%s\")".formatted(userDatabase))
+        .append(".grantRolesToUser(\"%s\", [{role: \"millrace\", db: \"admin\"}])".formatted(user))
         .toString();
   }
 }

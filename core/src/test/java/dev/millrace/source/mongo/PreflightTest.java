@@ -140,6 +140,15 @@ class PreflightTest {
               "changeStream, find on all collections of shop",
               "createRole",
               "grantRolesToUser(\"poor\"");
+      servers
+          .client()
+          .getDatabase("shop")
+          .runCommand(doc("{createUser: 'clerk', pwd: 'p', roles: []}"));
+      String inShop =
+          servers.uri("clerk", "p", "shop").replace("authSource=admin", "authSource=shop");
+      String grant =
+          "db.getSiblingDB(\"shop\").grantRolesToUser(\"clerk\", [{role: \"millrace\", db: \"admin\"}])";
+      assertThat(check(options(inShop, "shop"))).anyMatch(it -> it.message().endsWith(grant));
       String withoutLogin = "mongodb://127.0.0.1:" + servers.port(0);
       assertThat(only(check(options(withoutLogin, "shop")), Level.FAULT).message())
           .contains("requires a login");
