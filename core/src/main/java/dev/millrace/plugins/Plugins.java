@@ -54,7 +54,7 @@ public final class Plugins {
     }
 
     void leaveOut(String reason) {
-      log().warn("MR-PLUGIN: Millrace continues without the plugin {}, because {}", name, reason);
+      warnLeftOut(name, reason);
     }
   }
 
@@ -135,6 +135,10 @@ public final class Plugins {
     return found;
   }
 
+  private static void warnLeftOut(String name, String reason) {
+    log().warn("MR-PLUGIN: Millrace continues without the plugin {}, because {}", name, reason);
+  }
+
   private static String reason(Throwable e) {
     return e instanceof UnsupportedClassVersionError
         ? "it requires a newer Java than this one, which is %d: %s"
@@ -187,12 +191,16 @@ public final class Plugins {
     return String.valueOf(jar.getFileName()).contains("-bundle");
   }
 
-  private static List<Path> jars(Path entry) throws IOException {
+  /** Returns the jars of one plugin; none, with a warning, if its folder is unreadable. */
+  private static List<Path> jars(Path entry) {
     if (!Files.isDirectory(entry)) {
       return entry.toString().endsWith(JAR) ? List.of(entry) : List.of();
     }
     try (Stream<Path> files = Files.list(entry)) {
       return files.filter(file -> file.toString().endsWith(JAR)).sorted().toList();
+    } catch (IOException | UncheckedIOException e) {
+      warnLeftOut(String.valueOf(entry.getFileName()), "its folder cannot be read: " + e);
+      return List.of();
     }
   }
 

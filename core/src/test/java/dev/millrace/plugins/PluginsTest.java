@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.jar.JarOutputStream;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -72,6 +73,17 @@ class PluginsTest {
   void aMissingFolderHasNone() {
     assertThat(new Plugins(Optional.of(folder.resolve("no"))).find(Greeting.class, it -> List.of()))
         .isEmpty();
+  }
+
+  @Test
+  void findsThePluginsAfterAnUnreadableFolder() throws IOException {
+    Path locked = Files.createDirectory(folder.resolve("lost+found"));
+    Files.setPosixFilePermissions(locked, Set.of());
+    assertThat(found()).containsExactly("zebra");
+    // Permissions do not apply to root.
+    if (!Files.isReadable(locked)) {
+      assertThat(warning()).contains("without the plugin lost+found");
+    }
   }
 
   @Test
