@@ -70,6 +70,13 @@ class MongoClientsTest {
   }
 
   @Test
+  void findsTheTimeoutBetweenSemicolons() {
+    String uri = "mongodb://h/?w=1;timeoutMS=5;tls=true";
+    assertThat(MongoClients.readTimeout(uri)).hasMillis(5);
+    assertThat(MongoClients.withoutTimeout(uri)).isEqualTo("mongodb://h/?w=1;tls=true");
+  }
+
+  @Test
   void appliesTheTimeoutOfTheUriByItself() {
     assertThat(MongoClients.withoutTimeout("mongodb://h/?timeoutMS=5&tls=true"))
         .isEqualTo("mongodb://h/?tls=true");

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 public final class MongoClients {
   private static final Logger LOG = LoggerFactory.getLogger(MongoClients.class);
   private static final int SELECTION_MILLIS = 5_000;
-  private static final Pattern TIMEOUT = Pattern.compile("(?i)([?&])timeoutMS=(\\d*)&?");
+  private static final Pattern TIMEOUT = Pattern.compile("(?i)([?&;])timeoutMS=(\\d*)[&;]?");
   private static final AtomicBoolean REPORTED = new AtomicBoolean();
 
   /**
