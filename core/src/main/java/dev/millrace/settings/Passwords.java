@@ -20,6 +20,9 @@ public final class Passwords {
   /** A token in place of user and password. */
   private static final Pattern TOKEN = Pattern.compile("(:/{1,2})[^:/@]++(@)");
 
+  /** A token in an address without a scheme. The port tells it from an e-mail address. */
+  private static final Pattern BARE_TOKEN = Pattern.compile("(^|,)[^:/@,]++(@)[^:/@,]++:\\d");
+
   private static final String SECRET_NAME =
       "(?:password|passwd|pwd|pass|secret|token|credentials?|[_.-]key|apikey)";
 
@@ -37,7 +40,7 @@ public final class Passwords {
   /** Returns one value, such as an argument, with {@code ***} for each password in it. */
   public static String hidden(String value) {
     boolean[] secret = new boolean[value.length()];
-    for (Pattern kind : List.of(LOGIN, TOKEN, PROPERTY)) {
+    for (Pattern kind : List.of(LOGIN, TOKEN, BARE_TOKEN, PROPERTY)) {
       kind.matcher(value)
           .results()
           .forEach(it -> Arrays.fill(secret, it.end(1), it.start(2), true));
