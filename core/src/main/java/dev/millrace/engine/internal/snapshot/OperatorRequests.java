@@ -280,7 +280,7 @@ public final class OperatorRequests {
   }
 
   private static boolean isNamed(Namespace namespace, String name) {
-    return name.equals(namespace.collection()) || name.equals(namespace.toString());
+    return isAmong(namespace, List.of(name));
   }
 
   private static boolean isAmong(Namespace namespace, Collection<String> names) {

@@ -151,18 +151,11 @@ public record ServerFacts(
   }
 
   private static String deployment(MongoClient client, String setName) {
-    try {
-      BsonDocument settings =
-          admin(client, "replSetGetConfig")
-              .getDocument("config")
-              .getDocument("settings", new BsonDocument());
-      return settings.containsKey("replicaSetId")
-          ? settings.getObjectId("replicaSetId").getValue().toHexString()
-          : setName;
-    } catch (MongoCommandException notAllowed) {
-      MongoFailures.throwIfWorthRetrying(notAllowed);
-      return setName;
-    }
+    return MongoFailures.unlessRefused(() -> admin(client, "replSetGetConfig"))
+        .map(reply -> reply.getDocument("config").getDocument("settings", new BsonDocument()))
+        .filter(settings -> settings.containsKey("replicaSetId"))
+        .map(settings -> settings.getObjectId("replicaSetId").getValue().toHexString())
+        .orElse(setName);
   }
 
   /**
