@@ -53,11 +53,6 @@
     <kafka.version>4.4.0</kafka.version>
     <!-- -Dservers=skip leaves out the tests that need a real server. -->
     <servers>require</servers>
-    <!-- What a compiler warning is: an error. While trying things out: -Dwarnings=-g -->
-    <warnings>-Werror</warnings>
-    <error.prone>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF</error.prone>
-    <!-- Test files that are older than Error Prone's check of tests, and do not pass it. Add none. -->
-    <unchecked.tests>CellReaderTest|JetStreamResumptionTest|RelatedTableCases</unchecked.tests>
     <test.heap>768m</test.heap>
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->
     <test.in.memory>true</test.in.memory>
@@ -394,56 +389,11 @@
         <version>3.15.0</version>
         <configuration>
           <!-- It runs within Maven, with the flags of .mvn/jvm.config. Those with -J apply if Maven has an older JDK. -->
-          <showWarnings>true</showWarnings>
           <compilerArgs>
-            <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path,-restricted</arg>
-            <arg>${warnings}</arg>
-            <arg>-XDcompilePolicy=simple</arg>
-            <arg>--should-stop=ifError=FLOW</arg>
             <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
             <arg>-J-Xms256m</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-            <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-            <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
           </compilerArgs>
-          <annotationProcessorPaths>
-            <path>
-              <groupId>com.google.errorprone</groupId>
-              <artifactId>error_prone_core</artifactId>
-              <version>2.50.0</version>
-            </path>
-            <path>
-              <groupId>com.uber.nullaway</groupId>
-              <artifactId>nullaway</artifactId>
-              <version>0.14.3</version>
-            </path>
-          </annotationProcessorPaths>
         </configuration>
-        <executions>
-          <execution>
-            <id>default-compile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>${error.prone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.millrace -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-          <execution>
-            <id>default-testCompile</id>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>${error.prone} -XepCompilingTestOnlyCode -Xep:NullAway:OFF -XepExcludedPaths:.*/(${unchecked.tests})\.java</arg>
-              </compilerArgs>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <!-- Other modules pass the same contract suites, and use the same fixtures. -->
       <plugin>
@@ -580,14 +530,62 @@
         </plugins>
       </build>
     </profile>
-    <!-- google-java-format needs Maven itself on 21 or newer; ./format and .ci/run see to that. -->
+    <!-- What a contributor's code must pass, and a user need not wait for: warnings, Error Prone, NullAway and the
+         format. core adds the check of its API. Maven itself must run on JDK 21 or newer; ./try and .ci/run see to that. -->
     <profile>
-      <id>format</id>
-      <activation>
-        <jdk>[21,)</jdk>
-      </activation>
+      <id>checks</id>
+      <properties>
+        <!-- What a compiler warning is: an error. While trying things out: -Dwarnings=-g -->
+        <warnings>-Werror</warnings>
+        <error.prone>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF</error.prone>
+        <!-- Test files that are older than Error Prone's check of tests, and do not pass it. Add none. -->
+        <unchecked.tests>CellReaderTest|JetStreamResumptionTest|RelatedTableCases</unchecked.tests>
+      </properties>
       <build>
         <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <showWarnings>true</showWarnings>
+              <compilerArgs combine.children="append">
+                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path,-restricted</arg>
+                <arg>${warnings}</arg>
+                <arg>-XDcompilePolicy=simple</arg>
+                <arg>--should-stop=ifError=FLOW</arg>
+              </compilerArgs>
+              <annotationProcessorPaths>
+                <path>
+                  <groupId>com.google.errorprone</groupId>
+                  <artifactId>error_prone_core</artifactId>
+                  <version>2.50.0</version>
+                </path>
+                <path>
+                  <groupId>com.uber.nullaway</groupId>
+                  <artifactId>nullaway</artifactId>
+                  <version>0.14.3</version>
+                </path>
+              </annotationProcessorPaths>
+            </configuration>
+            <executions>
+              <execution>
+                <id>default-compile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${error.prone} -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.millrace -XepOpt:NullAway:JSpecifyMode=false -XepOpt:NullAway:HandleTestAssertionLibraries=true -XepOpt:NullAway:ExcludedFieldAnnotations=picocli.CommandLine.Option,picocli.CommandLine.Parameters,picocli.CommandLine.Mixin,picocli.CommandLine.ParentCommand,picocli.CommandLine.Spec,org.junit.jupiter.api.io.TempDir</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+              <execution>
+                <id>default-testCompile</id>
+                <configuration>
+                  <compilerArgs combine.children="append">
+                    <arg>${error.prone} -XepCompilingTestOnlyCode -Xep:NullAway:OFF -XepExcludedPaths:.*/(${unchecked.tests})\.java</arg>
+                  </compilerArgs>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
           <plugin>
             <groupId>com.diffplug.spotless</groupId>
             <artifactId>spotless-maven-plugin</artifactId>
