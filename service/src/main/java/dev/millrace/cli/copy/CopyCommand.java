@@ -4,6 +4,8 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.OutOfMemoryExit;
+import dev.millrace.cli.common.PipelineArguments;
+import dev.millrace.cli.common.PositionFolders;
 import dev.millrace.cli.common.StopDeadline;
 import dev.millrace.cli.log.LogOptions;
 import dev.millrace.cli.run.RunningProgram;

@@ -4,6 +4,7 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.DefaultFile;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineArguments;
 import dev.millrace.config.ConfigDraft;
 import java.io.IOException;
 import java.io.PrintStream;

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.PipelineArguments;
 import dev.millrace.config.CheckpointConfig;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.config.ConfigReader;

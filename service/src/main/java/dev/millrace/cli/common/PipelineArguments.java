@@ -1,6 +1,5 @@
-package dev.millrace.cli.copy;
+package dev.millrace.cli.common;
 
-import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigResult;
@@ -22,7 +21,7 @@ import picocli.CommandLine.Parameters;
 /**
  * The arguments of {@code copy} and {@code init}. The same arguments always give the same pipeline.
  */
-final class PipelineArguments {
+public final class PipelineArguments {
   @Parameters(
       index = "0",
       paramLabel = "SOURCE",
@@ -71,7 +70,7 @@ final class PipelineArguments {
   private @Nullable String name;
 
   /** Returns the command, with the addresses of all targets in its help. */
-  static CommandLine withAddressesInHelp(Object command) {
+  public static CommandLine withAddressesInHelp(Object command) {
     CommandLine line = new CommandLine(command);
     List<String> footer = new ArrayList<>(List.of("", "Addresses of targets:"));
     footer.addAll(TargetChoice.examples());
@@ -84,7 +83,7 @@ final class PipelineArguments {
    * Returns a valid configuration, without connecting to a server. If the target cannot store the
    * resume position, a local file does, so that the source is only read.
    */
-  ConfigDraft draft(Map<String, String> environment) {
+  public ConfigDraft draft(Map<String, String> environment) {
     String copied = database();
     TargetChoice choice = TargetChoice.of(target, copied);
     for (String setting : settings) {
@@ -113,7 +112,7 @@ final class PipelineArguments {
     return draft;
   }
 
-  static MillraceConfig read(ConfigDraft draft) {
+  public static MillraceConfig read(ConfigDraft draft) {
     return switch (draft.read()) {
       case ConfigResult.Valid valid -> valid.config();
       case ConfigResult.Faulty faulty ->

@@ -1,6 +1,5 @@
-package dev.millrace.cli.copy;
+package dev.millrace.cli.common;
 
-import dev.millrace.cli.common.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,7 +8,7 @@ import java.util.Map;
 import java.util.UUID;
 
 /** Creates the folders for resume positions that their targets cannot store. */
-final class PositionFolders {
+public final class PositionFolders {
   private PositionFolders() {}
 
   static Path permanent(Map<String, String> environment) {
@@ -30,7 +29,7 @@ final class PositionFolders {
   }
 
   /** Returns a file that is deleted when the process ends. */
-  static Path temporaryFile(Map<String, String> environment) {
+  public static Path temporaryFile(Map<String, String> environment) {
     Path file = permanent(environment).resolve("once-" + UUID.randomUUID() + ".db");
     for (String ending : List.of("", "-wal", "-shm")) {
       Path.of(file + ending).toFile().deleteOnExit();

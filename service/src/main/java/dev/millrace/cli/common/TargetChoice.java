@@ -1,6 +1,5 @@
-package dev.millrace.cli.copy;
+package dev.millrace.cli.common;
 
-import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.settings.Addresses;
 import dev.millrace.targets.TargetAddress;
