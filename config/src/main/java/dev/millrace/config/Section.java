@@ -109,7 +109,7 @@ final class Section implements Settings {
 
   /** Whether the key is written without a value. */
   boolean isBlank(String key) {
-    return has(key) && child(key).isNull();
+    return has(key) && YamlScalar.meansNull(child(key));
   }
 
   String path(String key) {
@@ -228,10 +228,12 @@ final class Section implements Settings {
     return values;
   }
 
-  /** Returns a mapping as JSON, without resolving references to variables. */
+  /** Returns a mapping as Extended JSON, without resolving references to variables. */
   Optional<String> json(String key) {
     outline.key(key).isMapping = true;
-    return isMapping(key) ? Optional.of(child(key).toString()) : Optional.empty();
+    return isMapping(key)
+        ? Optional.of(YamlScalar.extendedJson(child(key)).toString())
+        : Optional.empty();
   }
 
   /** Returns a nested mapping. A key without a value counts as absent. */
@@ -239,7 +241,7 @@ final class Section implements Settings {
   public Section section(String key) {
     JsonNode child = has(key) ? child(key) : null;
     if (child != null && !child.isObject()) {
-      if (!child.isNull()) {
+      if (!YamlScalar.meansNull(child)) {
         fault(key, shown(child), "a mapping");
       }
       child = null;

@@ -20,6 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  * @param expected what to write, as error messages say it
  */
 record ValueRule(Function<String, ? extends Optional<?>> parser, String expected) {
+  private static final String NUMBER = "^([-+]?[0-9.]+([eE][-+]?[0-9]+)?|0[ox][0-9a-fA-F]+)$";
   private static final Pattern WORD = Pattern.compile("\\b[a-zA-Z_]+\\b");
   private static final Pattern RANGE =
       Pattern.compile("^(?:a|the) [a-z ]*number[a-z ,]* (\\d{1,9}) to (\\d{1,9})(?: \\(.*\\))?$");
@@ -62,11 +63,11 @@ record ValueRule(Function<String, ? extends Optional<?>> parser, String expected
       schema.put("pattern", "^([0-9].*[A-Za-z]|[+]?[Pp].+)$");
     } else if (expected.equals(Values.BYTES)) {
       types.add("integer");
-      schema.put("pattern", "^[0-9.]+\\s*([KMGTkmgt][Ii]?)?[Bb]?$").put("minimum", 1);
+      schema.put("pattern", "^[0-9.]+\\s*([KMGTkmgt][Ii]?)?[Bb]?$|" + NUMBER).put("minimum", 1);
     } else if (range.matches()) {
       types.add("integer");
       schema
-          .put("pattern", "^[0-9]+$")
+          .put("pattern", NUMBER)
           .put("minimum", Integer.parseInt(range.group(1)))
           .put("maximum", Integer.parseInt(range.group(2)));
     } else {

@@ -20,7 +20,7 @@ import tools.jackson.databind.node.StringNode;
  * Resolves YAML aliases and merge keys in Jackson's tree. By default, Jackson returns an alias's
  * name as its value; with its support for anchors, a key cannot override a merged one. So this
  * class walks the low-level parser's events alongside the tree. From these events it also checks
- * tags ({@link YamlTags}) and restores the spelling of numbers ({@link WrittenNumber}).
+ * tags ({@link YamlTags}) and gives scalars their types ({@link YamlScalar}).
  */
 final class YamlAliases {
   private static final String MERGE = "<<";
@@ -86,7 +86,7 @@ final class YamlAliases {
         switch (node) {
           case ObjectNode mapping -> mapping(mapping);
           case ArrayNode list -> list(list);
-          default -> scalar(node, ((ScalarEvent) start).getValue());
+          default -> scalar(node, (ScalarEvent) start);
         };
     if (value.levels() > YamlLimits.MAX_LEVELS) {
       throw fault(start, "too deep a nesting", "at most " + YamlLimits.MAX_LEVELS + " levels");
@@ -97,9 +97,8 @@ final class YamlAliases {
     return value;
   }
 
-  private static Value scalar(JsonNode node, String written) {
-    JsonNode exact = node.isDouble() ? new WrittenNumber(node.doubleValue(), written) : node;
-    return new Value(exact, written.length() + 1L, 0);
+  private static Value scalar(JsonNode node, ScalarEvent event) {
+    return new Value(YamlScalar.of(event, node), event.getValue().length() + 1L, 0);
   }
 
   private Value anchored(AliasEvent alias) throws FaultException {

@@ -54,7 +54,7 @@ final class Quantities {
   static Optional<Long> bytes(String text) {
     Matcher amount = AMOUNT.matcher(text);
     if (!amount.matches()) {
-      return Optional.empty();
+      return CoreSchema.wholeNumber(text, 1, MAX_BYTES.longValue());
     }
     long unit = sizeUnit(amount.group(2));
     boolean lacksUnit = unit == 1 && amount.group(1).contains(".");

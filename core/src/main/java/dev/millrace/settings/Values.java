@@ -83,11 +83,7 @@ public final class Values {
   }
 
   public static Optional<Integer> integer(String text, int from, int to) {
-    if (!text.matches("\\d{1,9}")) {
-      return Optional.empty();
-    }
-    int number = Integer.parseInt(text);
-    return number >= from && number <= to ? Optional.of(number) : Optional.empty();
+    return CoreSchema.wholeNumber(text, from, to).map(Long::intValue);
   }
 
   public static Optional<Integer> port(String text) {

@@ -174,6 +174,7 @@ public final class KafkaType implements TargetType {
     int colon = text.lastIndexOf(':');
     return colon > 0
             && SERVER.matcher(text.substring(0, colon)).matches()
+            && text.substring(colon + 1).matches("\\d+")
             && Values.integer(text.substring(colon + 1), 1, 65_535).isPresent()
         ? Optional.of(text)
         : Optional.empty();
