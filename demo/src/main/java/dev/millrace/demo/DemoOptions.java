@@ -11,7 +11,8 @@ import java.util.Optional;
  * @param mongoUri an existing MongoDB to read; empty starts one
  * @param target to deliver to
  * @param targetAddress an existing server of that kind; empty starts one
- * @param instead used if the target's server cannot be started; empty if that is an error
+ * @param instead used if the target's server cannot be started, or must be compiled for the shop;
+ *     empty if no other target will do
  * @param kind of the MongoDB that is started
  * @param shards how many it has; 0 if it is no sharded cluster
  * @param stepDowns how often the primary of each MongoDB that is started steps down; empty for

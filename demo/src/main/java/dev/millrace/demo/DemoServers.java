@@ -166,6 +166,16 @@ public final class DemoServers implements AutoCloseable {
     if (options.targetAddress().isPresent()) {
       return options.target().use(options.targetAddress().get(), place);
     }
+    // A user who wants to see the shop, and has chosen no target, should not wait for a compiler.
+    if (options.hasShop()
+        && options.instead().isPresent()
+        && options.target().mustBeCompiled(place.binaries())) {
+      DemoTarget other = options.instead().get().start(place);
+      progress.accept(
+          "the target is the %s; --sink %s first compiles its server, which takes a minute or two"
+              .formatted(other.title(), options.target().name()));
+      return other;
+    }
     try {
       return options.target().start(place);
     } catch (ServerUnavailable e) {

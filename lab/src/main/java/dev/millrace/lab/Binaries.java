@@ -113,16 +113,25 @@ public final class Binaries {
    * @throws ServerUnavailable when there is none
    */
   public Path natsServer(String version) {
-    Predicate<Path> fits = fits(version, ATOMIC_BATCHES);
-    return host.programNamedBy("NATS_SERVER")
-        .filter(named -> version.isEmpty() || fits.test(named))
-        .or(() -> host.onPath("nats-server").filter(fits).findFirst())
+    return installedNatsServer(version)
         .orElseGet(() ->
             Host.fetchedOrInstalled(
                 () -> fetchNatsServer(version),
                 Stream.empty(),
                 "nats-server " + described(version, ATOMIC_BATCHES),
                 "put it on PATH or set NATS_SERVER to its path"));
+  }
+
+  /** Whether this machine must compile nats-server before it can start one, which takes minutes. */
+  public boolean mustCompileNatsServer() {
+    return NatsBuild.wouldCompile(host) && installedNatsServer("").isEmpty();
+  }
+
+  private Optional<Path> installedNatsServer(String version) {
+    Predicate<Path> fits = fits(version, ATOMIC_BATCHES);
+    return host.programNamedBy("NATS_SERVER")
+        .filter(named -> version.isEmpty() || fits.test(named))
+        .or(() -> host.onPath("nats-server").filter(fits).findFirst());
   }
 
   private Path fetchNatsServer(String version) throws IOException {

@@ -6,7 +6,6 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
@@ -42,10 +41,9 @@ record CacheFolder(Path folder, Consumer<String> progress) {
       throws IOException {
     Path home = folder.resolve(name);
     Path binary = home.resolve(program);
-    BooleanSupplier isReady = () -> Files.exists(home.resolve(READY)) && Files.isExecutable(binary);
-    if (!isReady.getAsBoolean()) {
+    if (!has(name, program)) {
       locked(() -> {
-        if (!isReady.getAsBoolean()) {
+        if (!has(name, program)) {
           say(announcement);
           Folders.delete(home);
           installation.into(Files.createDirectory(home));
@@ -55,6 +53,12 @@ record CacheFolder(Path folder, Consumer<String> progress) {
       });
     }
     return binary;
+  }
+
+  /** Whether {@link #installed} would have nothing to do. */
+  boolean has(String name, String program) {
+    Path home = folder.resolve(name);
+    return Files.exists(home.resolve(READY)) && Files.isExecutable(home.resolve(program));
   }
 
   void say(String line) {

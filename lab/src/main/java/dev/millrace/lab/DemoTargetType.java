@@ -22,6 +22,11 @@ public interface DemoTargetType {
     return false;
   }
 
+  /** Whether {@link #start} would first compile the server. */
+  default boolean mustBeCompiled(Binaries binaries) {
+    return false;
+  }
+
   /**
    * Starts a server, downloading it if necessary.
    *

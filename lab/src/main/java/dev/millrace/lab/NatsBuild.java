@@ -14,6 +14,12 @@ final class NatsBuild {
 
   private NatsBuild() {}
 
+  /** Whether asking for the default version would start the compiler. */
+  static boolean wouldCompile(Host host) {
+    return host.onPath("go").findAny().isPresent()
+        && !host.cache().has("nats-server-" + DEFAULT_VERSION, "nats-server");
+  }
+
   /** The program, from the cache or else built into it. */
   static Path natsServer(Host host, String version) throws IOException {
     if (!version.matches("\\d+\\.\\d+\\.\\d+")) {

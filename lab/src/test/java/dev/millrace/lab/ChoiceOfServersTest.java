@@ -67,6 +67,20 @@ class ChoiceOfServersTest {
     assertThat(on(MAC).natsServer("2.14.1")).isEqualTo(built);
   }
 
+  @Test
+  void natsMustBeCompiledOnlyIfGoIsThereAndNoServerIs() throws IOException {
+    assertThat(on(MAC).mustCompileNatsServer()).as("without Go").isFalse();
+    goThatEndsWith(0);
+    assertThat(on(MAC).mustCompileNatsServer()).isTrue();
+
+    Path installed = program("nats-server", "echo 2.14.0");
+    assertThat(on(MAC).mustCompileNatsServer()).as("with one on the path").isFalse();
+    Files.delete(installed);
+
+    on(MAC).natsServer("");
+    assertThat(on(MAC).mustCompileNatsServer()).as("with one in the cache").isFalse();
+  }
+
   private void goThatEndsWith(int status) throws IOException {
     program(
         "go",

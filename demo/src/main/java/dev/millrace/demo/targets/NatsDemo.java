@@ -1,5 +1,6 @@
 package dev.millrace.demo.targets;
 
+import dev.millrace.lab.Binaries;
 import dev.millrace.lab.DemoPlace;
 import dev.millrace.lab.DemoTarget;
 import dev.millrace.lab.DemoTargetType;
@@ -42,6 +43,11 @@ public final class NatsDemo implements DemoTargetType {
             "--nats-url",
             "URL",
             "Write to this NATS server, in a new stream that is deleted at the end. Default: start a temporary one."));
+  }
+
+  @Override
+  public boolean mustBeCompiled(Binaries binaries) {
+    return binaries.mustCompileNatsServer();
   }
 
   @Override

@@ -188,7 +188,7 @@ public final class DemoCommand implements Callable<Integer> {
     spec.addOption(
         option("--sink", "KIND", text -> sink = text)
             .description(
-                "Target: %s. Default: %s, or %s if there is no server for it."
+                "Target: %s. Default: %s, or %s if no server for it is at hand."
                     .formatted(
                         targets.names(any -> true),
                         targets.usual().name(),
