@@ -58,6 +58,20 @@ public record PipelineConfig(
     return new PipelineConfig(name, source, checkpoint, target, limits, copy, audit, files);
   }
 
+  /** Why these settings need a change stream, with the remedy; empty if they work with scans. */
+  public Optional<String> obstacleToScans() {
+    if (!copy.isOn()) {
+      return Optional.of("a scan is a snapshot: remove `snapshot: never`");
+    }
+    if (audit.isPresent()) {
+      return Optional.of(
+          "the audit needs a change stream, and each scan repairs the target anyway: remove `audit`");
+    }
+    return source.secondaries().serveSnapshots()
+        ? Optional.of("scans read from the primary: remove `source.secondary_reads`")
+        : Optional.empty();
+  }
+
   /** The rows that stay in the target although their documents no longer exist. */
   public KeptRows keptRows() {
     return new KeptRows(source.operations(), target.keepsDropped());

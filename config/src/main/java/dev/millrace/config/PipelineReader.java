@@ -9,6 +9,7 @@ import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.Scanning;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoUri;
@@ -83,6 +84,12 @@ final class PipelineReader {
     section.finish();
     PipelineConfig pipeline =
         new PipelineConfig(name, source, checkpoint, target, limits, copy, audit);
+    if (source.scanning().when() == Scanning.When.ALWAYS) {
+      pipeline
+          .obstacleToScans()
+          .ifPresent(
+              why -> section.fault("source.scan", "always", "auto or never, because " + why));
+    }
     IneffectiveKeys.report(section, written, pipeline);
     return pipeline.with(new LoginFiles(section.files().all(), this::readAgain));
   }
@@ -126,7 +133,8 @@ final class PipelineReader {
             new PrivateFieldsReader(source.section("private"), collections, deployment, database)
                 .read(),
             SourceLoadReader.secondaries(source),
-            SourceLoadReader.scanLimit(source));
+            SourceLoadReader.scanLimit(source),
+            SourceLoadReader.scanning(source));
     List<String> wanted = collections.isEmpty() ? List.of(deployment ? "*.*" : "*") : collections;
     if (wanted.stream().allMatch(read::excludes)) {
       source.fault(

@@ -8,6 +8,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.ScanLimit;
+import dev.millrace.source.Scanning;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
@@ -31,6 +32,7 @@ import java.util.stream.Collectors;
  * @param privateFields the fields to mask, hash or remove
  * @param secondaries the reads that go to secondaries
  * @param scanLimit how fast snapshots and {@code verify} read
+ * @param scanning whether the pipeline scans instead of following a change stream
  */
 public record SourceConfig(
     Secret uri,
@@ -44,7 +46,8 @@ public record SourceConfig(
     StartFrom start,
     PrivateFields privateFields,
     Secondaries secondaries,
-    ScanLimit scanLimit) {
+    ScanLimit scanLimit,
+    Scanning scanning) {
   public SourceConfig {
     collections = List.copyOf(collections);
     exclude = List.copyOf(exclude);
@@ -73,7 +76,8 @@ public record SourceConfig(
         start,
         PrivateFields.NONE,
         Secondaries.NONE,
-        ScanLimit.NONE);
+        ScanLimit.NONE,
+        Scanning.NEVER);
   }
 
   /**
@@ -95,7 +99,8 @@ public record SourceConfig(
             start,
             privateFields,
             secondaries,
-            scanLimit);
+            scanLimit,
+            scanning);
   }
 
   public SourceConfig with(ScanLimit limit) {
@@ -111,7 +116,8 @@ public record SourceConfig(
         start,
         privateFields,
         secondaries,
-        limit);
+        limit,
+        scanning);
   }
 
   /** Whether the settings name exactly one collection, without a pattern. */

@@ -1,9 +1,12 @@
 package dev.millrace.config;
 
+import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
 import dev.millrace.source.ScanLimit;
+import dev.millrace.source.Scanning;
 import dev.millrace.source.Secondaries;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -44,6 +47,20 @@ final class SourceLoadReader {
       tags.text(name, "the value of this tag").ifPresent(value -> set.put(name, value));
     }
     return set;
+  }
+
+  /** An interval alone is enough to allow scans. */
+  static Scanning scanning(Section source) {
+    Optional<Scanning.When> when = Words.of(Scanning.When.class).in(source, "scan");
+    Optional<Duration> every = source.value("scan_every", Values::duration, Values.DURATION);
+    if (when.equals(Optional.of(Scanning.When.NEVER))) {
+      source.ignored(
+          "scan_every",
+          IgnoredSetting.because("`scan` is never", "Remove it, or set `scan: auto`"));
+    }
+    return new Scanning(
+        when.orElse(every.isPresent() ? Scanning.When.AUTO : Scanning.When.NEVER),
+        every.orElse(Scanning.NEVER.every()));
   }
 
   static ScanLimit scanLimit(Section source) {

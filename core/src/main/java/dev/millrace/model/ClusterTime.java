@@ -10,7 +10,20 @@ public final class ClusterTime {
   /** Stands for no time, and sorts before all real times. */
   public static final long NONE = 0;
 
+  /** Set in the increment of the times that scans make up. No server counts that far. */
+  private static final long OF_SCAN = 1L << 30;
+
   private ClusterTime() {}
+
+  /** The first time that a scan can have in this second. It is after the second's real times. */
+  public static long firstOfScan(long seconds) {
+    return seconds << 32 | OF_SCAN;
+  }
+
+  /** Whether a scan has made up this time, so that no server knows it. */
+  public static boolean isOfScan(long time) {
+    return (time & OF_SCAN) != 0;
+  }
 
   public static boolean isAfter(long a, long b) {
     return Long.compareUnsigned(a, b) > 0;

@@ -29,6 +29,9 @@ public record Position(String data, @Nullable BsonBinary typeBits) implements Co
   private static final int KIND_AT = 22;
   private static final String HIGH_WATER = "29";
 
+  /** What follows the time in the position of a scan: a high-water token that ends with "SCAN". */
+  private static final String OF_SCAN = "2B04" + HIGH_WATER + "295343414E";
+
   public Position {
     if (!looksLikeToken(data)) {
       throw new IllegalArgumentException("not a resume token: " + abbreviate(data));
@@ -56,6 +59,16 @@ public record Position(String data, @Nullable BsonBinary typeBits) implements Co
     BsonValue bits = token.get("_typeBits");
     return new Position(
         data.asString().getValue(), bits != null && bits.isBinary() ? bits.asBinary() : null);
+  }
+
+  /** Creates the position of a pipeline that scans. It sorts by its time, like a real one. */
+  public static Position ofScan(long time) {
+    return new Position("82" + HexFormat.of().withUpperCase().toHexDigits(time) + OF_SCAN, null);
+  }
+
+  /** Whether {@link #ofScan} made this position. No change stream can resume from it. */
+  public boolean isOfScan() {
+    return data.startsWith(OF_SCAN, TIME_AT + 16);
   }
 
   /** Whether the text has the form of a token's {@code _data}. Does not ask the server. */

@@ -1,6 +1,7 @@
 package dev.millrace.source;
 
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -106,7 +107,18 @@ public interface CopySource extends AutoCloseable {
    *
    * @param time the listing is of this time or later; the stream reports all later changes
    */
-  record Listing(Map<Namespace, Entry> collections, long time) {}
+  record Listing(Map<Namespace, Entry> collections, long time) {
+    /**
+     * Whether a scan has written the rows of this name, and it is a view or a time series that this
+     * listing leaves out. It still exists, so its rows stay.
+     */
+    public boolean isLeftToScans(Namespace name, CollectionCopy copy) {
+      return collections.get(name) instanceof Entry.NotCopyable entry
+          && !entry.equals(Entry.NotCopyable.ABSENT)
+          && copy.status() != CollectionCopy.Status.NOT_COPYABLE
+          && ClusterTime.isOfScan(copy.generation().since());
+    }
+  }
 
   /** One collection of a listing. */
   sealed interface Entry {

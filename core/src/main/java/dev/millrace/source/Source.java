@@ -26,6 +26,19 @@ public interface Source extends AutoCloseable {
    */
   String scope();
 
+  /** The pause between two scans, if this source has no changes and is read again and again. */
+  default Optional<Duration> scanEvery() {
+    return Optional.empty();
+  }
+
+  /**
+   * Whether the source cannot report what has changed since the checkpoint that it was opened with.
+   * That is no error, but all collections need a new snapshot.
+   */
+  default boolean skipsChanges() {
+    return false;
+  }
+
   /**
    * Returns the next changes. If none arrive in time, it returns an empty batch, whose position may
    * still have advanced.

@@ -134,7 +134,9 @@ public final class Checks {
             ? Optional.of(in.namespace())
             : Optional.empty();
     Preflight preflight = new Preflight(wiring.sourceOptions(pipeline), checkpoint);
-    List<Finding> findings = new ArrayList<>(preflight.run(pipeline.target().namedCollections()));
+    List<Finding> findings =
+        new ArrayList<>(
+            wiring.source(pipeline).check(preflight, pipeline.target().namedCollections()));
     if (findings.stream().anyMatch(finding -> finding.level() == Level.FAULT)) {
       return new SourceCheck(findings, Optional.empty(), List.of(), Optional.empty());
     }
@@ -144,7 +146,10 @@ public final class Checks {
     try (CheckpointStore store = wiring.store(pipeline)) {
       stored = store.read();
       hasReadStore = true;
-      findings.add(position(pipeline, preflight, stored.flatMap(Stored::checkpoint)));
+      Optional<Checkpoint> last = stored.flatMap(Stored::checkpoint);
+      findings.add(
+          last.flatMap(it -> wiring.source(pipeline).checkPosition(it, findings))
+              .orElseGet(() -> position(pipeline, preflight, last)));
       store.rehearse();
       if (pipeline.checkpoint() instanceof CheckpointConfig.File file) {
         findings.addAll(

@@ -30,8 +30,8 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.source.mongo.MongoPing;
-import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.ScanningOpener;
 import dev.millrace.source.mongo.SchemaTypes;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.table.ColumnType;
@@ -169,8 +169,12 @@ public final class Wiring {
     return operations;
   }
 
-  public SourceOpener source(PipelineConfig pipeline) {
-    return new MongoSourceOpener(deliveryOptions(pipeline));
+  public ScanningOpener source(PipelineConfig pipeline) {
+    return opener(pipeline, deliveryOptions(pipeline));
+  }
+
+  private static ScanningOpener opener(PipelineConfig pipeline, MongoSourceOptions options) {
+    return new ScanningOpener(options, pipeline.source().scanning(), pipeline.obstacleToScans());
   }
 
   /**
@@ -185,7 +189,8 @@ public final class Wiring {
   /** A cheaper {@link #source} that reports all operations, but looks up no documents. */
   public SourceOpener changes(PipelineConfig pipeline) {
     MongoSourceOptions options = sourceOptions(pipeline);
-    return new MongoSourceOpener(
+    return opener(
+        pipeline,
         new MongoSourceOptions(
                 options.uri(),
                 options.scope(),
@@ -206,7 +211,10 @@ public final class Wiring {
             switch (pipeline.checkpoint()) {
               case CheckpointConfig.Source s ->
                   new MongoCheckpointStore(
-                      pipeline.source().uri().reveal(), s.namespace(), pipeline.name());
+                      pipeline.source().uri().reveal(),
+                      s.namespace(),
+                      pipeline.name(),
+                      pipeline.source().scanning());
               case CheckpointConfig.File f -> PositionFile.format().open(f.path(), pipeline.name());
               case CheckpointConfig.InSink in -> pipeline.target().positions(pipeline.name());
             });

@@ -52,6 +52,9 @@ final class ChangedRows {
       Map<RowId, HashComparison.Differs> asked,
       Backoff backoff) {
     ChangedRows changed = new ChangedRows(parts.tables(), asked);
+    if (checkpoint.position().isOfScan()) {
+      return Optional.of(changed);
+    }
     try (Source source =
         parts
             .opener()

@@ -30,6 +30,9 @@ import org.bson.BsonValue;
  * the pipeline is not running, it counts as undelivered. A document that never stops changing
  * counts as equal if its row has any of its versions from P to N.
  *
+ * <p>A pipeline that scans has no stream. Its rows are only read again, and a difference that stays
+ * counts, although it may be a change since the last scan.
+ *
  * <p>Two things change a row without a change in the stream. A snapshot may begin at any time, so
  * the checkpoint is read again at the end. A retry writes the row and deletes its dead letter, so
  * dead letters are read before the rows, and after them for those that are new. A target that
@@ -118,7 +121,9 @@ final class Recheck {
     Map<RowId, HashComparison.Differs> now =
         comparison.at(
             suspects,
-            ClusterTime.later(checkpoint.position().clusterTime(), notBefore),
+            checkpoint.position().isOfScan()
+                ? ClusterTime.NONE
+                : ClusterTime.later(checkpoint.position().clusterTime(), notBefore),
             rounds >= ROUNDS_BEFORE_PAST);
     if (now.isEmpty()) {
       return Map.of();

@@ -52,7 +52,9 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
       if (listing.collections().get(namespace) instanceof Entry.Copyable) {
         continue;
       }
-      if (!source.follows(namespace)) {
+      CollectionCopy known = copy.collections().get(namespace);
+      if (!source.follows(namespace)
+          || (known != null && listing.isLeftToScans(namespace, known))) {
         strangers.add(namespace.toString());
       } else if (drops) {
         gone.add(namespace);

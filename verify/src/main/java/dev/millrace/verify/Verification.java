@@ -37,7 +37,7 @@ public final class Verification implements AutoCloseable {
     this.extras = !parts.kept().any();
     this.wait = wait;
     this.progress = progress;
-    this.checkpoint = checkpoint(parts);
+    this.checkpoint = afterScan(parts, wait, progress);
     this.source = parts.opener().copying(checkpoint.copy().edits());
   }
 
@@ -52,6 +52,23 @@ public final class Verification implements AutoCloseable {
           "the configuration has changed since the pipeline last ran (collections, operations, filter, projection or private fields): start the pipeline with it first, or verify with the earlier configuration");
     }
     return checkpoint;
+  }
+
+  /** As {@link #checkpoint}, but lets a running scan end, during which nothing can be compared. */
+  private static Checkpoint afterScan(VerificationParts parts, Duration wait, Progress progress) {
+    Checkpoint checkpoint = checkpoint(parts);
+    if (isInScan(checkpoint) && parts.store().read().filter(parts.moving()).isPresent()) {
+      progress.say("waiting for the end of the running scan");
+      for (Backoff backoff = new Backoff(wait); isInScan(checkpoint) && !backoff.isOver(); ) {
+        backoff.pause();
+        checkpoint = checkpoint(parts);
+      }
+    }
+    return checkpoint;
+  }
+
+  private static boolean isInScan(Checkpoint checkpoint) {
+    return checkpoint.position().isOfScan() && checkpoint.copy().isAnyPending();
   }
 
   static MillraceException neverRan() {
@@ -74,7 +91,12 @@ public final class Verification implements AutoCloseable {
     try (scan) {
       scan.compareAll(selection.followed(), selection.gone());
     }
-    return scan.findings(selection, settle(scan, ClusterTime.NONE), time);
+    RecheckResult settled = settle(scan, ClusterTime.NONE);
+    if (checkpoint.position().isOfScan() && !settled.differing().isEmpty()) {
+      progress.say(
+          "a difference may be a change since the last scan, because this pipeline follows no change stream; the next scan delivers it");
+    }
+    return scan.findings(selection, settled, time);
   }
 
   /**

@@ -19,13 +19,16 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.checkpoint.internal.CheckpointUpdate;
 import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.internal.Internal;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
+import dev.millrace.source.Scanning;
 import dev.millrace.source.mongo.Members;
+import dev.millrace.source.mongo.ScanningOpener;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
@@ -75,6 +78,9 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   /** Whether the store is in the source deployment, so that its writes advance the stream. */
   private final boolean inSource;
 
+  /** Whether the pipeline may scan; null if its program offers no scans. */
+  private @Nullable Scanning scanning;
+
   private final BiFunction<MongoException, String, MillraceException> failures;
 
   /**
@@ -105,6 +111,13 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   /** Creates a store in the source deployment. It has its own client, and connects on first use. */
   public MongoCheckpointStore(String uri, Namespace namespace, String pipeline) {
     this(uri, namespace, pipeline, true, MongoFailures::of);
+  }
+
+  /** As the other constructor, but also accepts a server that the pipeline may scan. */
+  @Internal
+  public MongoCheckpointStore(String uri, Namespace namespace, String pipeline, Scanning scanning) {
+    this(uri, namespace, pipeline);
+    this.scanning = scanning;
   }
 
   /** Creates a store in a MongoDB target, whose sink writes the same document with each batch. */
@@ -148,7 +161,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   @Override
   public Begun begin(Owner owner) {
     try {
-      if (inSource) {
+      if (inSource && (scanning == null || scanning.when() == Scanning.When.NEVER)) {
         // Check the server first. Otherwise Millrace would write to a server that it cannot
         // replicate, or fail with a less clear error.
         translatingErrors(
@@ -157,7 +170,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
       }
       return translatingErrors("taking over the pipeline", () -> beginOnce(owner));
     } catch (MillraceException e) {
-      throw closed ? e : Members.withWhatToType(uri, e);
+      MillraceException explained = closed ? e : Members.withWhatToType(uri, e);
+      throw scanning == null ? explained : ScanningOpener.withBothWays(explained);
     }
   }
 
@@ -396,6 +410,11 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
           BsonDocument other =
               new BsonDocument("_id", new BsonDocument("check", new BsonObjectId()));
           try (ClientSession session = client.startSession()) {
+            if (ServerFacts.isStandalone(ServerFacts.hello(client))) {
+              // A standalone has no transactions. An update of no document needs the privilege too.
+              return collection.updateOne(
+                  other, new BsonDocument("$set", new BsonDocument("write", id)));
+            }
             session.startTransaction();
             try {
               collection.insertOne(session, other.clone());

@@ -197,6 +197,12 @@ public final class MongoSourceOpener implements SourceOpener {
   }
 
   private static Source resume(MongoSource.Context opened, Checkpoint checkpoint) {
+    if (checkpoint.position().isOfScan()) {
+      throw new MillraceException(
+          new Failure.PositionLost(
+              "MR-HISTORY-LOST", "the resume position is that of a scan, not of a change stream"),
+          null);
+    }
     if (opened.facts().isAnotherThan(checkpoint.deployment())) {
       throw Failure.fatal(
           "MR-POSITION-FOREIGN",

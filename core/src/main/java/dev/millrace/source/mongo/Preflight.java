@@ -110,6 +110,18 @@ public final class Preflight {
     return List.copyOf(findings);
   }
 
+  /** The checks that apply if the pipeline scans. */
+  List<Finding> runForScans(Map<String, Set<String>> namedByTarget) {
+    findings.clear();
+    try (MongoClient client = MongoClients.connect(options.uri())) {
+      checkDatabase(client);
+      checkUnusedRules(new UnusedRules(client, options), namedByTarget);
+    } catch (MongoException e) {
+      findings.add(explained(MongoFailures.of(e, "checking the source").failure()));
+    }
+    return List.copyOf(findings);
+  }
+
   private void checkUnusedRules(UnusedRules unused, Map<String, Set<String>> namedByTarget) {
     findings.addAll(unused.ofSourcePatterns());
     findings.addAll(unused.ofExclusions());

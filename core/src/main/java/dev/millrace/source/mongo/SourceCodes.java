@@ -144,7 +144,30 @@ public final class SourceCodes implements CodeSection {
             Reaction.STOPS,
             "The server is not a member of a replica set, so it has no change streams.",
             "Start mongod with `--replSet rs0`, run the `rs.initiate(…)` of the message"
-                + " in mongosh, and add `?replicaSet=rs0` to the URI."),
+                + " in mongosh, and add `?replicaSet=rs0` to the URI. Or set"
+                + " `source.scan: auto`, to read all documents at an interval."),
+        new Code(
+            "MR-SCAN",
+            Reaction.REPORTS,
+            "Millrace reads all documents instead of following a change stream. Each document that"
+                + " does not change during a scan is right in the target after it.",
+            "Nothing. To get each change at once, use a replica set of MongoDB 6.0 or newer."),
+        new Code(
+            "MR-SCAN-REFUSED",
+            Reaction.STOPS,
+            "A setting or a command needs a change stream, but the pipeline scans.",
+            "Do what the message says, or use a replica set of MongoDB 6.0 or newer."),
+        new Code(
+            "MR-SCAN-AHEAD",
+            Reaction.RETRIES,
+            "MongoDB's clock is behind the time of the last scan, so the target would take new"
+                + " changes for outdated.",
+            "Correct the server's clock, or set `source.scan: auto` to scan until it has caught up."),
+        new Code(
+            "MR-SCAN-SERVER",
+            Reaction.RETRIES,
+            "The scanned server has got a change stream, or may be another one.",
+            "Nothing: the pipeline starts again at once."),
         new Code(
             "MR-SOURCE-UNINITIATED",
             Reaction.STOPS,
@@ -170,8 +193,8 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-SOURCE-VERSION",
             Reaction.STOPS,
-            "The server is older than MongoDB 6.0.",
-            "Upgrade MongoDB."),
+            "The server is older than MongoDB 6.0, or is another product.",
+            "Upgrade MongoDB, or set `source.scan: auto` to read all documents at an interval."),
         new Code(
             "MR-SOURCE-REFUSED",
             Reaction.STOPS,

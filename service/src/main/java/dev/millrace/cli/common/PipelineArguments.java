@@ -56,6 +56,18 @@ public final class PipelineArguments {
   private List<String> excluded = new ArrayList<>();
 
   @Option(
+      names = "--scan",
+      description =
+          "Read all documents instead of a change stream, also time series and the views that --collections names. Default: only if the server has no change stream, and without those.")
+  private boolean scan;
+
+  @Option(
+      names = "--scan-every",
+      paramLabel = "DURATION",
+      description = "The pause between two scans of a pipeline that keeps running. Default: 1m.")
+  private @Nullable String scanEvery;
+
+  @Option(
       names = "--set",
       paramLabel = "KEY=VALUE",
       description =
@@ -103,6 +115,10 @@ public final class PipelineArguments {
     draft.set(
         "source.exclude",
         excluded.stream().map(String::strip).filter(it -> !it.isEmpty()).toList());
+    draft.set("source.scan", scan ? "always" : "auto");
+    if (scanEvery != null) {
+      draft.set("source.scan_every", scanEvery);
+    }
     choice.writeTo(draft);
     if (!read(draft).pipelines().getFirst().target().storesPosition()) {
       String file =
@@ -129,6 +145,7 @@ public final class PipelineArguments {
             .replace("pipelines[0].", "")
             .replaceFirst("^name$", "--pipeline")
             .replaceFirst("^source\\.uri", "SOURCE")
+            .replaceFirst("^source\\.scan_every", "--scan-every")
             .replaceFirst("^source\\.", "--")
             .replaceFirst("^sink\\.", "TARGET, setting ");
     return new ConfigProblem(argument, problem.found(), problem.expected());

@@ -114,6 +114,7 @@ public final class CutoverCommand implements Callable<Integer> {
               .formatted(pipeline.name(), kept.settings()));
     }
     try (CutoverSteps steps = new CutoverSteps(new Wiring(config), pipeline, choices, console)) {
+      steps.refuseScans();
       Runnable work = dryRun ? steps::rehearse : steps::run;
       if (blockWrites) {
         new BlockedWrites(steps.cutover(), pipeline, console.err()::println).around(work, dryRun);

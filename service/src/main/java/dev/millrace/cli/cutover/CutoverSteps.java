@@ -74,6 +74,22 @@ final class CutoverSteps implements AutoCloseable {
     return cutover;
   }
 
+  /** Without a change stream, nothing shows that the source has no further writes. */
+  void refuseScans() {
+    if (cutover.stage() instanceof Cutover.Stage.Replicating
+        && store()
+            .read()
+            .flatMap(Stored::checkpoint)
+            .filter(it -> it.position().isOfScan())
+            .isPresent()) {
+      throw new CommandFailure(
+          ExitCode.USAGE,
+          "MR-SCAN-REFUSED",
+          "a cut-over needs a change stream to show that no write is lost, but pipeline %s scans. Stop all writes to the source, let one more scan complete, and run `millrace verify`"
+              .formatted(pipeline.name()));
+    }
+  }
+
   private Cutover.Patterns patterns() {
     Scope scope = wiring.sourceOptions(pipeline).scope().edited(checkpoint().copy().edits());
     return new Cutover.Patterns(scope.qualifiedPatterns(), scope.qualified(scope.leftOut()));

@@ -11,6 +11,7 @@ import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.engine.internal.snapshot.SnapshotLog;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Failure;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import java.util.ArrayList;
@@ -91,6 +92,7 @@ record PipelineParts(
             durable,
             log,
             name -> copySource != null && copySource.follows(name));
+    opened.source().scanEvery().ifPresent(coordinator::scanEvery);
     Sequencer sequencer = new Sequencer(opened.start(), queue, coordinator, plan.operations());
     DeliverStage deliverer =
         new DeliverStage(opened, queue, sequencer, coordinator, saver, metrics, plan, nanoClock);
@@ -107,6 +109,10 @@ record PipelineParts(
 
   private static Source openStream(PipelinePlan plan, Checkpoint after) {
     Source source = plan.source().open(Optional.of(after), plan.startFrom(), after.copy().edits());
+    if (after.position().isOfScan() || source.opened().isOfScan()) {
+      source.close();
+      throw Failure.fatal("MR-SCAN-REFUSED", "a scan has no changes to read again");
+    }
     source.limitMemory(plan.memory()::fraction);
     return source;
   }

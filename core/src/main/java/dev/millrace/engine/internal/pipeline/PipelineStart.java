@@ -82,6 +82,9 @@ public record PipelineStart(
       if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
         copy = adaptToChangedScope(plan, copy, stored.get().scope(), source.scope());
       }
+      if (stored.isPresent() && copy.active() && needsScan(stored.get(), source)) {
+        copy = copy.again(copy.collections().keySet()).unlisted();
+      }
       SettingChanges settings = new SettingChanges(stored, plan.settings());
       settings
           .warnings()
@@ -113,6 +116,11 @@ public record PipelineStart(
       return new PipelineStart(
           leadershipTerm.lead(), begun.term(), store, sink, source, rows, start);
     }
+  }
+
+  /** Whether the source reports no changes since the checkpoint, because either is of scans. */
+  private static boolean needsScan(Checkpoint stored, Source source) {
+    return source.skipsChanges() || stored.position().isOfScan() != source.opened().isOfScan();
   }
 
   private static Sink openSink(

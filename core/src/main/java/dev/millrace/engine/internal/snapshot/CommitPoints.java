@@ -100,7 +100,8 @@ final class CommitPoints {
     publishedAt = now;
     // If events after this point were delivered already, they need another point.
     hasNewData = ClusterTime.isAfter(newestEventTime, time);
-    if (!publishesToTarget()) {
+    // A scan reads each document at another time, so the target equals the source at none.
+    if (!publishesToTarget() || context.watermarks().areOfScans()) {
       progress.commit(time);
       return;
     }

@@ -1,12 +1,22 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
 import dev.millrace.model.Recovery;
 import dev.millrace.sink.internal.KeptRows;
+import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
+import java.util.HexFormat;
 import java.util.Set;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +99,10 @@ final class Removals {
    * Warns if stale rows will stay. Call it when a snapshot begins and the target already has rows.
    */
   void warnIfRowsStay(Namespace name, CollectionCopy copy) {
-    if (keepsRows(copy)) {
+    // Each scan takes a snapshot. If the settings keep deleted documents, it does as they say.
+    boolean isRoutine =
+        kept.ofDeletedDocuments() && ClusterTime.isOfScan(copy.generation().since());
+    if (keepsRows(copy) && !isRoutine) {
       warn(name);
     }
   }
@@ -117,6 +130,32 @@ final class Removals {
     } else {
       announcements.afterAll(onEmitted);
     }
+  }
+
+  /**
+   * Announces the drop of a collection that a scan no longer finds. It may have been renamed, so a
+   * table that can have kept rows stays.
+   */
+  void drop(Namespace name, CollectionCopy copy, Runnable onEmitted) {
+    if (kept.any()) {
+      announcements.afterAll(onEmitted);
+      return;
+    }
+    long time = copy.generation().since() + 1;
+    // Logs recognize a repeated event by its token, so each name gets its own.
+    String ofName = HexFormat.of().formatHex(name.toString().getBytes(StandardCharsets.UTF_8));
+    BsonDocument token = Position.of(Position.ofScan(time).data() + ofName).token();
+    BsonDocument raw =
+        new BsonDocument("_id", token)
+            .append("operationType", new BsonString(Operation.DROP.wireName()))
+            .append("clusterTime", new BsonTimestamp(time))
+            .append(
+                "ns",
+                new BsonDocument("db", new BsonString(name.database()))
+                    .append("coll", new BsonString(name.collection())));
+    Event event =
+        new Event(RawValue.of(raw), Operation.DROP, name, RawValue.of(token), time, false);
+    announcements.add(new Change.Dropped(event), onEmitted);
   }
 
   /** Whether the target may receive the result of a refresh. */

@@ -319,6 +319,7 @@ public final class Sequencer {
     Change change = Objects.requireNonNull(offered);
     offered = null;
     switch (change) {
+      case Change.Dropped drop when !announcements.isEmpty() -> announced();
       case Change.Streamed event when run instanceof ReplayRun missed ->
           missed.replay().taken(event);
       case Change.Streamed event -> taken(event);

@@ -128,6 +128,8 @@ final class SnapshotCatalog {
     for (CollectionSnapshot each : before) {
       if (!followed.test(each.namespace)) {
         markUnfollowed(each);
+      } else if (listing.isLeftToScans(each.namespace, each.copy())) {
+        markUnfollowed(each);
       } else if (!(listing.collections().get(each.namespace) instanceof Entry.Copyable)) {
         onAbsentFromListing(each, listing.time());
       }
@@ -180,7 +182,9 @@ final class SnapshotCatalog {
   private void onPresentInListing(Namespace name, Entry.Copyable entry, long time) {
     CollectionSnapshot it = progress.find(name);
     if (it == null) {
-      if (!progress.isListed() || unreported.sighted(name, entry.uuid(), time)) {
+      if (!progress.isListed()
+          || watermarks.areOfScans()
+          || unreported.sighted(name, entry.uuid(), time)) {
         beginSnapshot(name, entry, copiedBefore);
       }
       return;
@@ -284,7 +288,12 @@ final class SnapshotCatalog {
     CollectionCopy gone = CollectionCopy.empty(null, newGeneration());
     removals.warnIfRowsStay(name, gone);
     removals.reset(name, gone, () -> {});
-    removals.sweep(name, gone, () -> progress.forget(name));
+    if (watermarks.areOfScans()) {
+      removals.sweep(name, gone, () -> {});
+      removals.drop(name, gone, () -> progress.forget(name));
+    } else {
+      removals.sweep(name, gone, () -> progress.forget(name));
+    }
   }
 
   /** Whether the target must have this collection: it is followed, and is not a view. */

@@ -8,6 +8,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,7 @@ public final class SnapshotCoordinator {
   /** Since when work has waited for the stream to advance, in nanoseconds; null if none waits. */
   private @Nullable Long waitingSince;
 
+  private @Nullable Rescans rescans;
   private volatile CopyView view = CopyView.NONE;
   private long viewUpdatedAt;
 
@@ -77,6 +79,11 @@ public final class SnapshotCoordinator {
     // of this start, and a poll reports a new position only when it ends.
     queue.hurry(progress.isActive());
     updateView(context.nanoClock().getAsLong());
+  }
+
+  /** Makes it take all snapshots again after each such pause. Call it before the first change. */
+  public void scanEvery(Duration pause) {
+    rescans = new Rescans(context, catalog, pause);
   }
 
   SnapshotContext context() {
@@ -136,6 +143,9 @@ public final class SnapshotCoordinator {
     long now = context.nanoClock().getAsLong();
     context.suspended().advance(catalog, durable);
     log.advance(durable.delivered());
+    if (rescans != null) {
+      rescans.advance(now);
+    }
     snapshotter.advance();
     retries.advance(now);
     requests.refreshes().advance();

@@ -24,7 +24,10 @@ final class Watermarks {
    */
   private long anchor = ClusterTime.NONE;
 
+  private final boolean areOfScans;
+
   Watermarks(Position start) {
+    areOfScans = start.isOfScan();
     frontier = start.clusterTime();
     emitted = start.isHighWater() ? ClusterTime.NONE : frontier;
   }
@@ -46,6 +49,11 @@ final class Watermarks {
   /** Whether this start has read Z. Snapshots wait until it has. */
   boolean isAnchored() {
     return anchor != ClusterTime.NONE;
+  }
+
+  /** Whether the times are made up, and the stream has no events. */
+  boolean areOfScans() {
+    return areOfScans;
   }
 
   long emitted() {

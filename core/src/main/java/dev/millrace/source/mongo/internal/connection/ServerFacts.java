@@ -7,6 +7,9 @@ import com.mongodb.client.MongoClient;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -38,9 +41,16 @@ public record ServerFacts(
   /** The first version with expanded events, which carry the collection's UUID. */
   private static final int OLDEST_MAJOR = 6;
 
-  /** As {@link #ask}, but also rejects a standalone server. */
+  /** The host names of Amazon DocumentDB, by which MongoDB's drivers recognize it too. */
+  private static final Pattern DOCUMENT_DB =
+      Pattern.compile("(?i)\\.docdb(-elastic)?\\.amazonaws\\.com");
+
+  /** CommandNotFound, and DocumentDB's code for a feature that it lacks. */
+  private static final Set<Integer> NO_SUCH_COMMAND = Set.of(59, 303);
+
+  /** As {@link #ask}, but also rejects a server without change streams. */
   public static ServerFacts probe(MongoClient client) {
-    ServerFacts facts = ask(client);
+    ServerFacts facts = ask(client, true);
     if (facts.standalone()) {
       throw Failure.fatal("MR-SOURCE-STANDALONE", MongoFailures.standalone());
     }
@@ -54,31 +64,86 @@ public record ServerFacts(
    *     initiated
    */
   public static ServerFacts ask(MongoClient client) {
+    return ask(client, false);
+  }
+
+  private static ServerFacts ask(MongoClient client, boolean forStream) {
     try {
-      BsonDocument hello = admin(client, "hello");
-      if (hello.getBoolean("isreplicaset", BsonBoolean.FALSE).getValue()
-          && !hello.containsKey("setName")) {
-        throw Failure.fatal("MR-SOURCE-UNINITIATED", uninitiated());
-      }
-      String version = admin(client, "buildInfo").getString("version").getValue();
-      if (Integer.parseInt(version.substring(0, version.indexOf('.'))) < OLDEST_MAJOR) {
+      BsonDocument hello = hello(client);
+      BsonDocument build = admin(client, "buildInfo");
+      Optional<String> product = otherProduct(hello, build);
+      if (forStream && product.isPresent()) {
         throw Failure.fatal(
             "MR-SOURCE-VERSION",
-            "the server runs MongoDB %s, but Millrace requires 6.0 or newer".formatted(version));
+            "the server is %s, but Millrace requires the change streams of MongoDB 6.0 or newer"
+                .formatted(product.get()));
       }
-      String setName = hello.getString("setName", new BsonString("")).getValue();
-      BsonValue minutes = hello.get("logicalSessionTimeoutMinutes");
-      return new ServerFacts(
-          version,
-          setName.isEmpty() && !hello.containsKey("msg"),
-          setName,
-          hello.containsKey("msg") ? clusterId(client) : deployment(client, setName),
-          Duration.ofMinutes(
-              minutes != null && minutes.isNumber() ? minutes.asNumber().longValue() : 30),
-          hello.getTimestamp("operationTime", new BsonTimestamp(0)));
+      ServerFacts facts = of(client, hello, build);
+      if (!facts.isRecent()) {
+        throw Failure.fatal(
+            "MR-SOURCE-VERSION",
+            "the server runs MongoDB %s, but Millrace requires 6.0 or newer"
+                .formatted(facts.version()));
+      }
+      return facts;
     } catch (MongoException e) {
       throw MongoFailures.of(e, "reading the version and the replica set of the server");
     }
+  }
+
+  /** Runs {@code hello}, or the command that it replaced in MongoDB 4.2.10. */
+  public static BsonDocument hello(MongoClient client) {
+    try {
+      return admin(client, "hello");
+    } catch (MongoCommandException e) {
+      if (!NO_SUCH_COMMAND.contains(e.getErrorCode())) {
+        throw e;
+      }
+      return admin(client, "isMaster");
+    }
+  }
+
+  /**
+   * Completes the facts of a server of any version.
+   *
+   * @param build the reply to {@code buildInfo}
+   */
+  public static ServerFacts of(MongoClient client, BsonDocument hello, BsonDocument build) {
+    if (hello.getBoolean("isreplicaset", BsonBoolean.FALSE).getValue()
+        && !hello.containsKey("setName")) {
+      throw Failure.fatal("MR-SOURCE-UNINITIATED", uninitiated());
+    }
+    String setName = hello.getString("setName", new BsonString("")).getValue();
+    BsonValue minutes = hello.get("logicalSessionTimeoutMinutes");
+    return new ServerFacts(
+        build.getString("version").getValue(),
+        isStandalone(hello),
+        setName,
+        hello.containsKey("msg") ? clusterId(client) : deployment(client, setName),
+        Duration.ofMinutes(
+            minutes != null && minutes.isNumber() ? minutes.asNumber().longValue() : 30),
+        hello.getTimestamp("operationTime", new BsonTimestamp(0)));
+  }
+
+  public static boolean isStandalone(BsonDocument hello) {
+    return !hello.containsKey("setName") && !hello.containsKey("msg");
+  }
+
+  /** Names a product that reports a version of MongoDB, but lacks that version's change streams. */
+  public static Optional<String> otherProduct(BsonDocument hello, BsonDocument build) {
+    if (build.containsKey("ferretdb") || build.containsKey("ferretdbVersion")) {
+      return Optional.of("FerretDB");
+    }
+    boolean isDocumentDb =
+        (hello.get("me") instanceof BsonString me && DOCUMENT_DB.matcher(me.getValue()).find())
+            || (hello.get("internal") instanceof BsonDocument internal
+                && internal.containsKey("documentdb_versions"));
+    return isDocumentDb ? Optional.of("DocumentDB") : Optional.empty();
+  }
+
+  /** Whether the version has the change events that Millrace needs. */
+  public boolean isRecent() {
+    return Integer.parseInt(version.substring(0, version.indexOf('.'))) >= OLDEST_MAJOR;
   }
 
   /** The message for a replica set that was never initiated. */

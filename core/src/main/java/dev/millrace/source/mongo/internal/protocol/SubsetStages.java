@@ -238,7 +238,7 @@ public final class SubsetStages {
    * Returns a query that requires both the filter and the condition. The filter is nested in {@code
    * $and}, because both may name the same field.
    */
-  static BsonDocument requiringBoth(BsonDocument filter, BsonDocument condition) {
+  public static BsonDocument requiringBoth(BsonDocument filter, BsonDocument condition) {
     return filter.isEmpty()
         ? condition
         : condition.clone().append("$and", new BsonArray(List.of(filter)));

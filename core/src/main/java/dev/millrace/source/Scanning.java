@@ -1,0 +1,21 @@
+package dev.millrace.source;
+
+import java.time.Duration;
+
+/**
+ * Whether a pipeline reads all documents again and again, instead of following a change stream.
+ *
+ * @param every the pause between the end of one scan and the start of the next
+ */
+public record Scanning(When when, Duration every) {
+  public static final Scanning NEVER = new Scanning(When.NEVER, Duration.ofMinutes(1));
+
+  /** In which case a pipeline scans. */
+  public enum When {
+    NEVER,
+    /** If the server has no change stream that Millrace can use. */
+    AUTO,
+    /** On every server. Such scans include time series, and the views that are named. */
+    ALWAYS
+  }
+}

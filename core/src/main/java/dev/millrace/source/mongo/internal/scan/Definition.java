@@ -1,0 +1,122 @@
+package dev.millrace.source.mongo.internal.scan;
+
+import com.mongodb.client.MongoClient;
+import dev.millrace.model.Namespace;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+
+/** A collection, view or time series, as {@code listCollections} describes it. */
+record Definition(Namespace name, BsonDocument info) {
+  private static final String BUCKETS = "system.buckets.";
+
+  /** The keys with which a view and the stages of its pipeline name other collections. */
+  private static final Set<String> REFERENCES = Set.of("viewOn", "from", "coll", "$unionWith");
+
+  /**
+   * Lists a database. Unlike a listing of authorized collections, this fails if the user lacks the
+   * privilege, so an absent name is evidence.
+   */
+  static Map<String, Definition> list(MongoClient client, String database, BsonDocument filter) {
+    Map<String, Definition> found = new TreeMap<>();
+    for (BsonDocument info :
+        client
+            .getDatabase(database)
+            .listCollections(BsonDocument.class)
+            .filter(filter)
+            .into(new ArrayList<>())) {
+      String name = info.getString("name").getValue();
+      found.put(name, new Definition(new Namespace(database, name), info));
+    }
+    return found;
+  }
+
+  static Optional<UUID> serverUuid(BsonDocument info) {
+    return info.getDocument("info", new BsonDocument()).get("uuid") instanceof BsonBinary uuid
+        ? Optional.of(uuid.asUuid())
+        : Optional.empty();
+  }
+
+  String type() {
+    return info.getString("type", new BsonString("collection")).getValue();
+  }
+
+  boolean isCollection() {
+    return type().equals("collection");
+  }
+
+  BsonDocument options() {
+    return info.getDocument("options", new BsonDocument());
+  }
+
+  /**
+   * The server's UUID of a collection. Anything else gets one that changes if it, or something that
+   * it reads, is replaced.
+   *
+   * @param database all definitions of the database; not needed for a collection
+   */
+  UUID uuid(Map<String, Definition> database) {
+    if (isCollection()) {
+      return serverUuid(info).orElseGet(() -> hash(name.toString()));
+    }
+    StringBuilder text = new StringBuilder();
+    for (String input : inputs(database)) {
+      Definition it = database.get(input);
+      text.append(input);
+      if (it != null) {
+        text.append(it.isCollection() ? it.uuid(database) : it.options().toJson());
+      }
+    }
+    return hash(text.toString());
+  }
+
+  private static UUID hash(String text) {
+    return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** Its own name, and the names of all that it reads, also through other views. */
+  Set<String> inputs(Map<String, Definition> database) {
+    Set<String> names = new TreeSet<>();
+    addInput(name.collection(), database, names);
+    return names;
+  }
+
+  private static void addInput(String name, Map<String, Definition> database, Set<String> names) {
+    if (!names.add(name)) {
+      return;
+    }
+    Definition it = database.get(name);
+    if (name.startsWith(BUCKETS)) {
+      addInput(name.substring(BUCKETS.length()), database, names);
+    } else if (it != null && it.type().equals("timeseries")) {
+      addInput(BUCKETS + name, database, names);
+    } else if (it != null && !it.isCollection()) {
+      references(it.options()).forEach(other -> addInput(other, database, names));
+    }
+  }
+
+  /** Finds references at any depth, in stages of any kind. Too many do no harm. */
+  private static Stream<String> references(BsonValue value) {
+    return switch (value) {
+      case BsonArray array -> array.stream().flatMap(Definition::references);
+      case BsonDocument document ->
+          document.entrySet().stream()
+              .flatMap(it ->
+                  REFERENCES.contains(it.getKey()) && it.getValue() instanceof BsonString name
+                      ? Stream.of(name.getValue())
+                      : references(it.getValue()));
+      default -> Stream.empty();
+    };
+  }
+}

@@ -1,0 +1,110 @@
+package dev.millrace.source.mongo.internal.scan;
+
+import dev.millrace.model.Batch;
+import dev.millrace.model.Change;
+import dev.millrace.model.Position;
+import dev.millrace.source.Source;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Iterator;
+import java.util.Optional;
+import org.bson.BsonTimestamp;
+
+/**
+ * The stream of a pipeline that scans. It has no changes and no connection, but its position
+ * advances with a {@link ScanClock}, so that the engine can deliver snapshots as usual.
+ */
+public final class EmptyStream implements Source {
+  private final ScanClock clock;
+  private final Position opened;
+  private final String deployment;
+  private final String scope;
+  private final Duration scanEvery;
+  private final boolean skipsChanges;
+  private long reached;
+  private volatile boolean closed;
+
+  private record Tick(long frontier) implements Batch {
+    @Override
+    public Iterator<Change.Streamed> changes() {
+      return Collections.emptyIterator();
+    }
+
+    @Override
+    public Position through() {
+      return Position.ofScan(frontier);
+    }
+
+    @Override
+    public long bytes() {
+      return 0;
+    }
+
+    @Override
+    public BsonTimestamp sourceTime() {
+      return new BsonTimestamp(frontier);
+    }
+  }
+
+  /**
+   * @param skipsChanges false to continue an interrupted scan
+   */
+  public EmptyStream(
+      ScanClock clock, String deployment, String scope, Duration scanEvery, boolean skipsChanges) {
+    this.clock = clock;
+    this.reached = clock.tick();
+    this.opened = Position.ofScan(reached);
+    this.deployment = deployment;
+    this.scope = scope;
+    this.scanEvery = scanEvery;
+    this.skipsChanges = skipsChanges;
+  }
+
+  @Override
+  public Position opened() {
+    return opened;
+  }
+
+  @Override
+  public String deployment() {
+    return deployment;
+  }
+
+  @Override
+  public String scope() {
+    return scope;
+  }
+
+  @Override
+  public Optional<Duration> scanEvery() {
+    return Optional.of(scanEvery);
+  }
+
+  @Override
+  public boolean skipsChanges() {
+    return skipsChanges;
+  }
+
+  @Override
+  public Batch poll(long waitMillis) {
+    try {
+      reached = clock.awaitTick(reached, waitMillis);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      closed = true;
+    }
+    if (closed) {
+      throw MongoFailures.closed("scanning", null);
+    }
+    return new Tick(reached);
+  }
+
+  @Override
+  public void keepAlive() {}
+
+  @Override
+  public void close() {
+    closed = true;
+  }
+}

@@ -1,0 +1,265 @@
+package dev.millrace.source.mongo.internal.scan;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
+import com.mongodb.connection.ClusterType;
+import dev.millrace.model.ExactBson;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.RequestTimes;
+import dev.millrace.source.mongo.internal.protocol.SubsetStages;
+import dev.millrace.source.mongo.internal.scan.ScanCatalog.Current;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiFunction;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
+
+/**
+ * Reads the documents of scans from the primary, as they are at present. It names no cluster time
+ * and no UUID in a command, because only recent replica sets accept those.
+ */
+public final class ScanReader implements CopySource {
+  /** A view may sort for long before it answers, and a filter may search the whole collection. */
+  private static final Duration READ_TIMEOUT = Duration.ofMinutes(4);
+
+  private final MongoSourceOptions options;
+  private final MongoClient client;
+  private final ScanCatalog catalog;
+  private final ConcurrentRequests requests;
+  private final ScanClock clock;
+  private final Consumer<MongoClient> checkServer;
+
+  private final Map<Namespace, ViewCursor> idleCursors = new ConcurrentHashMap<>();
+
+  /**
+   * @param checkServer throws if the server's answers are no evidence for removing rows
+   */
+  public ScanReader(
+      MongoSourceOptions options,
+      boolean includesViews,
+      ScanClock clock,
+      RequestTimes times,
+      Consumer<MongoClient> checkServer) {
+    this.options = options;
+    this.client = MongoClients.connect(options.uri(), READ_TIMEOUT, times);
+    this.catalog = new ScanCatalog(client, options, includesViews);
+    this.requests = new ConcurrentRequests(client, options.uri());
+    this.clock = clock;
+    this.checkServer = checkServer;
+  }
+
+  @Override
+  public long now() {
+    return clock.tick();
+  }
+
+  @Override
+  public boolean follows(Namespace namespace) {
+    return catalog.follows(namespace);
+  }
+
+  @Override
+  public boolean filters(Namespace namespace) {
+    return options.subset().of(namespace).isFiltering();
+  }
+
+  @Override
+  public Listing list(long after) {
+    return call(
+        "listing the collections",
+        () -> {
+          long time = clock.tick();
+          Map<Namespace, Entry> found = catalog.list();
+          checkServer.accept(client);
+          return new Listing(found, time);
+        });
+  }
+
+  @Override
+  public Set<Namespace> existing() {
+    return call("listing the collections", () -> catalog.existing().keySet());
+  }
+
+  @Override
+  public List<BsonValue> cuts(Namespace namespace, Span span, int parts) {
+    return List.of();
+  }
+
+  @Override
+  public List<Outcome> readAll(List<Chunk> chunks) {
+    return call("reading documents", () -> requests.map(chunks, this::read));
+  }
+
+  @Override
+  public Outcome read(Chunk chunk) {
+    Namespace name = chunk.namespace();
+    return call(
+        "reading " + name,
+        () -> {
+          Optional<Current> before = catalog.current(name);
+          if (before.isEmpty() || !before.get().uuid().equals(chunk.uuid())) {
+            return gone(name);
+          }
+          Outcome read = unlessRefused(name, before.get(), () -> rows(chunk, before.get()));
+          // A query names the collection, so it may have read another one that took the name.
+          return before.equals(catalog.current(name)) ? read : gone(name);
+        });
+  }
+
+  private Outcome gone(Namespace name) {
+    Optional.ofNullable(idleCursors.remove(name)).ifPresent(ViewCursor::close);
+    return new Outcome.Gone(clock.tick());
+  }
+
+  private Outcome rows(Chunk chunk, Current it) {
+    Namespace name = chunk.namespace();
+    Page page = newPage(name);
+    if (!it.isCollection()) {
+      return rowsOfView(chunk, page);
+    }
+    boolean isSharded = client.getClusterDescription().getType() == ClusterType.SHARDED;
+    boolean complete =
+        new CollectionPages(documents(name), options.subset().of(name), isSharded)
+            .read(chunk.span().after(), chunk.rows(), page);
+    return page.outcome(complete, clock.tick());
+  }
+
+  private Outcome rowsOfView(Chunk chunk, Page page) {
+    Namespace name = chunk.namespace();
+    BsonValue after = chunk.span().after();
+    ViewCursor cursor = idleCursors.remove(name);
+    if (cursor != null && !cursor.isAt(after)) {
+      cursor.close();
+      cursor = null;
+    }
+    if (cursor == null) {
+      cursor = new ViewCursor(documents(name), options.subset().of(name), after, chunk.rows());
+    }
+    boolean complete = true;
+    try {
+      complete = cursor.read(chunk.rows(), page);
+      return page.outcome(complete, clock.tick());
+    } catch (ViewCursor.UnusableIds e) {
+      return new Outcome.Refused(String.valueOf(e.getMessage()));
+    } finally {
+      if (complete) {
+        cursor.close();
+      } else {
+        idleCursors.put(name, cursor);
+      }
+    }
+  }
+
+  @Override
+  public Outcome find(Wanted wanted) {
+    if (wanted.exact()) {
+      return new Outcome.NotAtThatTime();
+    }
+    Namespace name = wanted.namespace();
+    return call(
+        "looking up documents of " + name,
+        () -> {
+          Optional<Current> before = catalog.current(name);
+          Outcome found =
+              before
+                  .map(it -> unlessRefused(name, it, () -> lookUp(wanted)))
+                  .orElseGet(() -> newPage(name).outcome(true, clock.tick()));
+          checkServer.accept(client);
+          return before.equals(catalog.current(name)) ? found : new Outcome.Gone(clock.tick());
+        });
+  }
+
+  private Outcome lookUp(Wanted wanted) {
+    Subset subset = options.subset().of(wanted.namespace());
+    BsonDocument ids =
+        new BsonDocument("_id", new BsonDocument("$in", new BsonArray(wanted.ids())));
+    BsonDocument fields =
+        wanted.idsAlone() ? new BsonDocument("_id", new BsonInt32(1)) : SubsetStages.fields(subset);
+    Page page = newPage(wanted.namespace());
+    try (MongoCursor<RawBsonDocument> cursor =
+        documents(wanted.namespace())
+            .find(ExactBson.encode(SubsetStages.requiringBoth(subset.filter(), ids)))
+            .projection(fields.isEmpty() ? null : fields)
+            .batchSize(wanted.ids().size() + 1)
+            .cursor()) {
+      while (cursor.available() > 0 || (!page.isFull() && cursor.hasNext())) {
+        page.add(Page.row(cursor.next()));
+      }
+      return page.outcome(cursor.getServerCursor() == null, clock.tick());
+    }
+  }
+
+  private Outcome unlessRefused(Namespace name, Current it, Supplier<Outcome> read) {
+    if (it.privateInput().isPresent()) {
+      return new Outcome.Refused(
+          "the view reads %s, which has private fields, and could show them under other names: leave the view out, or limit the private fields to other collections with `private.collections`"
+              .formatted(it.privateInput().get()));
+    }
+    try {
+      return read.get();
+    } catch (MongoCommandException refused) {
+      MongoCommandException e = options.redacted(refused, name);
+      if (!Optional.of(it).equals(catalog.current(name))) {
+        return new Outcome.Gone(clock.tick());
+      }
+      if (MongoFailures.isTransient(e)) {
+        throw e;
+      }
+      return new Outcome.Refused(MongoFailures.of(e, "reading " + name).failure().message());
+    }
+  }
+
+  private Page newPage(Namespace name) {
+    BiFunction<Namespace, RawValue, RawValue> hiding = options.hiding();
+    return new Page(document -> hiding.apply(name, document));
+  }
+
+  private MongoCollection<RawBsonDocument> documents(Namespace name) {
+    return client
+        .getDatabase(name.database())
+        .getCollection(name.collection(), RawBsonDocument.class);
+  }
+
+  private static <T> T call(String doing, Supplier<T> body) {
+    try {
+      return body.get();
+    } catch (MongoException e) {
+      throw MongoFailures.of(e, doing);
+    } catch (IllegalStateException e) {
+      throw MongoFailures.closed(doing, e);
+    }
+  }
+
+  @Override
+  public Optional<Long> oldest() {
+    return Optional.empty();
+  }
+
+  @Override
+  public void close() {
+    MongoClients.closePromptly(() -> {
+      try (client) {
+        idleCursors.values().forEach(ViewCursor::close);
+      }
+    });
+  }
+}

@@ -1,0 +1,131 @@
+package dev.millrace.source.mongo.internal.scan;
+
+import com.mongodb.client.MongoClient;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import java.time.InstantSource;
+import java.util.ArrayList;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+
+/**
+ * What a scan must know about its server.
+ *
+ * @param otherProduct the name of a product that only speaks MongoDB's protocol; empty for MongoDB
+ * @param id tells this server from others; empty if nothing does. It is that of the replica set or
+ *     cluster, if there is one.
+ * @param time the later of the server's clock and its cluster time
+ */
+public record ScannedServer(
+    ServerFacts facts, Optional<String> otherProduct, String id, long time) {
+  private static final String BY_COLLECTION = "admin:";
+  private static final String BY_USER = "user:";
+
+  /** What an id that was stored earlier shows about this server. */
+  public enum Identity {
+    SAME,
+    OTHER,
+    UNKNOWN
+  }
+
+  /** Throws the driver's exceptions. */
+  public static ScannedServer ask(MongoClient client) {
+    BsonDocument hello = ServerFacts.hello(client);
+    BsonDocument build = run(client, "admin", new BsonDocument("buildInfo", new BsonInt32(1)));
+    Optional<String> product = ServerFacts.otherProduct(hello, build);
+    ServerFacts facts = ServerFacts.of(client, hello, build);
+    long millis =
+        hello
+            .getDateTime("localTime", new BsonDateTime(InstantSource.system().millis()))
+            .getValue();
+    return new ScannedServer(
+        facts,
+        product,
+        product.isPresent() ? "" : facts.standalone() ? ownId(client) : facts.deployment(),
+        ClusterTime.later(
+            facts.now().getValue(), TimeUnit.MILLISECONDS.toSeconds(millis) << Integer.SIZE));
+  }
+
+  /** Whether the server has a change stream that Millrace can use. */
+  public boolean hasStream() {
+    return otherProduct.isEmpty() && !facts.standalone() && facts.isRecent();
+  }
+
+  /** Names the server for messages. */
+  public String description() {
+    return otherProduct.orElse(
+        (facts.standalone() ? "this standalone MongoDB " : "MongoDB ") + facts.version());
+  }
+
+  /** Whether this is the {@link #id} of a standalone server. */
+  public static boolean isOfStandalone(String id) {
+    return id.startsWith(BY_COLLECTION) || id.startsWith(BY_USER);
+  }
+
+  /** Compares this server with a stored {@link #id}. */
+  public Identity comparedWith(String stored, MongoClient client) {
+    if (stored.isEmpty()) {
+      return Identity.UNKNOWN;
+    }
+    if (!isOfStandalone(stored)) {
+      boolean isOther = facts.standalone() || facts.isAnotherThan(stored);
+      return isOther ? Identity.OTHER : stored.equals(id) ? Identity.SAME : Identity.UNKNOWN;
+    }
+    // A standalone keeps its collections and users when it becomes a replica set.
+    String own = stored.startsWith(BY_USER) ? userId(client) : ownId(client);
+    if (own.equals(stored)) {
+      return Identity.SAME;
+    }
+    boolean isOfSameKind = own.startsWith(stored.substring(0, stored.lastIndexOf(':') + 1));
+    return isOfSameKind ? Identity.OTHER : Identity.UNKNOWN;
+  }
+
+  /**
+   * A standalone has no id. The UUID of {@code admin.system.version} serves as one: MongoDB creates
+   * that collection at its first start. A user who may not see it has a random id too.
+   */
+  private static String ownId(MongoClient client) {
+    return MongoFailures.unlessRefused(() ->
+            client
+                .getDatabase("admin")
+                .listCollections(BsonDocument.class)
+                .filter(new BsonDocument("name", new BsonString("system.version")))
+                .into(new ArrayList<>()))
+        .flatMap(found -> found.stream().findFirst())
+        .flatMap(Definition::serverUuid)
+        .map(uuid -> BY_COLLECTION + uuid)
+        .orElseGet(() -> userId(client));
+  }
+
+  private static String userId(MongoClient client) {
+    return MongoFailures.unlessRefused(() -> ownUser(client)).orElse("");
+  }
+
+  private static String ownUser(MongoClient client) {
+    BsonArray logins =
+        run(client, "admin", new BsonDocument("connectionStatus", new BsonInt32(1)))
+            .getDocument("authInfo")
+            .getArray("authenticatedUsers");
+    if (logins.isEmpty()) {
+      return "";
+    }
+    BsonDocument login = logins.get(0).asDocument();
+    BsonArray users =
+        run(client, login.getString("db").getValue(), new BsonDocument("usersInfo", login))
+            .getArray("users");
+    return !users.isEmpty() && users.get(0).asDocument().get("userId") instanceof BsonBinary id
+        ? BY_USER + Integer.toHexString(login.toJson().hashCode()) + ":" + id.asUuid()
+        : "";
+  }
+
+  private static BsonDocument run(MongoClient client, String database, BsonDocument command) {
+    return client.getDatabase(database).runCommand(command, BsonDocument.class);
+  }
+}

@@ -1,0 +1,111 @@
+package dev.millrace.source.mongo.internal.scan;
+
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoCursor;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.ExactBson;
+import dev.millrace.source.CopySource.Row;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.protocol.SubsetStages;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.BsonType;
+import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads a view or a time series in the order of its ids. Neither has an index of them, so a query
+ * for each page would sort all documents each time. Not thread-safe.
+ */
+final class ViewCursor implements AutoCloseable {
+  private final MongoCursor<RawBsonDocument> cursor;
+
+  /** The next row. It is read ahead, so that the first row of a repeated id is never delivered. */
+  private @Nullable Row next;
+
+  /** The id of the last row in a page; null before the first. */
+  private @Nullable BsonValue reached;
+
+  /** The documents do not have the distinct ids that rows need. */
+  static final class UnusableIds extends Exception {
+    private static final long serialVersionUID = 1;
+
+    UnusableIds(String problem) {
+      super(
+          problem
+              + ", but each row needs an _id of its own: copy a view that gives each document one, for example with $group");
+    }
+  }
+
+  /**
+   * @param after the exclusive lower bound of the ids; null for none
+   */
+  ViewCursor(
+      MongoCollection<RawBsonDocument> view, Subset subset, @Nullable BsonValue after, int rows) {
+    List<BsonDocument> stages = new ArrayList<>();
+    stages.add(new BsonDocument("$match", subset.filter()));
+    if (after != null) {
+      BsonArray both =
+          new BsonArray(List.of(new BsonString("$_id"), new BsonDocument("$literal", after)));
+      stages.add(
+          new BsonDocument("$match", new BsonDocument("$expr", new BsonDocument("$gt", both))));
+    }
+    if (subset.isProjecting()) {
+      stages.add(new BsonDocument("$project", SubsetStages.fields(subset)));
+    }
+    stages.add(new BsonDocument("$sort", new BsonDocument("_id", new BsonInt32(1))));
+    this.cursor =
+        view.aggregate(stages.stream().map(ExactBson::encode).toList())
+            .allowDiskUse(true)
+            .batchSize(rows)
+            .cursor();
+  }
+
+  /** Whether the next page begins after this id. */
+  boolean isAt(@Nullable BsonValue after) {
+    return after != null
+        && reached != null
+        && CanonicalKey.of(after).equals(CanonicalKey.of(reached));
+  }
+
+  /** Fills the page, and returns whether there are no further documents. */
+  boolean read(int rows, Page page) throws UnusableIds {
+    Row row = next != null ? next : fetch();
+    while (row != null && page.count() < rows && !page.isFull()) {
+      Row following = fetch();
+      if (following != null && Page.haveSameId(row, following)) {
+        throw new UnusableIds("several documents have the same _id");
+      }
+      page.add(row);
+      row = following;
+    }
+    next = row;
+    reached = page.last();
+    return row == null;
+  }
+
+  private @Nullable Row fetch() throws UnusableIds {
+    if (!cursor.hasNext()) {
+      return null;
+    }
+    RawBsonDocument document = cursor.next();
+    if (!document.containsKey("_id")) {
+      throw new UnusableIds("a document has no _id");
+    }
+    Row row = Page.row(document);
+    if (!CollectionPages.isIdType(BsonType.findByValue(row.id().type()))) {
+      throw new UnusableIds("an _id is an array, a regular expression or undefined");
+    }
+    return row;
+  }
+
+  @Override
+  public void close() {
+    cursor.close();
+  }
+}
