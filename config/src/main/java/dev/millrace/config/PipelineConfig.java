@@ -91,7 +91,7 @@ public record PipelineConfig(
         LastingSetting.ofFirstStart(
                 "source.start",
                 start,
-                "It has no effect, because Millrace resumes from the stored position. Remove it; to move the position, run `millrace position set`")
+                "It has no effect, because Millrace resumes from the stored position. Remove it; to move the position, run `millrace position set --time TIME`")
             .atOnceIf(source.start() instanceof StartFrom.Now));
     return all;
   }

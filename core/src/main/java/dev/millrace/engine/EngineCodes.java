@@ -61,7 +61,7 @@ public final class EngineCodes implements CodeSection {
             "MR-POSITION-INVALID",
             Reaction.STOPS,
             "MongoDB does not accept the stored resume token.",
-            "Run `millrace position show`, then `millrace position set --time` with the"
+            "Run `millrace position show`, then `millrace position set --time TIME` with the"
                 + " time that it prints."),
         new Code(
             "MR-POSITION-FOREIGN",

@@ -21,7 +21,7 @@ public final class TableCodes implements CodeSection {
             "The target lacks the data that the resume position belongs to: a stream or"
                 + " table was deleted, created again or restored.",
             "With `resnapshot`: nothing. Otherwise restore the target, or accept it "
-                + "with `millrace position set`."),
+                + "with `millrace position set --now`."),
         new Code(
             "MR-SINK-BEHIND",
             Reaction.CONTINUES,

@@ -10,6 +10,7 @@ import dev.millrace.cli.control.ResumeCommand;
 import dev.millrace.cli.control.SnapshotCommand;
 import dev.millrace.cli.copy.CopyCommand;
 import dev.millrace.cli.copy.InitCommand;
+import dev.millrace.cli.copy.TemporaryInstance;
 import dev.millrace.cli.cutover.CutoverCommand;
 import dev.millrace.cli.deadletters.DeadLettersCommand;
 import dev.millrace.cli.lab.ConformanceCommand;
@@ -56,7 +57,10 @@ final class Commands {
           new Entry(Subject.REPLICATE, "tap", TapCommand::new),
           new Entry(Subject.INSPECT, "check", CheckCommand::new),
           new Entry(Subject.INSPECT, "status", StatusCommand::new),
-          new Entry(Subject.INSPECT, "verify", VerifyCommand::new),
+          new Entry(
+              Subject.INSPECT,
+              "verify",
+              console -> new VerifyCommand(console, TemporaryInstance::start)),
           new Entry(Subject.INSPECT, "explain", ExplainCommand::new),
           new Entry(Subject.CONTROL, "collections", CollectionsCommand::with),
           new Entry(Subject.CONTROL, "snapshot", SnapshotCommand::new),

@@ -1,5 +1,6 @@
 package dev.millrace.cli;
 
+import dev.millrace.cli.common.ConfigFileOptions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -68,13 +69,12 @@ final class HelpLayout {
     }
     usage();
     section("Arguments:", command.positionalParameters().stream().map(HelpLayout::entry).toList());
+    List<OptionSpec> ofAddresses =
+        ConfigFileOptions.of(command).map(it -> it.addresses().options()).orElse(List.of());
+    section("Options:", options(option -> !ofAddresses.contains(option)));
     section(
-        "Options:",
-        command.options().stream()
-            .filter(option -> !option.hidden())
-            .sorted(Comparator.comparingInt(HelpLayout::sortRank))
-            .map(HelpLayout::entry)
-            .toList());
+        "In place of a file, SOURCE TARGET and these options name the pipeline of a copy:",
+        options(ofAddresses::contains));
     if (command.parent() == null) {
       for (Commands.Subject subject : Commands.Subject.values()) {
         section(subject.heading, subcommands(name -> Commands.subjectOf(name) == subject));
@@ -89,6 +89,14 @@ final class HelpLayout {
             .toList());
     paragraphs(usage.footer());
     return text.toString();
+  }
+
+  private List<Entry> options(Predicate<OptionSpec> included) {
+    return command.options().stream()
+        .filter(option -> !option.hidden() && included.test(option))
+        .sorted(Comparator.comparingInt(HelpLayout::sortRank))
+        .map(HelpLayout::entry)
+        .toList();
   }
 
   private List<Entry> subcommands(Predicate<String> included) {
@@ -113,6 +121,12 @@ final class HelpLayout {
     String label = "Usage: ";
     text.append(label);
     wrapped(typed, label.length());
+    if (ConfigFileOptions.of(command).isPresent()) {
+      text.repeat(' ', label.length());
+      wrapped(
+          typed.replace(" [FILE]", "").replace("[OPTIONS]", "[OPTIONS] SOURCE TARGET"),
+          label.length());
+    }
   }
 
   private static String inUsage(PositionalParamSpec parameter) {

@@ -2,11 +2,15 @@ package dev.millrace.cli;
 
 import dev.millrace.cli.common.ClassArchiveRenewal;
 import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.HeapTrimmer;
 import dev.millrace.cli.common.OutOfMemoryExit;
+import dev.millrace.cli.common.PipelineArguments;
 import dev.millrace.cli.common.Version;
+import dev.millrace.cli.log.LineEncoder;
+import dev.millrace.cli.run.RunCommand;
 import dev.millrace.codes.Codes;
 import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.MillraceException;
@@ -15,13 +19,16 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Parses the command line, runs the command, and turns its errors into messages and exit codes. */
@@ -40,6 +47,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       "Run `millrace help COMMAND` for the options and an example of a command.",
       "",
       "Example:",
+      "  ./millrace copy \"$MONGO_URI\" shop.db",
       "  ./millrace check millrace.yaml",
       "  ./millrace run millrace.yaml"
     })
@@ -59,6 +67,7 @@ public final class Main implements Runnable {
 
   /** Runs one command line; returns its exit code. */
   public static int execute(Console console, String... args) {
+    LineEncoder.completeAdviceWith(console.advice()::complete);
     return commandLine(console, args).execute(args);
   }
 
@@ -74,10 +83,11 @@ public final class Main implements Runnable {
     Commands.matching(args.length == 0 ? "" : args[0], console).forEach(line::addSubcommand);
     line.setOut(writer(console.out()));
     line.setErr(writer(console.err()));
-    line.setParameterExceptionHandler(Main::badArguments);
-    line.setExecutionExceptionHandler((e, at, parsed) -> failed(e, at));
+    line.setParameterExceptionHandler((e, typed) -> badArguments(e, console));
+    line.setExecutionExceptionHandler((e, at, parsed) -> failed(e, at, console));
+    line.setExecutionStrategy(parsed -> execute(parsed, console));
     HelpLayout.applyTo(line);
-    addHelp(line);
+    addSharedArguments(line);
     return line;
   }
 
@@ -85,10 +95,40 @@ public final class Main implements Runnable {
     return new PrintWriter(stream, true, StandardCharsets.UTF_8);
   }
 
-  /** Adds {@code --help} and {@code --version} to the command and its subcommands. */
-  private static void addHelp(CommandLine line) {
-    line.getCommandSpec().mixinStandardHelpOptions(true).versionProvider(new Version());
-    line.getSubcommands().values().forEach(Main::addHelp);
+  private static int execute(ParseResult parsed, Console console) {
+    Integer helped = CommandLine.executeHelpRequest(parsed);
+    if (helped != null) {
+      return helped;
+    }
+    CommandLine line = parsed.asCommandLineList().getLast();
+    CommandSpec command = line.getCommandSpec();
+    if (command.userObject() instanceof RunCommand
+        && ConfigFileOptions.of(command).orElseThrow().hasAddresses()) {
+      // Only copy has the checks that protect a target from a pipeline without a file.
+      List<String> words = new ArrayList<>(parsed.expandedArgs());
+      words.remove("--follow");
+      words.set(0, "--follow");
+      words.addFirst("copy");
+      return execute(console, words.toArray(String[]::new));
+    }
+    for (CommandSpec mixin : command.mixins().values()) {
+      if (mixin.userObject() instanceof PipelineArguments arguments) {
+        try {
+          arguments.advise(console);
+        } catch (CommandFailure wrong) {
+          return failed(wrong, line, console);
+        }
+      }
+    }
+    return new CommandLine.RunLast().execute(parsed);
+  }
+
+  /** Adds {@code --help}, {@code --version} and addresses to the command and its subcommands. */
+  private static void addSharedArguments(CommandLine line) {
+    CommandSpec command = line.getCommandSpec();
+    ConfigFileOptions.of(command).ifPresent(it -> it.acceptAddresses(command));
+    command.mixinStandardHelpOptions(true).versionProvider(new Version());
+    line.getSubcommands().values().forEach(Main::addSharedArguments);
   }
 
   @Override
@@ -101,7 +141,7 @@ public final class Main implements Runnable {
     return String.join(", ", line.getSubcommands().keySet());
   }
 
-  private static int badArguments(ParameterException e, String[] args) {
+  private static int badArguments(ParameterException e, Console console) {
     CommandLine line = e.getCommandLine();
     StringBuilder message =
         new StringBuilder("MR-USAGE: ")
@@ -111,18 +151,18 @@ public final class Main implements Runnable {
       message.append("; did you mean: ").append(String.join(", ", unmatched.getSuggestions()));
     }
     message.append(" (see ").append(line.getCommandSpec().qualifiedName()).append(" --help)");
-    printError(line, message.toString());
+    printError(console, line, message.toString());
     return ExitCode.USAGE;
   }
 
-  private static void printError(CommandLine line, @Nullable String message) {
+  private static void printError(Console console, CommandLine line, @Nullable String message) {
     // The expanded arguments include those from an @file, which can contain passwords too.
     List<String> arguments =
         line.getCommandSpec().root().commandLine().getParseResult().expandedArgs();
-    line.getErr().println(ArgumentSecrets.removedFrom(String.valueOf(message), arguments));
+    console.err().println(ArgumentSecrets.removedFrom(String.valueOf(message), arguments));
   }
 
-  private static int failed(Exception e, CommandLine line) {
+  private static int failed(Exception e, CommandLine line, Console console) {
     OutOfMemory.reportIfCauseOf(e);
     boolean verbose =
         Optional.ofNullable(line.getParseResult())
@@ -131,21 +171,22 @@ public final class Main implements Runnable {
     if (verbose) {
       StringWriter trace = new StringWriter();
       e.printStackTrace(new PrintWriter(trace));
-      printError(line, trace.toString().stripTrailing());
+      printError(console, line, trace.toString().stripTrailing());
     }
     return switch (e) {
       case CommandFailure refusal -> {
-        printError(line, refusal.getMessage());
+        printError(console, line, refusal.getMessage());
         yield refusal.exitCode();
       }
       case MillraceException m -> {
-        printError(line, m.getMessage());
+        printError(console, line, m.getMessage());
         Codes.action(m.failure().code())
-            .ifPresent(action -> printError(line, "What to do: " + action));
+            .ifPresent(action -> printError(console, line, "What to do: " + action));
         yield ExitCode.of(m.failure());
       }
       default -> {
         printError(
+            console,
             line,
             "MR-INTERNAL: Millrace failed with an unexpected error: "
                 + e

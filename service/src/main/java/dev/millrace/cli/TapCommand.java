@@ -147,7 +147,7 @@ final class TapCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     if (about) {
-      console.out().println(about());
+      console.data().println(about());
       return ExitCode.OK;
     }
     logging.useLog(LogConfig.DEFAULT, LogConfig.Level.INFO);
@@ -162,7 +162,7 @@ final class TapCommand implements Callable<Integer> {
     Input input = input(config);
     try (Tables tables = TapFactory.tables(input.config())) {
       if (discover) {
-        console.out().println(Discovery.catalog(tables, input.config()));
+        console.data().println(Discovery.catalog(tables, input.config()));
         return ExitCode.OK;
       }
       return test ? test(tables, input) : run(tables, input);
@@ -299,9 +299,9 @@ final class TapCommand implements Callable<Integer> {
 
   /** Bypasses {@code System.out}, which hides write errors. */
   private OutputStream stdout() {
-    return System.out.equals(console.out())
+    return System.out.equals(console.data())
         ? new FileOutputStream(FileDescriptor.out)
-        : console.out();
+        : console.data();
   }
 
   private Tap.SessionPolicy sessionPolicy() {

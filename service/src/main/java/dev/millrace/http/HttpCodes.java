@@ -18,7 +18,7 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-NO-INSTANCE",
             Reaction.REFUSES,
-            "No Millrace answers at `http.host` and `http.port`.",
+            "No Millrace answers at `http.host` and `http.port`; or no instance runs the pipeline, and the command cannot run it.",
             "Start it, or pass the configuration file that it was started with."),
         new Code(
             "MR-HTTP",

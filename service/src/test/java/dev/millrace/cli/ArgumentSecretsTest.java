@@ -30,7 +30,8 @@ class ArgumentSecretsTest {
       strings = {
         "%",
         "check %",
-        "check % %",
+        "check % % %",
+        "status % a.db --set %",
         "check -v %",
         "run -f%",
         "run --file=%",

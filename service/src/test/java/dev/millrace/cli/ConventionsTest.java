@@ -88,6 +88,24 @@ class ConventionsTest {
   }
 
   @ParameterizedTest
+  @MethodSource("configured")
+  void takesTheArgumentsOfCopy(CommandSpec command) {
+    assertThat(
+            run(
+                    command,
+                    "mongodb://mongo.invalid",
+                    "--database",
+                    "d",
+                    "a.db",
+                    "--follow",
+                    "--set",
+                    "colour=red")
+                .err())
+        .contains("error in the arguments", "TARGET, setting colour");
+    assertThat(command.commandLine().getUsageMessage()).contains("SOURCE", "--collections");
+  }
+
+  @ParameterizedTest
   @MethodSource("ofPipelines")
   void looksForTheNamedPipeline(CommandSpec command) throws IOException {
     Path file =
@@ -114,6 +132,11 @@ class ConventionsTest {
     "help run fast, millrace run --help",
     "completion csh, zsh or fish",
     "verify a -p b, not two",
+    "status a.yaml -f b.yaml, not two",
+    "status a.yaml -f a.yaml, a.yaml: found no such file",
+    "status mongodb://mongo.invalid/d a.db -f a.yaml, not both",
+    "status a.yaml --exclude tmp, only with SOURCE TARGET",
+    "status  a.db, SOURCE is empty",
     "check mongodb://127.0.0.1/d, an address in place of"
   })
   void aMistakeGetsItsCause(String line, String cause) {
@@ -124,7 +147,12 @@ class ConventionsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"stat, status", "position sk, skip", "status --js, --json"})
+  @CsvSource({
+    "stat, status",
+    "position sk, skip",
+    "status --js, --json",
+    "verify --exc, --exclude"
+  })
   void bashCompletes(String typed, String completed) throws Exception {
     Path script = Files.writeString(folder.resolve("script"), Ran.of(List.of("completion")).out());
     String tab =

@@ -96,7 +96,7 @@ class HelpTest {
   /** The arguments, up to a pipe or a redirection. */
   private static String[] typed(String example) {
     String arguments = example.substring(EXAMPLE.length()).replaceFirst(" [|>].*", "");
-    return arguments.split(" ");
+    return arguments.replace("\"$MONGO_URI\"", "mongodb://host/shop").split(" ");
   }
 
   private static List<String> help(CommandSpec command) {

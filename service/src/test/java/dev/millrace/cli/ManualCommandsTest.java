@@ -80,7 +80,7 @@ class ManualCommandsTest {
         .results()
         .map(MatchResult::group)
         .takeWhile(word -> !List.of("#", "|", ">", "&&").contains(word))
-        .map(word -> word.replaceAll("['\"]", ""))
+        .map(word -> word.replaceAll("['\"]", "").replace("$MONGO_URI", "mongodb://host/shop"))
         .toArray(String[]::new);
   }
 

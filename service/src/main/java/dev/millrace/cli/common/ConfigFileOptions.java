@@ -1,25 +1,43 @@
 package dev.millrace.cli.common;
 
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.log.LogOptions;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.config.HttpConfig;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.settings.Passwords;
+import dev.millrace.wiring.Wiring;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
-/** The {@code --file} option, and the loading of the configuration. */
+/** Loads the configuration: from a file, from the arguments of {@code copy}, or from variables. */
 public class ConfigFileOptions extends LogOptions {
   /** Matches a URL that was parsed as a file path, which leaves one slash after the scheme. */
   private static final Pattern ADDRESS = Pattern.compile("[a-z][a-z0-9+:]+:/");
+
+  /** The file among the other arguments, or the default one. */
+  private @Nullable Path found;
+
+  private @Nullable AddressArguments addresses;
+  private @Nullable CommandSpec command;
 
   @Option(
       names = {"-f", "--file"},
@@ -27,14 +45,51 @@ public class ConfigFileOptions extends LogOptions {
       description = {
         "Configuration file in YAML. Default: ./millrace.yaml, unless environment variables such as MONGO_URI configure a pipeline (see `millrace run --help`) and the file is not from `millrace init`."
       })
-  @Nullable Path file;
+  private List<Path> named = new ArrayList<>();
+
+  /** Returns the options of a command that takes a configuration. */
+  public static Optional<ConfigFileOptions> of(CommandSpec command) {
+    return command.mixins().values().stream()
+        .map(CommandSpec::userObject)
+        .filter(ConfigFileOptions.class::isInstance)
+        .map(ConfigFileOptions.class::cast)
+        .findFirst();
+  }
+
+  /** Lets the command that has these options take addresses too. */
+  public void acceptAddresses(CommandSpec owner) {
+    command = owner;
+    addresses = new AddressArguments(owner);
+  }
+
+  public AddressArguments addresses() {
+    return Objects.requireNonNull(addresses);
+  }
+
+  /** Whether the command line names the pipeline as {@code SOURCE TARGET}. */
+  public boolean hasAddresses() {
+    return addresses().isGiven();
+  }
 
   /**
    * The configuration file that the user named, or the default file that {@link #load} found; null
    * if there is neither.
    */
-  @Nullable Path file() {
-    return file;
+  private @Nullable Path file() {
+    List<Path> all = Stream.concat(files(), Stream.ofNullable(found)).distinct().toList();
+    if (all.size() > 1) {
+      throw CommandFailure.usage(
+          "give one configuration file, not two: found "
+              + all.get(0)
+              + " and --file "
+              + all.get(1));
+    }
+    return all.isEmpty() ? null : all.getFirst();
+  }
+
+  /** The files on the command line. One can stand twice, if a user adds it to printed advice. */
+  Stream<Path> files() {
+    return named.stream();
   }
 
   /**
@@ -46,8 +101,8 @@ public class ConfigFileOptions extends LogOptions {
   public List<String> takeFileFrom(List<String> arguments) {
     List<String> others = new ArrayList<>();
     for (String argument : arguments) {
-      if (file == null && argument.matches("(?i).*\\.ya?ml")) {
-        file = Path.of(argument);
+      if (file() == null && argument.matches("(?i).*\\.ya?ml")) {
+        found = Path.of(argument);
       } else {
         others.add(argument);
       }
@@ -57,9 +112,29 @@ public class ConfigFileOptions extends LogOptions {
 
   /** Reads the configuration without applying its log settings. */
   public ConfigResult read(Console console) {
+    Optional<PipelineArguments> arguments = addresses().given();
+    if (arguments.isPresent()) {
+      return new ConfigResult.Valid(configOf(arguments.get(), console));
+    }
     ConfigReader reader = new ConfigReader(console.environment());
     Path from = file();
     return from == null ? reader.variables() : reader.file(from);
+  }
+
+  /** Has no fixed port, as in {@code copy}: an instance at the default one may be any other. */
+  private MillraceConfig configOf(PipelineArguments arguments, Console console) {
+    if (file() != null) {
+      throw CommandFailure.usage("give either a configuration file or SOURCE TARGET, not both");
+    }
+    MillraceConfig config = PipelineArguments.read(arguments.draft(console.environment()));
+    arguments.advise(console);
+    return new MillraceConfig(
+        config.pipelines(),
+        Optional.empty(),
+        new HttpConfig(HttpConfig.LOOPBACK, 0, config.http().token()),
+        config.log(),
+        config.notes(),
+        config.warnings());
   }
 
   /**
@@ -68,13 +143,66 @@ public class ConfigFileOptions extends LogOptions {
    * @param maxLevel the most verbose level that the configuration may choose
    */
   public MillraceConfig load(Console console, LogConfig.Level maxLevel) {
-    if (file() == null) {
+    MillraceConfig config = loadEvenIfUnused(console, maxLevel);
+    if (hasOnlyMongoUri(config, console) && UnusedVariables.neverRan(config)) {
+      throw CommandFailure.usage(
+          "the command names no pipeline, and none has run with MONGO_URI alone. After a copy, add its SOURCE TARGET and options; for a configuration file, add -f FILE. For example: %s \"$MONGO_URI\" shop.db"
+              .formatted(
+                  Objects.requireNonNull(command)
+                      .qualifiedName()
+                      .replaceFirst("^millrace", Advice.program())));
+    }
+    return config;
+  }
+
+  /** Whether the configuration comes from a variable that the user may have set for a copy. */
+  public boolean hasOnlyMongoUri(MillraceConfig config, Console console) {
+    return file() == null
+        && !hasAddresses()
+        && UnusedVariables.areDefaults(config, console.environment());
+  }
+
+  /**
+   * For a command that changes a stopped pipeline. Addresses must not stand in for a file that has
+   * private fields or a filter, because the change would store their absence.
+   */
+  public void refuseOtherDocuments(MillraceConfig config) {
+    if (hasAddresses()) {
+      PipelineConfig pipeline = config.pipelines().getFirst();
+      Wiring wiring = new Wiring(config);
+      try (CheckpointStore store = wiring.store(pipeline)) {
+        String stored = store.read().flatMap(Stored::checkpoint).map(Checkpoint::scope).orElse("");
+        if (!stored.isEmpty()
+            && !DocumentFingerprints.describeSameDocuments(
+                stored, wiring.scope(pipeline, CopyState.Edits.NONE))) {
+          throw CommandFailure.usage(
+              "pipeline %s has filled this target from another database, or with a filter, a projection or private fields: give its file with -f FILE, in place of the addresses"
+                  .formatted(pipeline.name()));
+        }
+      }
+    }
+  }
+
+  /** As {@link #load}, for a command that is useful before the first start of a pipeline. */
+  public MillraceConfig loadEvenIfUnused(Console console, LogConfig.Level maxLevel) {
+    Path given = file();
+    if (given != null) {
+      String words = "-f " + Advice.forShell(Passwords.hidden(given.toString()));
+      console.advice().use(new Advice.Arguments(words, false, ""));
+    } else if (!hasAddresses()) {
       // Choose the file only once, so that a reload reads the same file as the start.
-      file = DefaultFile.in(Path.of(""), console).orElse(null);
+      found = DefaultFile.in(Path.of(""), console).orElse(null);
     }
     return switch (read(console)) {
       case ConfigResult.Valid valid -> {
         useLog(valid.config().log(), maxLevel);
+        List<String> names = valid.config().pipelines().stream().map(PipelineConfig::name).toList();
+        if (names.size() > 1) {
+          console
+              .advice()
+              .chooseAmong(
+                  names, Objects.requireNonNull(command).findOption("--pipeline").getValue());
+        }
         yield valid.config();
       }
       case ConfigResult.Faulty faulty -> throw refusal(faulty.problems(), console);
@@ -87,14 +215,14 @@ public class ConfigFileOptions extends LogOptions {
       return CommandFailure.configErrors(
           new ConfigReader(console.environment()).hasPipelineInVariables()
               ? "the environment variables"
-              : "the environment variables (this folder has no millrace.yaml; -f FILE names another file)",
+              : "the environment variables (this folder has no millrace.yaml; -f FILE names another file, and SOURCE TARGET a copy)",
           problems);
     }
     if (ADDRESS.matcher(from.toString()).lookingAt() && !Files.exists(from)) {
       return new CommandFailure(
           ExitCode.USAGE,
           "MR-CONFIG",
-          "found an address in place of a configuration file; `millrace init SOURCE TARGET` writes a file for two addresses");
+          "found an address in place of a configuration file: give two addresses, first MongoDB and then the target");
     }
     return CommandFailure.configErrors(from.toString(), problems);
   }

@@ -1,6 +1,7 @@
 package dev.millrace.cli.common;
 
 import java.nio.file.Path;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Parameters;
 
@@ -15,11 +16,7 @@ public final class ConfigOptions extends ConfigFileOptions {
   @Nullable Path positional;
 
   @Override
-  @Nullable Path file() {
-    if (positional != null && file != null) {
-      throw CommandFailure.usage(
-          "give one configuration file, not two: found " + positional + " and --file " + file);
-    }
-    return positional == null ? file : positional;
+  Stream<Path> files() {
+    return Stream.concat(Stream.ofNullable(positional), super.files());
   }
 }

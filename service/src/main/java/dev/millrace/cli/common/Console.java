@@ -8,10 +8,33 @@ import java.util.Optional;
 /**
  * The environment variables and output streams of a command.
  *
- * @param out for results; during {@code run}, only the stdout target writes to it
+ * @param out for results that people read; during {@code run}, only the stdout target writes there
  * @param err for all other output
+ * @param data the same place as {@code out}, for documents and JSON, which must stay as they are
+ * @param advice completes the commands that {@code out}, {@code err} and the log advise
  */
-public record Console(Map<String, String> environment, PrintStream out, PrintStream err) {
+public record Console(
+    Map<String, String> environment,
+    PrintStream out,
+    PrintStream err,
+    PrintStream data,
+    Advice advice) {
+
+  public Console(Map<String, String> environment, PrintStream out, PrintStream err) {
+    this(environment, out, err, new Advice());
+  }
+
+  private Console(
+      Map<String, String> environment, PrintStream out, PrintStream err, Advice advice) {
+    this(
+        environment, new AdvisingStream(out, advice), new AdvisingStream(err, advice), out, advice);
+  }
+
+  /** Prints a result as one line of JSON. Its messages can contain advice. */
+  public void printJson(String json) {
+    data.println(advice.completeInJson(json));
+  }
+
   /** Returns the environment, in which each given option overrides the variable of that name. */
   public Map<String, String> environmentWith(Map<String, Optional<String>> options) {
     Map<String, String> variables = new HashMap<>(environment);

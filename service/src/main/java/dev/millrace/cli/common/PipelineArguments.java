@@ -5,21 +5,28 @@ import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.settings.Addresses;
+import dev.millrace.settings.Passwords;
 import dev.millrace.source.mongo.MongoUri;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /**
- * The arguments of {@code copy} and {@code init}. The same arguments always give the same pipeline.
+ * The arguments of {@code copy}, which the other commands take in place of a configuration file.
+ * The same arguments always give the same pipeline.
  */
 public final class PipelineArguments {
   @Parameters(
@@ -81,6 +88,69 @@ public final class PipelineArguments {
           "The name under which the resume position is stored. Default: made from the database's name.")
   private @Nullable String name;
 
+  /** The options. Their values are the fields of this object. */
+  List<OptionSpec> options() {
+    return CommandSpec.forAnnotatedObject(this).options();
+  }
+
+  void setAddresses(String source, String target) {
+    this.source = source;
+    this.target = target;
+  }
+
+  void setName(@Nullable String name) {
+    this.name = name;
+  }
+
+  /**
+   * Makes printed commands carry these arguments.
+   *
+   * @throws CommandFailure if they are wrong
+   */
+  public void advise(Console console) {
+    ShellArguments line = new ShellArguments(console.environment());
+    Set<String> secretKeys = choice(database()).address().secretKeys();
+    boolean isTargetSecret =
+        Addresses.hasSecret(target)
+            || !TargetChoice.of(target, database()).address().secretKeys().isEmpty();
+    line.add("", source, Addresses.hasSecret(source), "the whole SOURCE", "MONGO_URI");
+    line.add("", target, isTargetSecret, "the whole TARGET", "TARGET_URL");
+    for (String setting : settings) {
+      String[] parts = setting.replaceFirst("^sink\\.", "").split("=", 2);
+      String variable = "TARGET_" + parts[0].toUpperCase(Locale.ROOT).replaceAll("\\W", "_");
+      line.add("--set");
+      line.add(
+          parts[0] + "=",
+          parts[1],
+          secretKeys.contains(parts[0]),
+          "the value of " + parts[0],
+          variable);
+    }
+    for (OptionSpec option : options()) {
+      Object value = option.getValue();
+      String text =
+          value instanceof List<?> list
+              ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
+              : Objects.toString(value, "");
+      if (value instanceof Boolean isOn) {
+        if (isOn) {
+          line.add(option.longestName());
+        }
+      } else if (!text.isEmpty() && !option.longestName().equals("--set")) {
+        line.add(option.longestName() + "=" + Passwords.hidden(text));
+      }
+    }
+    console.advice().use(line.forAdvice());
+  }
+
+  private TargetChoice choice(String copied) {
+    TargetChoice choice = TargetChoice.of(target, copied);
+    for (String setting : settings) {
+      choice = choice.with(setting);
+    }
+    return choice;
+  }
+
   /** Returns the command, with the addresses of all targets in its help. */
   public static CommandLine withAddressesInHelp(Object command) {
     CommandLine line = new CommandLine(command);
@@ -97,10 +167,7 @@ public final class PipelineArguments {
    */
   public ConfigDraft draft(Map<String, String> environment) {
     String copied = database();
-    TargetChoice choice = TargetChoice.of(target, copied);
-    for (String setting : settings) {
-      choice = choice.with(setting);
-    }
+    TargetChoice choice = choice(copied);
     String pipeline = name != null ? name : pipelineName(copied + choice.address().nameSuffix());
 
     ConfigDraft draft = new ConfigDraft(environment);

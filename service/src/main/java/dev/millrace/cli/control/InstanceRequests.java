@@ -1,32 +1,64 @@
 package dev.millrace.cli.control;
 
 import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ConfigFileOptions;
+import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.Instances;
+import dev.millrace.cli.copy.TemporaryInstance;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
-/** Sends requests to the instance that runs a configuration, or to the leader of its cluster. */
-public final class InstanceRequests {
-  private InstanceRequests() {}
+/**
+ * Sends requests to the instance that runs a configuration, or to the leader of its cluster. A copy
+ * usually has no instance, so for addresses this runs the pipeline until it is closed.
+ */
+public final class InstanceRequests implements AutoCloseable {
 
-  /** Returns the API path of an action on a pipeline. */
-  public static String path(PipelineConfig pipeline, String action) {
-    return RequestCommand.path(pipeline.name(), action);
+  private final MillraceConfig config;
+  private final boolean hasAddresses;
+  private final Console console;
+  private @Nullable TemporaryInstance temporary;
+
+  public InstanceRequests(MillraceConfig config, ConfigFileOptions options, Console console) {
+    this.config = config;
+    this.hasAddresses = options.hasAddresses();
+    this.console = console;
+  }
+
+  private RunningInstance instance() {
+    if (!hasAddresses) {
+      return RunningInstance.of(config.http()).leading();
+    }
+    PipelineConfig pipeline = config.pipelines().getFirst();
+    Optional<RunningInstance> owner = Instances.owner(config, pipeline);
+    if (owner.isEmpty() && temporary == null) {
+      temporary = TemporaryInstance.start(config, true, console);
+      owner = Instances.owner(config, pipeline);
+    }
+    return owner.orElseThrow(() ->
+        new CommandFailure(
+            ExitCode.UNREACHABLE,
+            "MR-NO-INSTANCE",
+            "the instance that runs the pipeline does not answer: see `millrace status`"));
   }
 
   /**
    * @throws CommandFailure if no instance answers, or it refuses
    */
-  public static Response ask(MillraceConfig config, String path, Map<String, ?> body) {
-    RunningInstance instance = RunningInstance.of(config.http()).leading();
+  public Response ask(String path, Map<String, ?> body) {
+    RunningInstance instance = instance();
     Response response =
         instance
             .ask(path, body, config.http().token())
-            .orElseThrow(() -> RequestCommand.noInstance(instance));
+            .orElseThrow(() -> Instances.noAnswer(instance));
     if (response.isRefusal()) {
       throw new CommandFailure(
           ExitCode.ofHttp(response.status()), response.code(), response.message());
@@ -41,13 +73,42 @@ public final class InstanceRequests {
    *     an older version that keeps no results
    * @throws CommandFailure as {@link #ask}
    */
-  public static Response awaitResult(MillraceConfig config, Response pending, Duration limit) {
+  public Response awaitResult(Response pending, Duration limit) {
     long began = System.nanoTime();
     String id = pending.body().path("request").asString("");
     Response response = pending;
     while (response.isPending() && !id.isEmpty() && System.nanoTime() - began < limit.toNanos()) {
-      response = ask(config, "/api/requests/" + id + "/wait", Map.of());
+      response = ask("/api/requests/" + id + "/wait", Map.of());
     }
     return response;
+  }
+
+  /**
+   * Prints the answer to a request, and returns the exit code. If this command runs the pipeline,
+   * it first completes the snapshots, because no process is left to take them afterwards.
+   */
+  int finish(Response response) {
+    TemporaryInstance own = temporary;
+    if (own == null) {
+      console.out().println(response.message());
+      return ExitCode.OK;
+    }
+    own.settle();
+    List<String> gaps = own.gaps();
+    console
+        .out()
+        .println(
+            gaps.isEmpty()
+                ? "request applied; all snapshots are complete"
+                : "request applied, but these snapshots are not complete:");
+    gaps.forEach(gap -> console.out().println("  " + gap));
+    return gaps.isEmpty() ? ExitCode.OK : ExitCode.FAILED;
+  }
+
+  @Override
+  public void close() {
+    if (temporary != null) {
+      temporary.close();
+    }
   }
 }

@@ -4,6 +4,7 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.client.RunningInstance.Response;
@@ -11,8 +12,6 @@ import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Passwords;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +23,7 @@ import picocli.CommandLine.Mixin;
 public abstract class RequestCommand implements Callable<Integer> {
   /** The last paragraph of the help for commands that send a request. */
   public static final String FOOTER =
-      "The running instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN. Without these, run it on the same machine as the same user.";
+      "The running instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN. Without these, run it on the same machine as the same user. With SOURCE TARGET, it finds the running copy; if there is none, it runs the pipeline until the work is done.";
 
   private final Console console;
   private final String action;
@@ -64,10 +63,21 @@ public abstract class RequestCommand implements Callable<Integer> {
     body().values().forEach(names -> names.forEach(RequestCommand::refuseAddress));
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     String path = path(config, pipelineOption.pipeline());
-    Response response =
-        InstanceRequests.ask(config, path, prepare(config, pipelineOption.pipeline()));
-    console.out().println(response.message());
-    return isForFollowers() && !askFollowers(config, path) ? ExitCode.FAILED : ExitCode.OK;
+    if (options.hasAddresses()
+        && action.equals("pause")
+        && Instances.owner(config, config.pipelines().getFirst()).isEmpty()) {
+      throw new CommandFailure(
+          ExitCode.UNREACHABLE,
+          "MR-NO-INSTANCE",
+          "no instance runs the pipeline, so there is no snapshot to pause; `millrace copy` continues the copy");
+    }
+    Map<String, ?> body = prepare(config, pipelineOption.pipeline());
+    try (InstanceRequests requests = new InstanceRequests(config, options, console)) {
+      int exitCode = requests.finish(requests.ask(path, body));
+      return isForFollowers() && !options.hasAddresses() && !askFollowers(config, path)
+          ? ExitCode.FAILED
+          : exitCode;
+    }
   }
 
   /** Rejects a URL with a password, which the instance would store and log as a collection name. */
@@ -112,29 +122,10 @@ public abstract class RequestCommand implements Callable<Integer> {
   }
 
   private String path(MillraceConfig config, @Nullable String pipeline) {
-    if (isForAll() && pipeline == null) {
+    if (isForAll() && pipeline == null && !options.hasAddresses()) {
       return "/api/" + action;
     }
     String name = ConfigFileOptions.one(config, pipeline).name();
-    return path(name, action);
-  }
-
-  /** Returns the API path of an action on a pipeline. */
-  public static String path(String pipeline, String action) {
-    return "/api/pipelines/"
-        + URLEncoder.encode(pipeline, StandardCharsets.UTF_8).replace("+", "%20")
-        + "/"
-        + action;
-  }
-
-  /** The error for an instance that does not answer. */
-  public static CommandFailure noInstance(RunningInstance instance) {
-    return new CommandFailure(
-        ExitCode.UNREACHABLE,
-        "MR-NO-INSTANCE",
-        instance.hasKnownPort()
-            ? "no running instance answers at %s: start it, or add -f with the configuration file that it was started with"
-                .formatted(instance.address())
-            : "with http.port: 0, only the log of a running instance shows its port: set another port and restart it");
+    return Instances.path(name, action);
   }
 }

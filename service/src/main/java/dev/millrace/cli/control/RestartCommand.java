@@ -3,6 +3,7 @@ package dev.millrace.cli.control;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
@@ -58,10 +59,13 @@ public final class RestartCommand implements Callable<Integer> {
     if (names.isEmpty() || pipelineOption.pipeline() != null) {
       selected.add(ConfigFileOptions.one(config, pipelineOption.pipeline()));
     }
-    for (PipelineConfig pipeline : selected) {
-      String path = InstanceRequests.path(pipeline, "restart");
-      console.out().println(InstanceRequests.ask(config, path, Map.of()).message());
+    int exitCode = ExitCode.OK;
+    try (InstanceRequests requests = new InstanceRequests(config, options, console)) {
+      for (PipelineConfig pipeline : selected) {
+        exitCode =
+            requests.finish(requests.ask(Instances.path(pipeline.name(), "restart"), Map.of()));
+      }
     }
-    return ExitCode.OK;
+    return exitCode;
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.cli.copy;
 
+import dev.millrace.cli.common.Advice;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.DefaultFile;
@@ -58,8 +59,8 @@ public final class InitCommand implements Callable<Integer> {
             out.printf(
                 "  export %s='...'    # the whole value of %s, with its password%n",
                 variable, key));
-    out.println("  millrace check " + forShell(file.toString()));
-    out.println("  millrace run " + forShell(file.toString()));
+    out.println("  " + Advice.program() + " check " + Advice.forShell(file.toString()));
+    out.println("  " + Advice.program() + " run " + Advice.forShell(file.toString()));
     return ExitCode.OK;
   }
 
@@ -76,9 +77,5 @@ public final class InitCommand implements Callable<Integer> {
           "cannot write %s, because its folder %s: choose another file with -f FILE"
               .formatted(file, reason));
     }
-  }
-
-  private static String forShell(String word) {
-    return word.matches("[\\w./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
   }
 }

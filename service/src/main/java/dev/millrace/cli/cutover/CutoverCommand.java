@@ -100,6 +100,7 @@ public final class CutoverCommand implements Callable<Integer> {
             ignoreLateWrites,
             compareAll);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    options.refuseOtherDocuments(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     Comparison.obstacle(pipeline)
         .ifPresent(why -> {

@@ -295,7 +295,7 @@ final class CutoverSteps implements AutoCloseable {
         .ifPresentOrElse(
             text -> {
               print("The configuration for the way back follows on stdout.");
-              console.out().print(text);
+              console.data().print(text);
             },
             () ->
                 print(

@@ -95,7 +95,7 @@ final class DeadLettersList implements Callable<Integer> {
       if (json) {
         page.forEach(letter ->
             console
-                .out()
+                .data()
                 .println(JsonMapper.shared().writeValueAsString(DeadLetterViews.of(letter))));
       } else {
         all.addAll(page);

@@ -3,6 +3,7 @@ package dev.millrace.cli.deadletters;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.Table;
 import dev.millrace.cli.control.InstanceRequests;
@@ -64,17 +65,23 @@ final class DeadLettersReplay implements Callable<Integer> {
     selection.requireSelectionOrAll(all);
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
-    String path = InstanceRequests.path(pipeline, "deadletters/replay");
+    try (InstanceRequests requests = new InstanceRequests(config, options, console)) {
+      return replay(pipeline, requests);
+    }
+  }
+
+  private int replay(PipelineConfig pipeline, InstanceRequests requests) {
+    String path = Instances.path(pipeline.name(), "deadletters/replay");
     Map<String, Object> body = selection.body();
     body.put("limit", DeadLetterStore.PAGE);
     Tally tally = new Tally();
     while (true) {
-      Response response = InstanceRequests.ask(config, path, body);
+      Response response = requests.ask(path, body);
       if (response.isPending()) {
         console
             .err()
             .println("waiting for the target; %,d replayed so far".formatted(tally.replayed));
-        response = InstanceRequests.awaitResult(config, response, PAGE_WITHIN);
+        response = requests.awaitResult(response, PAGE_WITHIN);
       }
       if (response.isPending()) {
         console
@@ -99,7 +106,7 @@ final class DeadLettersReplay implements Callable<Integer> {
       console
           .out()
           .println(
-              "a dead letter whose document no longer exists cannot be replayed. It stays, because the settings keep such documents (%s): see `millrace deadletters show`"
+              "a dead letter whose document no longer exists cannot be replayed. It stays, because the settings keep such documents (%s): see `millrace deadletters list`"
                   .formatted(pipeline.keptRows().settings()));
     }
     return exitCode;

@@ -11,6 +11,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.wiring.Wiring;
+import java.io.PrintStream;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -97,6 +98,8 @@ final class DeadLettersShow implements Callable<Integer> {
   }
 
   private void line(String label, String value) {
-    console.out().println("%-11s %s".formatted(label, DeadLetterText.plain(value)));
+    PrintStream out =
+        label.equals("replay") || label.equals("reason") ? console.out() : console.data();
+    out.println("%-11s %s".formatted(label, DeadLetterText.plain(value)));
   }
 }

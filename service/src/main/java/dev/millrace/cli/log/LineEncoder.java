@@ -11,6 +11,7 @@ import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Encodes each log event as one line. Arrows separate the frames of a stack trace. */
@@ -21,10 +22,18 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
 
   private static final AtomicLong LINES = new AtomicLong();
 
+  /** One for the process, as the log is. */
+  private static volatile UnaryOperator<String> advice = UnaryOperator.identity();
+
   private final Format format;
 
   public LineEncoder(Format format) {
     this.format = format;
+  }
+
+  /** Sets the function that completes the commands in each message. */
+  public static void completeAdviceWith(UnaryOperator<String> completion) {
+    advice = completion;
   }
 
   /** The number of lines that this process has logged. */
@@ -45,7 +54,7 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
         .append(' ')
         .append("%-5s".formatted(event.getLevel()))
         .append(' ')
-        .append(flat(event.getFormattedMessage()).strip());
+        .append(flat(advice.apply(event.getFormattedMessage())).strip());
     IThrowableProxy thrown = event.getThrowableProxy();
     if (thrown != null) {
       line.append(" | ").append(flat(ThrowableProxyUtil.asString(thrown)));
@@ -59,7 +68,7 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
     fields.put("level", event.getLevel().toString());
     fields.put("logger", event.getLoggerName());
     fields.put("thread", event.getThreadName());
-    fields.put("message", event.getFormattedMessage().strip());
+    fields.put("message", advice.apply(event.getFormattedMessage()).strip());
     IThrowableProxy thrown = event.getThrowableProxy();
     if (thrown != null) {
       fields.put("error", ThrowableProxyUtil.asString(thrown));

@@ -106,7 +106,8 @@ final class PositionSet implements Callable<Integer> {
   @Override
   public Integer call() {
     StartFrom start = target.start();
-    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    MillraceConfig config = options.loadEvenIfUnused(console, LogConfig.Level.WARN);
+    options.refuseOtherDocuments(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline);
         Source source =

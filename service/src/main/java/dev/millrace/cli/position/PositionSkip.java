@@ -53,6 +53,7 @@ final class PositionSkip implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    options.refuseOtherDocuments(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline)) {
       Begun begun = stopped.takeTerm();

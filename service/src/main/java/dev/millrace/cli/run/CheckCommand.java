@@ -43,14 +43,22 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
+    MillraceConfig config = options.loadEvenIfUnused(console, LogConfig.Level.ERROR);
     List<PipelineConfig> pipelines = ConfigOptions.selected(config, pipelineOption.pipeline());
     Checks checks = new Checks(config);
-    boolean hasError = print("http", List.of(checks.http()));
+    if (options.hasOnlyMongoUri(config, console)) {
+      console
+          .err()
+          .println(
+              "Checking the pipeline that MONGO_URI alone configures. To check a copy, add its SOURCE TARGET.");
+    }
+    // A copy takes any free port.
+    boolean hasError = !options.hasAddresses() && print("http", List.of(checks.http()));
     print("config", config.warnings());
     HeapSize.problem(config.pipelines()).ifPresent(it -> print("memory", List.of(it)));
     for (PipelineConfig pipeline : pipelines) {
       console.out().println("pipeline " + pipeline.name());
+      console.advice().about(pipeline.name());
       if (initiate) {
         checks.initiate(pipeline, line -> console.out().println("  " + line));
       }

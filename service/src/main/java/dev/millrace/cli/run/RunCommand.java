@@ -99,7 +99,7 @@ public final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    MillraceConfig config = options.load(console, LogConfig.Level.TRACE);
+    MillraceConfig config = options.loadEvenIfUnused(console, LogConfig.Level.TRACE);
     PipelineSelection selection = new PipelineSelection(pipelineOption.pipeline());
     return run(selection.atStart(config), () -> selection.atReload(options.read(console)), console);
   }

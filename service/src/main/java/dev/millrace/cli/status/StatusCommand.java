@@ -3,6 +3,7 @@ package dev.millrace.cli.status;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.cli.common.Table;
@@ -28,15 +29,20 @@ import tools.jackson.databind.node.ObjectNode;
     name = "status",
     description = {
       "Shows the state of each pipeline.",
-      "If no instance answers, shows the stored resume positions."
+      "If no instance answers, shows the stored resume positions. With SOURCE TARGET, it then shows how far the copy got."
     },
     exitCodeList = {
-      "0:every pipeline is running",
+      "0:every pipeline is running; or the copy of SOURCE TARGET has ended, and its snapshots are complete",
       "1:a pipeline is not running, or no instance answers",
       ExitCode.HELP_USAGE,
       ExitCode.HELP_UNREACHABLE
     },
-    footer = {"", "Example:", "  ./millrace status millrace.yaml"})
+    footer = {
+      "",
+      "Examples:",
+      "  ./millrace status millrace.yaml",
+      "  ./millrace status \"$MONGO_URI\" shop.db"
+    })
 public final class StatusCommand implements Callable<Integer> {
   private final Console console;
   @Mixin private ConfigOptions options = new ConfigOptions();
@@ -53,13 +59,29 @@ public final class StatusCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
-    MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    MillraceConfig config =
+        json
+            ? options.loadEvenIfUnused(console, LogConfig.Level.WARN)
+            : options.load(console, LogConfig.Level.WARN);
     List<PipelineConfig> selected = ConfigOptions.selected(config, pipelineOption.pipeline());
-    RunningInstance instance = RunningInstance.of(config.http()).leading();
+    RunningInstance instance;
+    if (options.hasAddresses()) {
+      Optional<RunningInstance> owner = Instances.owner(config, selected.getFirst());
+      if (owner.isEmpty()) {
+        return printCopy(config, selected.getFirst());
+      }
+      instance = owner.get();
+    } else {
+      instance = RunningInstance.of(config.http()).leading();
+    }
+    String name = options.hasAddresses() ? selected.getFirst().name() : pipelineOption.pipeline();
     Optional<JsonNode> answer = instance.pipelines();
     List<JsonNode> live =
-        answer.stream().flatMap(all -> all.values().stream()).filter(this::isSelected).toList();
-    if (answer.isEmpty() || (live.isEmpty() && pipelineOption.pipeline() != null)) {
+        answer.stream()
+            .flatMap(all -> all.values().stream())
+            .filter(it -> name == null || it.path("name").asString("").equals(name))
+            .toList();
+    if (answer.isEmpty() || (live.isEmpty() && name != null)) {
       if (!json) {
         console.out().println(whyNoLiveStatus(instance, answer.isPresent()) + ". Stored state:");
       }
@@ -70,8 +92,12 @@ public final class StatusCommand implements Callable<Integer> {
       printJson(instance.address(), live);
     } else {
       printOverview(live);
-      SnapshotStatus copies = new SnapshotStatus(config, console.out());
+      // Addresses are no file that the instance could reload.
+      SnapshotStatus copies =
+          new SnapshotStatus(
+              options.hasAddresses() ? config.with(List.of()) : config, console.out());
       for (JsonNode pipeline : live) {
+        console.advice().about(pipeline.path("name").asString(""));
         copies.print(pipeline);
         AuditStatus.print(pipeline, console.out());
         printMessages(pipeline, "missing_values", "queries miss values");
@@ -83,9 +109,16 @@ public final class StatusCommand implements Callable<Integer> {
         : ExitCode.FAILED;
   }
 
-  private boolean isSelected(JsonNode pipeline) {
-    return pipelineOption.pipeline() == null
-        || pipeline.path("name").asString("").equals(pipelineOption.pipeline());
+  /** A copy that has ended is no error, unlike a service that is down. */
+  private int printCopy(MillraceConfig config, PipelineConfig pipeline) {
+    StoredStatus stored =
+        StoredStatus.read(pipeline, new Wiring(config), new PipelineOwners(config.http()));
+    if (json) {
+      printJson(null, List.of(stored.json()));
+    } else {
+      stored.printCopy(console.out());
+    }
+    return stored.hasAllSnapshots() ? ExitCode.OK : ExitCode.FAILED;
   }
 
   private void printOverview(List<JsonNode> pipelines) {
@@ -102,10 +135,12 @@ public final class StatusCommand implements Callable<Integer> {
               pipeline.path("saved_position_time").asString("-"),
               pipeline.path("detail").asString("")));
     }
+    console.advice().about("");
     Table.print(rows, console.out());
     for (JsonNode pipeline : pipelines) {
       String advice = pipeline.path("advice").asString("");
       if (!advice.isEmpty()) {
+        console.advice().about(pipeline.path("name").asString(""));
         console.out().println(pipeline.path("name").asString("") + ": what to do: " + advice);
       }
     }
@@ -141,7 +176,7 @@ public final class StatusCommand implements Callable<Integer> {
   private void printJson(@Nullable String address, List<JsonNode> pipelines) {
     ObjectNode status = JsonNodeFactory.instance.objectNode().put("instance", address);
     status.putArray("pipelines").addAll(pipelines);
-    console.out().println(status);
+    console.printJson(status.toString());
   }
 
   private void printMessages(JsonNode pipeline, String key, String heading) {

@@ -3,12 +3,18 @@ package dev.millrace.cli.status;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.common.PipelineOwners;
+import dev.millrace.cli.common.Table;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.progress.Wording;
 import dev.millrace.wiring.Wiring;
+import java.io.PrintStream;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
+import java.util.TreeMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 
@@ -38,6 +44,41 @@ record StoredStatus(
         runningAt.map(address -> "running at " + address).orElse(state().replace('_', ' ')),
         time().orElse("-"),
         position().orElse("-"));
+  }
+
+  boolean hasAllSnapshots() {
+    return checkpoint
+        .map(Checkpoint::copy)
+        .filter(it -> it.active() && !it.isAnyPending())
+        .isPresent();
+  }
+
+  /** Prints how far a copy got, and what the user can do next. */
+  void printCopy(PrintStream out) {
+    if (checkpoint.isEmpty()) {
+      out.printf(
+          "Pipeline %s has copied nothing to this target. If the copy had options, add them. To begin it, run `millrace copy`.%n",
+          name);
+      return;
+    }
+    out.printf(
+        "Pipeline %s is not running. It has delivered the changes up to %s.%n",
+        name, time().orElseThrow());
+    List<List<String>> rows = new ArrayList<>();
+    rows.add(List.of("COLLECTION", "SNAPSHOT", "ROWS", "DETAIL"));
+    new TreeMap<>(checkpoint.get().copy().collections())
+        .forEach((collection, it) ->
+            rows.add(
+                List.of(
+                    collection.toString(),
+                    it.status().name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                    Wording.rows(it.copied(), it.isPending() ? it.estimated() : -1),
+                    it.reason())));
+    Table.print(rows, out);
+    out.println(
+        hasAllSnapshots()
+            ? "To deliver later changes, run `millrace copy`."
+            : "The copy is INCOMPLETE. To continue it, run `millrace copy`.");
   }
 
   /** Returns the status with the same field names as {@code /api/pipelines}. */

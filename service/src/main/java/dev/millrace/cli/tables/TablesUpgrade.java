@@ -73,6 +73,7 @@ final class TablesUpgrade implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
+    options.refuseOtherDocuments(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     Wiring wiring = new Wiring(config);
     Map<Namespace, Map<String, ColumnType>> types =
@@ -114,7 +115,12 @@ final class TablesUpgrade implements Callable<Integer> {
     if (!types.isEmpty()) {
       wiring.upgrade(pipeline, Map.of()).ifPresent(this::warnOfOtherTypes);
     }
-    console.out().println("Complete. Start the pipeline again.");
+    console
+        .out()
+        .println(
+            options.hasAddresses()
+                ? "Complete. To fill the columns, run `millrace copy`."
+                : "Complete. Start the pipeline again.");
     return ExitCode.OK;
   }
 

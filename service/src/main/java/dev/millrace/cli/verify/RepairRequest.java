@@ -2,7 +2,7 @@ package dev.millrace.cli.verify;
 
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
-import dev.millrace.cli.control.RequestCommand;
+import dev.millrace.cli.common.Instances;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.client.TokenProof;
@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 import tools.jackson.databind.JsonNode;
@@ -41,7 +42,8 @@ final class RepairRequest {
     this.pipeline = pipeline;
   }
 
-  private record Batch(Namespace namespace, List<String> ids) {}
+  /** The rows of one request. */
+  record Batch(Namespace namespace, List<BsonValue> ids) {}
 
   /**
    * Checks that the instance would accept a repair, before a comparison that can take hours.
@@ -53,17 +55,13 @@ final class RepairRequest {
     Response response =
         instance
             .ask(TokenProof.PATH, Map.of(), token)
-            .orElseThrow(() -> RequestCommand.noInstance(instance));
+            .orElseThrow(() -> Instances.noAnswer(instance));
     // An older version lacks this route, but checks the token before it answers 404.
     if (response.isRefusal() && response.status() != NOT_FOUND) {
       throw failure(response);
     }
     JsonNode shown =
-        instance
-            .pipelines()
-            .orElseThrow(() -> RequestCommand.noInstance(instance))
-            .values()
-            .stream()
+        instance.pipelines().orElseThrow(() -> Instances.noAnswer(instance)).values().stream()
             .filter(it -> it.path("name").asString("").equals(pipeline))
             .findFirst()
             .orElseThrow(() ->
@@ -93,10 +91,14 @@ final class RepairRequest {
       Response response =
           instance
               .ask(
-                  RequestCommand.path(pipeline, "renew"),
-                  Map.of("collection", batch.namespace().toString(), "ids", batch.ids()),
+                  Instances.path(pipeline, "renew"),
+                  Map.of(
+                      "collection",
+                      batch.namespace().toString(),
+                      "ids",
+                      batch.ids().stream().map(RepairRequest::text).toList()),
                   token)
-              .orElseThrow(() -> RequestCommand.noInstance(instance));
+              .orElseThrow(() -> Instances.noAnswer(instance));
       if (response.isRefusal()) {
         throw failure(response);
       }
@@ -109,12 +111,16 @@ final class RepairRequest {
     return new CommandFailure(ExitCode.ofHttp(refusal.status()), refusal.code(), refusal.message());
   }
 
-  private static List<Batch> batches(Map<RowId, Differing> rows) {
+  private static String text(BsonValue id) {
+    return new BsonDocument("_id", id).toJson(CANONICAL);
+  }
+
+  static List<Batch> batches(Map<RowId, Differing> rows) {
     List<Batch> batches = new ArrayList<>();
     int characters = 0;
     for (Map.Entry<RowId, Differing> row : rows.entrySet()) {
       Namespace namespace = row.getKey().namespace();
-      String id = new BsonDocument("_id", row.getValue().id()).toJson(CANONICAL);
+      String id = text(row.getValue().id());
       if (batches.isEmpty()
           || !batches.getLast().namespace().equals(namespace)
           || batches.getLast().ids().size() >= MAX_IDS
@@ -122,7 +128,7 @@ final class RepairRequest {
         batches.add(new Batch(namespace, new ArrayList<>()));
         characters = 0;
       }
-      batches.getLast().ids().add(id);
+      batches.getLast().ids().add(row.getValue().id());
       characters += id.length();
     }
     return batches;

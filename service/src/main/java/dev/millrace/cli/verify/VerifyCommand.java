@@ -3,19 +3,28 @@ package dev.millrace.cli.verify;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Values;
+import dev.millrace.source.ScanLimit;
+import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
+import dev.millrace.verify.RowId;
 import dev.millrace.verify.Verification;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -32,17 +41,20 @@ import picocli.CommandLine.Parameters;
       "0:no difference beside dead letters, undelivered changes and values that columns cannot hold; with --repair, all differences are repaired",
       "1:there are differences, or the running instance refused to repair them",
       "2:wrong arguments, configuration or token; or this target cannot be compared",
+      "3:with --repair, an instance that does not answer here runs the pipeline",
       "4:a server or the running instance does not answer, or some rows could not be compared"
     },
     footer = {
       "",
-      "With --repair the running instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN. Without these, run it on the same machine as the same user.",
+      "With --repair, if no instance runs the pipeline, this command runs it meanwhile, and first delivers its pending changes. Otherwise the instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN. Without these, run it on the same machine as the same user.",
       "",
-      "Example:",
-      "  ./millrace verify -f millrace.yaml"
+      "Examples:",
+      "  ./millrace verify -f millrace.yaml",
+      "  ./millrace verify \"$MONGO_URI\" shop.db --repair"
     })
 public final class VerifyCommand implements Callable<Integer> {
   private final Console console;
+  private final LocalPipeline.Starter starter;
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
   @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
 
@@ -54,9 +66,7 @@ public final class VerifyCommand implements Callable<Integer> {
 
   @Option(
       names = "--repair",
-      description = {
-        "Let the running instance write the current documents to rows that differ. Default: only report them."
-      })
+      description = {"Write the current documents to rows that differ. Default: only report them."})
   private boolean repair;
 
   @Option(
@@ -67,7 +77,8 @@ public final class VerifyCommand implements Callable<Integer> {
       })
   private String wait = "60s";
 
-  public VerifyCommand(Console console) {
+  public VerifyCommand(Console console, LocalPipeline.Starter starter) {
+    this.starter = starter;
     this.console = console;
   }
 
@@ -81,17 +92,65 @@ public final class VerifyCommand implements Callable<Integer> {
     String name = pipelineName();
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
     PipelineConfig one = ConfigFileOptions.one(config, name);
-    RunningInstance instance = RunningInstance.of(config.http()).leading();
-    Wiring wiring = new Wiring(config);
-    long begun = System.nanoTime();
     Comparison.obstacle(one)
         .ifPresent(why -> {
           throw CommandFailure.usage(why);
         });
-    RepairRequest request = new RepairRequest(instance, config.http().token(), one.name());
-    if (repair) {
-      request.requirePossible();
+    if (!repair) {
+      return print(compare(config, one, patience, rows -> true));
     }
+    Optional<RunningInstance> instance = instanceOf(config, one);
+    if (instance.isEmpty()) {
+      return print(repairHere(config, one, patience));
+    }
+    RepairRequest request = new RepairRequest(instance.get(), config.http().token(), one.name());
+    request.requirePossible();
+    return print(compare(config, one, patience, request::ask));
+  }
+
+  private Optional<RunningInstance> instanceOf(MillraceConfig config, PipelineConfig one) {
+    return Optional.of(RunningInstance.of(config.http()))
+        .filter(RunningInstance::hasKnownPort)
+        .map(RunningInstance::leading)
+        .filter(it -> Instances.has(it, one.name()))
+        .or(() -> Instances.owner(config, one));
+  }
+
+  private VerifyReport repairHere(MillraceConfig config, PipelineConfig one, Duration patience) {
+    // Start nothing if the target cannot be compared, or belongs to another configuration.
+    try (VerifyProgress progress = new VerifyProgress(one.name(), console.err())) {
+      Comparison.open(new Wiring(config), one, patience, new ScanLimiter(ScanLimit.NONE), progress)
+          .close();
+    }
+    try (LocalPipeline local =
+        starter.start(config.with(List.of(one)), options.hasAddresses(), console)) {
+      local.settle();
+      return compare(
+          config,
+          one,
+          patience,
+          rows -> {
+            RepairRequest.batches(rows).forEach(it -> local.refresh(it.namespace(), it.ids()));
+            return true;
+          });
+    }
+  }
+
+  /** The result is the last line, after all that a stopping pipeline logs. */
+  private int print(VerifyReport report) {
+    console.printJson(report.json());
+    return report.exitCode();
+  }
+
+  /**
+   * @param refresh repairs rows; returns false if that is not complete yet
+   */
+  private VerifyReport compare(
+      MillraceConfig config,
+      PipelineConfig one,
+      Duration patience,
+      Predicate<Map<RowId, Differing>> refresh) {
+    long begun = System.nanoTime();
     try (VerifyProgress progress = new VerifyProgress(one.name(), console.err())) {
       if (one.copy().snapshot() == CopyPlan.Snapshot.NEVER) {
         progress.say(
@@ -99,17 +158,17 @@ public final class VerifyCommand implements Callable<Integer> {
       }
       try (FileScanLimit limit =
               new FileScanLimit(one, () -> options.read(console), console.err()::println);
-          Comparison comparison = Comparison.open(wiring, one, patience, limit.start(), progress)) {
+          Comparison comparison =
+              Comparison.open(new Wiring(config), one, patience, limit.start(), progress)) {
         Verification verification = comparison.verification();
         Findings found = verification.run();
         progress.end();
         VerifyReport report = new VerifyReport(one.name(), found, begun);
         report.examples(console.err());
         if (repair) {
-          requestRepair(verification, report, request);
+          requestRepair(verification, report, refresh);
         }
-        console.out().println(report.json());
-        return report.exitCode();
+        return report;
       }
     }
   }
@@ -128,16 +187,16 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private void requestRepair(
-      Verification verification, VerifyReport report, RepairRequest request) {
+      Verification verification, VerifyReport report, Predicate<Map<RowId, Differing>> refresh) {
     try {
-      if (!request.ask(report.found().differing())) {
+      if (!refresh.test(report.found().differing())) {
         console
             .err()
             .println("the instance is still repairing rows: run `millrace verify` again later");
       }
-    } catch (CommandFailure refusal) {
+    } catch (CommandFailure | MillraceException refusal) {
       // The differences are reported even if the repair is refused.
-      console.out().println(report.json());
+      console.printJson(report.json());
       throw refusal;
     }
     long repaired = verification.countRepaired(report.found().differing());

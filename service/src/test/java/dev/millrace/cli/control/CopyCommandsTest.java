@@ -78,11 +78,17 @@ class CopyCommandsTest {
       awaitSame("orders");
 
       assertThat(execute("collections", "add", "users").out())
-          .isEqualTo("request applied and saved; `millrace status` shows the progress\n");
+          .isEqualTo(
+              "request applied and saved; `millrace status -f "
+                  + file()
+                  + "` shows the progress\n");
       awaitCopied(running, "orders", "users");
       awaitSame("orders", "users");
       assertThat(execute("status").out())
-          .contains("added while running: users (not in the file; `millrace reload` applies")
+          .contains(
+              "added while running: users (not in the file; `millrace reload -f "
+                  + file()
+                  + "` applies")
           .contains("commit point ")
           .contains(", consistent");
     }

@@ -118,7 +118,9 @@ class RequestCommandTest {
             new CopyRequest.Pause(List.of("orders", "users")),
             new CopyRequest.Resume(List.of()));
     assertThat(text(out))
-        .isEqualTo("request applied and saved; `millrace status` shows the progress\n".repeat(6));
+        .isEqualTo(
+            ("request applied and saved; `millrace status -f " + file + "` shows the progress\n")
+                .repeat(6));
   }
 
   @Test
@@ -322,10 +324,14 @@ class RequestCommandTest {
         .contains("the next commit point waits for shop.orders")
         .contains("commit points do not include old")
         .contains(
-            "added while running: extra (not in the file; `millrace reload` applies the file)")
+            "added while running: extra (not in the file; `millrace reload -f "
+                + file
+                + "` applies the file)")
         .contains(
-            "removed while running: users (still in the file; `millrace reload` applies the file)")
-        .contains("paused: orders (`millrace resume` continues)")
+            "removed while running: users (still in the file; `millrace reload -f "
+                + file
+                + "` applies the file)")
+        .contains("paused: orders (`millrace resume -f " + file + "` continues)")
         .doesNotContain("the file has changed");
   }
 
@@ -339,7 +345,7 @@ class RequestCommandTest {
     assertThat(text(out))
         .doesNotContain("added while running")
         .doesNotContain("removed while running")
-        .contains("the file has changed to shop: orders, e*; `millrace reload`");
+        .contains("the file has changed to shop: orders, e*; `millrace reload -f " + file + "`");
   }
 
   private int execute(Map<String, String> environment, String... args) {

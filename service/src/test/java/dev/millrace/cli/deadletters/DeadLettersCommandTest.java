@@ -290,7 +290,9 @@ class DeadLettersCommandTest {
     assertThat(none.code()).isEqualTo(ExitCode.FAILED);
     assertThat(none.err())
         .isEqualTo(
-            "MR-LETTER-UNKNOWN: pipeline rows has no dead letter with id 2: `millrace deadletters list` shows all\n");
+            "MR-LETTER-UNKNOWN: pipeline rows has no dead letter with id 2: `millrace deadletters list -f "
+                + file()
+                + "` shows all\n");
     assertThat(execute("discard").err()).startsWith("MR-USAGE: name the dead letters: ");
     sql(Target.SQLITE, Target.SQLITE.repair());
     try (RunningProgram running = start()) {

@@ -204,7 +204,7 @@ class CheckCommandTest {
           "  - {name: added, source: {uri: '%s', database: %s}, sink: {type: stdout}}"
               .formatted(Lab.mongo().uri(), database);
       assertThat(check(sink, added).out())
-          .contains("`millrace reload`", "ready to run")
+          .contains("`millrace reload -f ", "ready to run")
           .doesNotContain("stop the process");
     }
   }

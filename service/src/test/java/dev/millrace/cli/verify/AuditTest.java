@@ -172,7 +172,8 @@ class AuditTest {
             "millrace_audit_found_total{pipeline=\"rows\"} 4.0",
             "millrace_audit_repaired_total{pipeline=\"rows\"} 0.0");
     assertThat(command("status").out())
-        .contains("4 rows differ from the source", "`millrace verify rows --repair -f FILE`");
+        .contains(
+            "4 rows differ from the source", "`millrace verify rows --repair -f " + file() + "`");
     assertThat(number("SELECT n FROM orders WHERE id = '2'")).isEqualTo(-1);
 
     assertThat(command("verify", "--repair").code()).isZero();

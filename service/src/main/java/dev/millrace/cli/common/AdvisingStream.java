@@ -1,0 +1,45 @@
+package dev.millrace.cli.common;
+
+import java.io.PrintStream;
+import java.util.Locale;
+
+/** Completes the {@link Advice} in each text that it prints. Bytes pass unchanged. */
+@SuppressWarnings("AnnotateFormatMethod") // It overrides the methods of PrintStream.
+final class AdvisingStream extends PrintStream {
+
+  private final PrintStream stream;
+  private final Advice advice;
+
+  AdvisingStream(PrintStream stream, Advice advice) {
+    super(stream, true, stream.charset());
+    this.stream = stream;
+    this.advice = advice;
+  }
+
+  @Override
+  public void print(String text) {
+    stream.print(advice.complete(String.valueOf(text)));
+  }
+
+  @Override
+  public void println(String line) {
+    stream.println(advice.complete(String.valueOf(line)));
+  }
+
+  @Override
+  public void println(Object line) {
+    println(String.valueOf(line));
+  }
+
+  @Override
+  public PrintStream format(String format, Object... arguments) {
+    print(String.format(format, arguments));
+    return this;
+  }
+
+  @Override
+  public PrintStream format(Locale locale, String format, Object... arguments) {
+    print(String.format(locale, format, arguments));
+    return this;
+  }
+}

@@ -1,0 +1,55 @@
+package dev.millrace.cli.common;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.client.RunningInstance;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.wiring.Wiring;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+
+/** Finds the instance that runs a pipeline. */
+public final class Instances {
+
+  private Instances() {}
+
+  /**
+   * Returns the process that has stored itself as the pipeline's owner, if it still answers. This
+   * finds a {@code copy}, which takes a free port, and never an instance of another target.
+   */
+  public static Optional<RunningInstance> owner(MillraceConfig config, PipelineConfig pipeline) {
+    try (CheckpointStore store = new Wiring(config).store(pipeline)) {
+      return store
+          .read()
+          .flatMap(new PipelineOwners(config.http())::running)
+          .map(owner -> RunningInstance.patient(owner.address(), config.http()));
+    }
+  }
+
+  /** Whether the instance answers, and has a pipeline of this name. */
+  public static boolean has(RunningInstance instance, String pipeline) {
+    return instance.pipelines().stream()
+        .flatMap(all -> all.values().stream())
+        .anyMatch(it -> it.path("name").asString("").equals(pipeline));
+  }
+
+  /** Returns the API path of an action on a pipeline. */
+  public static String path(String pipeline, String action) {
+    return "/api/pipelines/"
+        + URLEncoder.encode(pipeline, StandardCharsets.UTF_8).replace("+", "%20")
+        + "/"
+        + action;
+  }
+
+  /** The error for an instance that does not answer. */
+  public static CommandFailure noAnswer(RunningInstance instance) {
+    return new CommandFailure(
+        ExitCode.UNREACHABLE,
+        "MR-NO-INSTANCE",
+        instance.hasKnownPort()
+            ? "no running instance answers at %s: start it, or add -f with the configuration file that it was started with"
+                .formatted(instance.address())
+            : "with http.port: 0, only the log of a running instance shows its port: set another port and restart it");
+  }
+}

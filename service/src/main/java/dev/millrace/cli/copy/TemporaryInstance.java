@@ -1,0 +1,230 @@
+package dev.millrace.cli.copy;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.OutOfMemoryExit;
+import dev.millrace.cli.common.StopDeadline;
+import dev.millrace.cli.run.RunningProgram;
+import dev.millrace.cli.verify.LocalPipeline;
+import dev.millrace.config.HttpConfig;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.Namespace;
+import dev.millrace.wiring.Wiring;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Function;
+import org.bson.BsonValue;
+
+/**
+ * Runs a pipeline for the length of one command that needs an instance, if there is none. Like
+ * {@code copy}, it takes a free port, so other commands see that the pipeline is running.
+ */
+public final class TemporaryInstance implements LocalPipeline {
+
+  private static final Duration RETRY_FOR = Duration.ofSeconds(30);
+  private static final Duration STOP_WITHIN = Duration.ofSeconds(25);
+
+  /** An idle MongoDB advances its time every 10 s, and a pipeline saves that within 10 s more. */
+  private static final int SECONDS_BETWEEN_SAVES = 22;
+
+  private final RunningProgram program;
+  private final Console console;
+  private final Thread onSignal;
+
+  private TemporaryInstance(RunningProgram program, Console console) {
+    this.program = program;
+    this.console = console;
+    this.onSignal =
+        new Thread(
+            () -> {
+              StopDeadline.start(STOP_WITHIN);
+              program.close();
+            },
+            "millrace-stop");
+    Runtime.getRuntime().addShutdownHook(onSignal);
+  }
+
+  /**
+   * Starts the only pipeline of the configuration, whose owner does not answer, and waits until it
+   * has delivered the changes since its last run.
+   *
+   * @param hasAddresses whether the checks of {@code copy} apply
+   * @throws CommandFailure if the start would begin another pipeline, or fence a running one
+   */
+  public static TemporaryInstance start(
+      MillraceConfig config, boolean hasAddresses, Console console) {
+    PipelineConfig pipeline = config.pipelines().getFirst();
+    if (pipeline.target().endsWithItsReader()) {
+      throw notStarted("it writes to another program. Start it with `millrace run`", pipeline);
+    }
+    if (!pipeline.copy().isOn()) {
+      throw new CommandFailure(
+          ExitCode.FAILED,
+          "MR-COPY-OFF",
+          "this pipeline cannot read documents again, because it has `snapshot: never`");
+    }
+    requireStopped(new Wiring(config), pipeline, console);
+    if (hasAddresses) {
+      new CopyCheck(config).run(false);
+    }
+    console
+        .err()
+        .printf(
+            "No instance runs pipeline %s, so this command runs it, and also delivers its pending changes.%n",
+            pipeline.name());
+    OutOfMemoryExit.useExitCode(ExitCode.OUT_OF_MEMORY);
+    TemporaryInstance started =
+        new TemporaryInstance(
+            RunningProgram.start(
+                new MillraceConfig(
+                    List.of(untilClosed(pipeline)),
+                    Optional.empty(),
+                    new HttpConfig(HttpConfig.LOOPBACK, 0),
+                    config.log(),
+                    config.notes())),
+            console);
+    try {
+      started.await(Supervisor::catchUp);
+      return started;
+    } catch (RuntimeException e) {
+      started.close();
+      throw e;
+    }
+  }
+
+  /** Leaves out the audit, and an end after the snapshot. */
+  private static PipelineConfig untilClosed(PipelineConfig it) {
+    CopyPlan plan = it.copy();
+    return new PipelineConfig(
+        it.name(),
+        it.source(),
+        it.checkpoint(),
+        it.target(),
+        it.limits(),
+        new CopyPlan(
+            CopyPlan.Snapshot.INITIAL,
+            plan.parallelism(),
+            plan.prefetchBytes(),
+            plan.commitPoints(),
+            plan.commitEvery(),
+            plan.historyLost()),
+        Optional.empty(),
+        it.logins());
+  }
+
+  private static void requireStopped(Wiring wiring, PipelineConfig pipeline, Console console) {
+    try (CheckpointStore store = wiring.store(pipeline)) {
+      Stored stored =
+          store
+              .read()
+              .orElseThrow(() -> notStarted("it never ran. Run `millrace copy` first", pipeline));
+      Optional<Checkpoint> last = stored.checkpoint().filter(it -> !it.scope().isEmpty());
+      if (last.isPresent()
+          && !last.get().scope().equals(wiring.scope(pipeline, last.get().copy().edits()))) {
+        throw notStarted(
+            "it last ran with other collections or settings. Give the same options or file as then",
+            pipeline);
+      }
+      stored.owner().ifPresent(owner -> requireNoProgress(store, stored, owner.address(), console));
+    }
+  }
+
+  /**
+   * An owner that neither answers nor has released the pipeline was killed, or runs on another
+   * machine. Only the second still saves positions.
+   */
+  private static void requireNoProgress(
+      CheckpointStore store, Stored before, String address, Console console) {
+    String owner = address.isEmpty() ? "another command" : "the instance at " + address;
+    console
+        .err()
+        .printf(
+            "Waiting up to %d s to see whether %s, which does not answer, still runs the pipeline.%n",
+            SECONDS_BETWEEN_SAVES, owner);
+    for (int i = 0; i < SECONDS_BETWEEN_SAVES; i++) {
+      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+      Stored now = store.read().orElse(before);
+      if (now.owner().isEmpty()) {
+        return;
+      }
+      if (!now.term().equals(before.term())
+          || !now.checkpoint()
+              .map(Checkpoint::position)
+              .equals(before.checkpoint().map(Checkpoint::position))) {
+        throw new CommandFailure(
+            ExitCode.RUNNING,
+            "MR-RUNNING",
+            "%s runs the pipeline, but does not answer here: run this command on its machine, or stop it"
+                .formatted(owner));
+      }
+    }
+  }
+
+  private static CommandFailure notStarted(String reason, PipelineConfig pipeline) {
+    return new CommandFailure(
+        ExitCode.UNREACHABLE,
+        "MR-NO-INSTANCE",
+        "no instance runs pipeline %s, and this command cannot run it, because %s"
+            .formatted(pipeline.name(), reason));
+  }
+
+  /** A restart or a reload replaces it. */
+  private Supervisor pipeline() {
+    return program.supervisors().getFirst();
+  }
+
+  private CopyWatch watch() {
+    return new CopyWatch(pipeline(), Optional.of(RETRY_FOR), console.err());
+  }
+
+  private void await(Function<Supervisor, CompletableFuture<Void>> request) {
+    try (CopyWatch watch = watch()) {
+      watch.ask(() -> request.apply(pipeline()));
+    }
+  }
+
+  @Override
+  public void settle() {
+    try (CopyWatch watch = watch()) {
+      watch.awaitSnapshots();
+      watch.awaitPostponedChanges();
+    }
+  }
+
+  /** The collections whose snapshots could not complete, each with its reason. */
+  public List<String> gaps() {
+    return pipeline().copy().collections().stream()
+        .filter(it -> it.status().isPending() || it.suspended())
+        .map(it ->
+            it.namespace()
+                + ": "
+                + (it.paused() ? "paused; `millrace resume` continues" : it.reason()))
+        .toList();
+  }
+
+  @Override
+  public void refresh(Namespace collection, List<BsonValue> ids) {
+    await(it -> it.request(new CopyRequest.Renew(collection, ids)));
+  }
+
+  @Override
+  public void close() {
+    program.close();
+    try {
+      Runtime.getRuntime().removeShutdownHook(onSignal);
+    } catch (IllegalStateException shuttingDown) {
+      // A signal has arrived, and decides the exit code.
+    }
+  }
+}
