@@ -126,6 +126,7 @@ public final class Preflight {
     findings.addAll(unused.ofSourcePatterns());
     findings.addAll(unused.ofExclusions());
     findings.addAll(unused.ofSubsetRules());
+    findings.addAll(unused.ofFilterTypes());
     findings.addAll(unused.ofFilters());
     findings.addAll(unused.ofAmbiguousNames());
     findings.addAll(unused.ofPrivateCollections());

@@ -71,6 +71,8 @@ public final class ScanningOpener implements SourceOpener {
   /** The server that the last start scans; null before the first. */
   private volatile @Nullable Scanned scanned;
 
+  private volatile boolean hasCheckedFilterTypes;
+
   /**
    * @param since the time at which this process first scanned
    * @param hadCollections whether the server was found to have any
@@ -94,14 +96,13 @@ public final class ScanningOpener implements SourceOpener {
 
   @Override
   public Connecting connect() {
-    if (scanning.when() == When.ALWAYS) {
-      return this::open;
-    }
-    Connecting stream = streams.connect();
+    Connecting stream = scanning.when() == When.ALWAYS ? streams::open : streams.connect();
     return new Connecting() {
       @Override
       public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-        return ScanningOpener.this.open(stream, checkpoint, first, edits);
+        Source source = ScanningOpener.this.open(stream, checkpoint, first, edits);
+        warnOfFilterTypesOnce(edits);
+        return source;
       }
 
       @Override
@@ -109,6 +110,20 @@ public final class ScanningOpener implements SourceOpener {
         stream.close();
       }
     };
+  }
+
+  /** A pipeline does not depend on this advice, so an error only puts it off until a restart. */
+  private void warnOfFilterTypesOnce(CopyState.Edits edits) {
+    if (hasCheckedFilterTypes || !options.subset().filtersAny()) {
+      return;
+    }
+    try {
+      withClient(client -> new UnusedRules(client, options.edited(edits)).ofFilterTypes())
+          .forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
+      hasCheckedFilterTypes = true;
+    } catch (MillraceException e) {
+      LOG.debug("cannot compare the types in the filter with the documents: {}", e.getMessage());
+    }
   }
 
   private Source open(

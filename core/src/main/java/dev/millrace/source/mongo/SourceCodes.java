@@ -68,6 +68,11 @@ public final class SourceCodes implements CodeSection {
             "A collection's filter matches no document in its snapshot, or none of the last 1,000 in `check`. The target keeps only documents that match.",
             "If the filter is meant for other collections, move it to `source.per_collection`. Write dates as `{$date: …}` and ObjectIds as `{$oid: …}`. If matches are rare, nothing."),
         new Code(
+            "MR-FILTER-TYPE",
+            Reaction.CONTINUES,
+            "A filter compares a field with a value of a type that the field has in none of the first and last 1,000 documents. Different types do not match, so the target can get too many or too few documents.",
+            "Write the value with the field's type, as the message shows. If the type is rare or comes later, nothing."),
+        new Code(
             "MR-FILTER-COLLATION",
             Reaction.STOPS,
             "A filter compares text in a collection that has a collation, which a change stream cannot use. For `$expr`, this is only a warning of `check`.",

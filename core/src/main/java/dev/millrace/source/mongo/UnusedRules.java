@@ -34,8 +34,10 @@ final class UnusedRules {
   private static final String EXPOSURE_WARNING =
       "fields that are meant to be private may reach the target readable, because ";
   private static final int SAMPLED_DOCUMENTS = 1_000;
+  private static final Bson NEWEST_FIRST = Sorts.descending("_id");
+  private static final Bson OLDEST_FIRST = Sorts.ascending("_id");
 
-  /** The search for a private field is skipped if it applies to more collections than this. */
+  /** The most collections that are sampled for the types of filters, or for one private field. */
   private static final int MAX_COLLECTIONS = 200;
 
   private final MongoClient client;
@@ -89,16 +91,33 @@ final class UnusedRules {
    * meant for another collection.
    */
   List<Finding> ofFilters() {
-    if (!subset.filtersAny()) {
-      return List.of();
-    }
     PositionCollections positions = new PositionCollections(reads, scope, true);
     return ifAllowed(() ->
-        existing().stream()
-            .filter(name -> scope.includes(name) && subset.of(name).isFiltering())
-            .sorted()
+        filtered()
             .flatMap(name -> ifAllowed(() -> ofFilter(name, positions)).stream())
             .limit(MAX_COLLECTIONS));
+  }
+
+  /** Reports values in filters whose type the field never has. */
+  List<Finding> ofFilterTypes() {
+    return ifAllowed(() ->
+        filtered()
+            .limit(MAX_COLLECTIONS)
+            .flatMap(name -> ifAllowed(() -> ofFilterTypes(name)).stream()));
+  }
+
+  /** The oldest documents count too: a filter may be meant for a type that is no longer written. */
+  private Stream<Finding> ofFilterTypes(Namespace name) {
+    return new FilterTypes(name, it -> sampleHas(name, it) || sampleHas(name, it, OLDEST_FIRST))
+        .mismatches(subset.of(name).filter());
+  }
+
+  private Stream<Namespace> filtered() {
+    return subset.filtersAny()
+        ? existing().stream()
+            .filter(name -> scope.includes(name) && subset.of(name).isFiltering())
+            .sorted()
+        : Stream.empty();
   }
 
   private Stream<Finding> ofFilter(Namespace name, PositionCollections positions) {
@@ -235,12 +254,16 @@ final class UnusedRules {
    * which are usually the newest. The server returns only a count, so no private value leaves it.
    */
   private boolean sampleHas(Namespace name, Bson filter) {
+    return sampleHas(name, filter, NEWEST_FIRST);
+  }
+
+  private boolean sampleHas(Namespace name, Bson filter, Bson order) {
     return reads
             .database(name.database())
             .getCollection(name.collection())
             .aggregate(
                 List.of(
-                    Aggregates.sort(Sorts.descending("_id")),
+                    Aggregates.sort(order),
                     Aggregates.limit(SAMPLED_DOCUMENTS),
                     Aggregates.match(filter),
                     Aggregates.limit(1),

@@ -124,7 +124,7 @@ public final class QueryExpression {
    * Whether a condition consists of query operators. A DBRef does not, although its field names
    * begin with a dollar sign.
    */
-  private static boolean hasOperators(BsonValue value) {
+  public static boolean hasOperators(BsonValue value) {
     return value instanceof BsonDocument it
         && !it.isEmpty()
         && it.getFirstKey().startsWith("$")

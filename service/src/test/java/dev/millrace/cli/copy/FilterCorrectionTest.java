@@ -1,0 +1,74 @@
+package dev.millrace.cli.copy;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
+import dev.millrace.cli.run.RunningProgram;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.slf4j.LoggerFactory;
+
+@SystemTest
+@NeedsServers
+@Timeout(300)
+class FilterCorrectionTest extends CopyFixture {
+  /** Older builds read an unquoted {@code True} as text, so an upgrade is such a correction. */
+  @ParameterizedTest
+  @ValueSource(strings = {"never", "always"})
+  void aValueOfTheWrongTypeIsReportedOnceAndItsCorrectionRemovesRows(String scan)
+      throws IOException {
+    source.getCollection("users").insertOne(document(3, "Grace").append("opted_out", true));
+
+    assertThat(warningsOfRun(scan, "'True'", List.of("Ada", "Linus", "Grace")))
+        .singleElement()
+        .asString()
+        .contains("may get documents of " + database + ".users", "opted_out");
+    assertThat(warningsOfRun(scan, "True", List.of("Ada", "Linus"))).isEmpty();
+  }
+
+  private List<String> warningsOfRun(String scan, String value, List<String> expected)
+      throws IOException {
+    Path file =
+        Files.writeString(
+            folder.resolve("millrace.yaml"),
+            """
+            http: {port: 0}
+            pipelines:
+              - name: shop
+                source: {uri: '%s', scan: %s, filter: {opted_out: {$ne: %s}}}
+                sink: {type: sqlite, file: '%s'}
+            """
+                .formatted(uri, scan, value, target));
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace.source");
+    log.start();
+    logger.addAppender(log);
+    try (RunningProgram running =
+        RunningProgram.start(
+            ((ConfigResult.Valid) new ConfigReader(Map.of()).file(file)).config())) {
+      await()
+          .ignoreExceptions()
+          .until(() -> sql("SELECT name FROM users ORDER BY id").equals(expected));
+      assertThat(running.supervisors().getFirst().end()).isNotDone();
+    } finally {
+      logger.detachAppender(log);
+    }
+    return log.list.stream()
+        .map(ILoggingEvent::getFormattedMessage)
+        .filter(it -> it.startsWith("MR-FILTER-TYPE") && it.contains(database))
+        .toList();
+  }
+}
