@@ -54,6 +54,10 @@ public record PipelineConfig(
         name, source.with(limit), checkpoint, target, limits, copy, audit, logins);
   }
 
+  public PipelineConfig with(CopyPlan next) {
+    return new PipelineConfig(name, source, checkpoint, target, limits, next, audit, logins);
+  }
+
   PipelineConfig with(LoginFiles files) {
     return new PipelineConfig(name, source, checkpoint, target, limits, copy, audit, files);
   }

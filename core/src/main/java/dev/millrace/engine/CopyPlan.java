@@ -1,6 +1,9 @@
 package dev.millrace.engine;
 
+import dev.millrace.model.Namespace;
 import java.time.Duration;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Whether and how a pipeline takes snapshots of existing documents.
@@ -12,6 +15,7 @@ import java.time.Duration;
  * @param prefetchBytes the limit for rows that are read ahead; one chunk is always allowed
  * @param commitPoints whether the target receives commit points; the status always shows them
  * @param commitEvery the shortest interval between two commit points
+ * @param overwrite what the first start replaces; null to keep what the target has
  */
 public record CopyPlan(
     Snapshot snapshot,
@@ -19,9 +23,36 @@ public record CopyPlan(
     long prefetchBytes,
     boolean commitPoints,
     Duration commitEvery,
-    HistoryLost historyLost) {
+    HistoryLost historyLost,
+    @Nullable Overwrite overwrite) {
 
   private static final Duration COMMIT_EVERY = Duration.ofSeconds(1);
+
+  /**
+   * A request to make the target equal to the source, whatever it contains. The start stores the
+   * snapshots that this needs, so later starts complete them without the request. It also accepts a
+   * resume position of another deployment, and treats it as lost.
+   *
+   * @param foreign the collections whose tables have another writer's rows, which are removed even
+   *     if the settings keep rows
+   * @param all whether the other collections get a new snapshot too
+   */
+  public record Overwrite(Set<Namespace> foreign, boolean all) {
+    public Overwrite {
+      foreign = Set.copyOf(foreign);
+    }
+  }
+
+  /** Creates a plan that overwrites nothing. */
+  public CopyPlan(
+      Snapshot snapshot,
+      int parallelism,
+      long prefetchBytes,
+      boolean commitPoints,
+      Duration commitEvery,
+      HistoryLost historyLost) {
+    this(snapshot, parallelism, prefetchBytes, commitPoints, commitEvery, historyLost, null);
+  }
 
   /** Creates a plan with at most one commit point a second. */
   public CopyPlan(
@@ -62,6 +93,11 @@ public record CopyPlan(
   /** A plan without snapshots. */
   public static CopyPlan none() {
     return new CopyPlan(Snapshot.NEVER, 1, 0, false, HistoryLost.FAIL);
+  }
+
+  public CopyPlan with(Overwrite request) {
+    return new CopyPlan(
+        snapshot, parallelism, prefetchBytes, commitPoints, commitEvery, historyLost, request);
   }
 
   public boolean isOn() {

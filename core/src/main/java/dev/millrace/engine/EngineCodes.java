@@ -41,6 +41,16 @@ public final class EngineCodes implements CodeSection {
                 + "--now`, `millrace restart` and `millrace snapshot`. With `snapshot: "
                 + "never`, set `snapshot: initial` and restart. Then make the oplog larger."),
         new Code(
+            "MR-SOURCE-RESTORED",
+            Reaction.HISTORY,
+            "MongoDB's history lacks a write that Millrace has seen. It was restored from a backup, or replaced by a new replica set of the same name.",
+            "With `resnapshot`, nothing: tables become equal to the restored data, except for rows that the settings keep. With `fail`, run `millrace position set --now`, `millrace restart` and `millrace snapshot --keep-rows`."),
+        new Code(
+            "MR-SINK-EMPTY",
+            Reaction.CONTINUES,
+            "At a start, a table is empty although Millrace has written rows to it. Another program has emptied it, or all its documents were deleted or rejected.",
+            "Nothing: Millrace takes a new snapshot. To keep the table empty, exclude its collection."),
+        new Code(
             "MR-HISTORY-LOST-AGAIN",
             Reaction.STOPS,
             "The history was lost several times and nothing was delivered in between: "

@@ -22,6 +22,8 @@ import org.jspecify.annotations.Nullable;
  * @param copy the progress of the snapshots
  * @param settings the values that the target was written with, for each {@link LastingSetting} (a
  *     setting whose change does not affect existing data); empty if unknown
+ * @param landmark shows at the next start whether the source was restored from a backup; null if
+ *     Millrace has not looked for one
  */
 public record Checkpoint(
     Position position,
@@ -30,7 +32,21 @@ public record Checkpoint(
     String scope,
     String mark,
     CopyState copy,
-    String settings) {
+    String settings,
+    @Nullable Landmark landmark) {
+
+  /** Creates a checkpoint without a landmark. */
+  public Checkpoint(
+      Position position,
+      Term term,
+      String deployment,
+      String scope,
+      String mark,
+      CopyState copy,
+      String settings) {
+    this(position, term, deployment, scope, mark, copy, settings, null);
+  }
+
   /** Creates a checkpoint without settings. */
   public Checkpoint(
       Position position, Term term, String deployment, String scope, String mark, CopyState copy) {
@@ -49,20 +65,26 @@ public record Checkpoint(
   public static final int FORMAT = 2;
 
   public Checkpoint at(Position next) {
-    return new Checkpoint(next, term, deployment, scope, mark, copy, settings);
+    return new Checkpoint(next, term, deployment, scope, mark, copy, settings, landmark);
   }
 
   public Checkpoint in(Term next) {
-    return new Checkpoint(position, next, deployment, scope, mark, copy, settings);
+    return new Checkpoint(position, next, deployment, scope, mark, copy, settings, landmark);
   }
 
   /** Returns a copy with another {@link #mark}. */
   public Checkpoint marked(String next) {
-    return new Checkpoint(position, term, deployment, scope, next, copy, settings);
+    return new Checkpoint(position, term, deployment, scope, next, copy, settings, landmark);
   }
 
   public Checkpoint with(CopyState next) {
-    return new Checkpoint(position, term, deployment, scope, mark, next, settings);
+    return new Checkpoint(position, term, deployment, scope, mark, next, settings, landmark);
+  }
+
+  /** Returns a copy with this landmark, unless it has a later one. */
+  public Checkpoint reaching(Landmark next) {
+    Landmark later = landmark == null ? next : landmark.orLater(next);
+    return new Checkpoint(position, term, deployment, scope, mark, copy, settings, later);
   }
 
   /**
@@ -88,6 +110,9 @@ public record Checkpoint(
             .append("mark", new BsonString(mark));
     if (!settings.isEmpty()) {
       document.append("settings", new BsonString(settings));
+    }
+    if (landmark != null) {
+      document.append("landmark", landmark.toDocument());
     }
     if (copy.active()) {
       document.append("copy", copy.toDocument());
@@ -118,7 +143,8 @@ public record Checkpoint(
           document.containsKey("copy")
               ? CopyState.of(document.getDocument("copy"))
               : CopyState.NONE,
-          text(document.get("settings")));
+          text(document.get("settings")),
+          document.get("landmark") instanceof BsonDocument it ? Landmark.in(it) : null);
     } catch (RuntimeException e) {
       if (e instanceof MillraceException already) {
         throw already;

@@ -79,6 +79,16 @@ public record CollectionCopy(
     return status.isPending();
   }
 
+  /** Whether the target has received a row since the snapshot began. */
+  public boolean hasDelivered() {
+    return copied > 0 || recovery.filled() || ranges.stream().anyMatch(it -> it.done() != null);
+  }
+
+  /** Returns this state with {@link #hasDelivered} true. */
+  public CollectionCopy filled() {
+    return copied > 0 ? this : with(recovery.withFilled(true));
+  }
+
   /**
    * A collection that needs no snapshot: the stream reported its creation, or it no longer exists.
    */
@@ -140,7 +150,7 @@ public record CollectionCopy(
 
   /** Returns the state in which the collection waits for a new snapshot that replaces its rows. */
   public CollectionCopy again() {
-    return pending(null, generation, true).with(recovery.withGap(null));
+    return pending(null, generation, true).with(recovery.withGap(null).withFilled(false));
   }
 
   /**

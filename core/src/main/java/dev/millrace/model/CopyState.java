@@ -157,6 +157,16 @@ public record CopyState(
         active, revision + 1, listed, changed, barrier, committed, consistent, edits, keptBy);
   }
 
+  /** Returns this state with these collections added or replaced. */
+  public CopyState updating(Map<Namespace, CollectionCopy> changes) {
+    Map<Namespace, CollectionCopy> changed = new TreeMap<>(collections);
+    changed.putAll(changes);
+    return changed.equals(collections)
+        ? this
+        : new CopyState(
+            active, revision + 1, listed, changed, barrier, committed, consistent, edits, keptBy);
+  }
+
   /** Returns this state with another {@link #keptBy}. */
   public CopyState keeping(Set<String> settings) {
     return settings.equals(keptBy)

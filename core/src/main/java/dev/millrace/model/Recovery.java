@@ -15,9 +15,15 @@ import org.jspecify.annotations.Nullable;
  * @param removalRequested whether an operator has asked the pending snapshot to remove kept rows
  * @param gap the changes that the target has missed, if replaying them makes the pending snapshot
  *     unnecessary; otherwise null
+ * @param filled whether the target has had rows, although the snapshot has counted none
  */
-public record Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
+public record Recovery(
+    @Nullable UUID origin, boolean removalRequested, @Nullable Gap gap, boolean filled) {
   public static final Recovery NONE = new Recovery(null, false, null);
+
+  public Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
+    this(origin, removalRequested, gap, false);
+  }
 
   /**
    * The changes that a suspended collection has missed: all after this position, for the collection
@@ -26,15 +32,19 @@ public record Recovery(@Nullable UUID origin, boolean removalRequested, @Nullabl
   public record Gap(UUID uuid, Position after) {}
 
   Recovery withGap(@Nullable Gap next) {
-    return new Recovery(origin, removalRequested, next);
+    return new Recovery(origin, removalRequested, next, filled);
   }
 
   public Recovery withOrigin(@Nullable UUID uuid) {
-    return new Recovery(uuid, removalRequested, gap);
+    return new Recovery(uuid, removalRequested, gap, filled);
   }
 
   public Recovery withRemovalRequested(boolean requested) {
-    return new Recovery(origin, requested, gap);
+    return new Recovery(origin, requested, gap, filled);
+  }
+
+  Recovery withFilled(boolean next) {
+    return new Recovery(origin, removalRequested, gap, next);
   }
 
   void writeTo(BsonDocument collection) {
@@ -47,6 +57,9 @@ public record Recovery(@Nullable UUID origin, boolean removalRequested, @Nullabl
     if (removalRequested) {
       collection.append("removes", BsonBoolean.TRUE);
     }
+    if (filled) {
+      collection.append("filled", BsonBoolean.TRUE);
+    }
   }
 
   static Recovery in(BsonDocument collection) {
@@ -55,6 +68,7 @@ public record Recovery(@Nullable UUID origin, boolean removalRequested, @Nullabl
         collection.containsKey("removes"),
         collection.get("gap") instanceof BsonDocument gap
             ? new Gap(gap.getBinary("u").asUuid(), Position.of(gap))
-            : null);
+            : null,
+        collection.containsKey("filled"));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.source;
 
 import dev.millrace.model.Batch;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Landmark;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 import java.time.Duration;
@@ -37,6 +38,17 @@ public interface Source extends AutoCloseable {
    */
   default boolean skipsChanges() {
     return false;
+  }
+
+  /**
+   * Looks for the newest write from before this stream was opened, which a snapshot or a lookup may
+   * read before, or without, its event. Called at most once, before the first {@link #poll}.
+   *
+   * @param floor writes before this cluster time are not needed
+   * @return empty if the source cannot notice a restore
+   */
+  default Optional<Landmark> landmark(long floor) {
+    return Optional.empty();
   }
 
   /**

@@ -58,6 +58,14 @@ final class Auditor {
     seen = Math.max(seen, time);
   }
 
+  /**
+   * A user has removed rows. The stored commit point says nothing about that, but the next start's
+   * checkpoint and every later point must hold again.
+   */
+  void emptied() {
+    published = null;
+  }
+
   // ---- what is durable: D1, D2, D3
 
   /** A checkpoint was stored: all that it says is done must be in the sink now. */

@@ -69,7 +69,9 @@ final class Running {
                 world.readers,
                 (long) world.prefetchedChunks << 22,
                 true,
-                CopyPlan.HistoryLost.RESNAPSHOT));
+                Duration.ofSeconds(1),
+                CopyPlan.HistoryLost.RESNAPSHOT,
+                world.overwrite));
   }
 
   void start() {

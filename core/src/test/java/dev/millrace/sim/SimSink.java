@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to the simulated sink, with everything that can go wrong with one. */
@@ -82,6 +83,19 @@ class SimSink implements Sink {
   @Override
   public Set<Namespace> collections() {
     return world.kind.isLog() ? Set.of() : server.view.collections();
+  }
+
+  @Override
+  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+    if (!world.emptiesTables) {
+      return Map.of();
+    }
+    Set<Namespace> empty =
+        collections.stream().filter(server.view::isEmpty).collect(Collectors.toSet());
+    // The instance may read these collections again, although they are stored as copied.
+    Checkpoint from = Objects.requireNonNull(instance.startedFrom());
+    instance.startFrom(from.with(from.copy().again(empty)));
+    return collections.stream().collect(Collectors.toMap(it -> it, empty::contains));
   }
 
   @Override

@@ -146,6 +146,17 @@ final class SimSinkServer {
     return checkpoint == null ? null : Checkpoint.of(checkpoint.toDocument());
   }
 
+  /** A user empties a table, after the requests of the stopped instances have ended. */
+  void empty(Namespace name) {
+    onTheWay.clear();
+    sides.fence();
+    if (!view.isEmpty(name)) {
+      world.trace.say(() -> "  TRUNCATE " + name);
+      view.empty(name);
+      world.auditor.emptied();
+    }
+  }
+
   /** The writer gave up waiting; it may still come, or never. */
   void leaveOnTheWay(Request request) {
     onTheWay.add(request);

@@ -100,6 +100,9 @@ final class Simulation {
     if (random.nextDouble() < outages) {
       beginOrEndOutage();
     }
+    if (world.emptiesTables && random.nextInt(12) == 0) {
+      stopAndEmptyTable();
+    }
     if (world.rejectsOften && random.nextInt(6) == 0) {
       breakOrRepairTable();
     }
@@ -129,6 +132,21 @@ final class Simulation {
     } else {
       disturb(random.nextDouble());
     }
+  }
+
+  private void stopAndEmptyTable() {
+    world.mongo.majorityTo(world.mongo.now());
+    // Sometimes long enough for the snapshots to end.
+    world.baton.await("waiting", () -> false, random.nextLong(1_500_000_000L));
+    others.forEach(old -> world.baton.kill(old.instance.life));
+    others.clear();
+    world.baton.kill(running.instance.life);
+    world.sink.empty(random.nextBoolean() ? World.A : World.B);
+    if (random.nextBoolean()) {
+      writers.write();
+    }
+    running = successor();
+    world.elections.elect(running.instance);
   }
 
   private void breakOrRepairTable() {

@@ -109,6 +109,13 @@ class SimulatorTest {
         });
   }
 
+  @Test
+  void fillsTablesAgainThatWereEmptiedBetweenTwoRuns() {
+    runSeeds(
+        Stream.of(SinkKind.values()).filter(SinkKind::suspends).toList(),
+        world -> world.emptiesTables = true);
+  }
+
   private static void runSeeds(List<SinkKind> kinds, Consumer<World> setUp) {
     for (int seed = 1; seed <= Integer.getInteger("sim.seeds", SEEDS / 4); seed++) {
       Trace trace = new Trace(true);

@@ -1,9 +1,11 @@
 package dev.millrace.sim;
 
 import dev.millrace.model.Namespace;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** What whoever reads a sink holds of the collections: a table's rows, or what a log comes to. */
@@ -40,6 +42,15 @@ final class View {
     Rows rows = collections.get(namespace);
     Cell cell = rows == null ? null : rows.cells[key];
     return cell == null ? null : cell.doc();
+  }
+
+  boolean isEmpty(Namespace namespace) {
+    return IntStream.range(0, keys).allMatch(key -> doc(namespace, key) == null);
+  }
+
+  /** As a user's TRUNCATE does. */
+  void empty(Namespace namespace) {
+    Arrays.fill(rows(namespace).cells, null);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.millrace.sim;
 
+import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -15,6 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Everything around the engine in one simulation: deployment, sink, store, faults and referee. */
 final class World {
@@ -110,6 +112,12 @@ final class World {
 
   /** Whether tables often begin or cease to reject writes. */
   boolean rejectsOften;
+
+  /** Whether users empty tables while Millrace is stopped, and the sink reports empty ones. */
+  boolean emptiesTables;
+
+  /** What the next instances are asked to overwrite. */
+  CopyPlan.@Nullable Overwrite overwrite;
 
   /** Whether the sink commits snapshot rows before their batch. */
   boolean hasSideConnections;

@@ -28,4 +28,13 @@ public final class Folders {
       }
     }
   }
+
+  /** Copies a folder with all that it contains; {@code to} must not exist. */
+  static void copy(Path from, Path to) throws IOException {
+    try (Stream<Path> files = Files.walk(from)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, to.resolve(from.relativize(file)));
+      }
+    }
+  }
 }

@@ -274,6 +274,23 @@ public final class MongoServers implements MongoDeployment {
     nodes.get(node).startAgain();
   }
 
+  /** Copies a node's data to a new folder, as a snapshot of its disk does. Restarts the node. */
+  public void backUp(int node, Path backup) throws IOException {
+    kill(node);
+    Folders.copy(nodes.get(node).data(), backup);
+    restart(node);
+    awaitPrimary();
+  }
+
+  /** Sets a node's data back to a {@link #backUp}. Restarts the node. */
+  public void restore(int node, Path backup) throws IOException {
+    kill(node);
+    Folders.delete(nodes.get(node).data());
+    Folders.copy(backup, nodes.get(node).data());
+    restart(node);
+    awaitPrimary();
+  }
+
   /** Lets a secondary lag: it answers reads, but receives no further writes. */
   public void holdReplication(int node) {
     run(node, BsonDocument.parse("{configureFailPoint: 'stopReplProducer', mode: 'alwaysOn'}"));

@@ -166,6 +166,7 @@ public record CheckpointDelta(Checkpoint head, BsonDocument parts) {
         scope,
         head.mark(),
         head.copy().with(collections),
-        head.settings());
+        head.settings(),
+        head.landmark());
   }
 }

@@ -23,6 +23,7 @@ import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
 import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
 import dev.millrace.source.mongo.internal.stream.FilterCollations;
+import dev.millrace.source.mongo.internal.stream.Landmarks;
 import dev.millrace.source.mongo.internal.stream.MajorityWatch;
 import dev.millrace.source.mongo.internal.stream.MongoSource;
 import dev.millrace.source.mongo.internal.stream.ShardWatch;
@@ -214,6 +215,7 @@ public final class MongoSourceOpener implements SourceOpener {
     }
     MongoSource.Context context = opened.remembering(checkpoint.deployment());
     refuseFuture(checkpoint.position().clusterTime(), context);
+    Optional.ofNullable(checkpoint.landmark()).ifPresent(new Landmarks(context)::require);
     if (checkpoint.scope().equals(context.options().fingerprint())) {
       return openAfter(context, checkpoint.position());
     }

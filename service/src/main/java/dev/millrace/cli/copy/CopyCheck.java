@@ -18,17 +18,17 @@ import dev.millrace.model.Operation;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
-import dev.millrace.table.TableView;
 import dev.millrace.wiring.Checks;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the checks of {@code millrace check}, and the stricter ones of {@code copy}. Moves no data.
@@ -40,7 +40,13 @@ final class CopyCheck {
    */
   private static final Set<String> NOT_SHOWN =
       Set.of(
-          "MR-SOURCE-NO-STREAM", "MR-HISTORY-LOST", "MR-SOURCE-DIRECT", "MR-SOURCE-OPLOG-UNKNOWN");
+          "MR-SOURCE-NO-STREAM",
+          "MR-HISTORY-LOST",
+          "MR-SOURCE-RESTORED",
+          "MR-SOURCE-DIRECT",
+          "MR-SOURCE-OPLOG-UNKNOWN");
+
+  private static final String FOREIGN = "MR-POSITION-FOREIGN";
 
   private final MillraceConfig config;
   private final PipelineConfig pipeline;
@@ -48,9 +54,9 @@ final class CopyCheck {
 
   /**
    * @param before the snapshot progress of earlier runs
-   * @param needSnapshot the collections whose tables have rows of another writer, or were emptied
+   * @param foreign the collections whose tables have rows of another writer
    */
-  record Passed(CopyState before, Set<Namespace> needSnapshot, List<String> warnings) {}
+  record Passed(CopyState before, Set<Namespace> foreign, List<String> warnings) {}
 
   CopyCheck(MillraceConfig config) {
     this.config = config;
@@ -64,57 +70,41 @@ final class CopyCheck {
   Passed run(boolean overwrite) {
     Checks checks = new Checks(config);
     Checks.SourceCheck source = checks.source(pipeline);
-    refuseErrors(source.findings());
+    refuseErrors(
+        source.findings().stream().filter(it -> !overwrite || !it.code().equals(FOREIGN)).toList());
     source.stored().ifPresent(this::refuseIfRunning);
     Optional<Checkpoint> checkpoint = source.stored().flatMap(Stored::checkpoint);
     checkpoint.ifPresent(this::refuseOtherDocuments);
     checkpoint.ifPresent(this::refuseDeletingKeptRows);
-    Map<Namespace, Entry.Copyable> collections = collections();
+    CopyState before = checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
+    Set<Namespace> collections = collections();
+    requireAny(collections, overwrite ? before : CopyState.NONE);
     refuseErrors(checks.sink(pipeline, source));
 
-    CopyState before = checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
     Map<Namespace, String> foreign =
-        pipeline.target().foreignRows(pipeline.name(), collections.keySet(), recordedIn(before));
+        new HashMap<>(
+            pipeline.target().foreignRows(pipeline.name(), collections, recordedIn(before)));
+    foreign.keySet().removeIf(it -> awaitsOverwriting(before.collections().get(it)));
     if (!foreign.isEmpty() && !overwrite) {
       throw refusal(
           CopyCodes.OCCUPIED,
           "this copy would replace or DELETE data that it did not write, in %s. To keep the data, choose another target, other names with --set, or --exclude these collections. To replace it, add --overwrite"
               .formatted(String.join(", ", new TreeSet<>(foreign.values()))));
     }
-    Set<Namespace> needSnapshot = new TreeSet<>(foreign.keySet());
-    needSnapshot.addAll(emptied(collections, before));
     List<Finding> findings = new ArrayList<>(config.warnings());
     findings.addAll(source.findings());
     return new Passed(
         before,
-        needSnapshot,
+        foreign.keySet(),
         findings.stream()
             .filter(it -> it.level() == Finding.Level.WARNING && !NOT_SHOWN.contains(it.code()))
             .map(CopyCheck::line)
             .toList());
   }
 
-  /**
-   * Finds copied collections whose tables are now empty, as after TRUNCATE. Streaming alone would
-   * not restore their rows.
-   */
-  private List<Namespace> emptied(Map<Namespace, Entry.Copyable> collections, CopyState before) {
-    List<Namespace> filled = new ArrayList<>();
-    collections.forEach((name, entry) -> {
-      CollectionCopy earlier = before.collections().get(name);
-      if (entry.rows() != 0 && earlier != null && earlier.status() == CollectionCopy.Status.DONE) {
-        filled.add(name);
-      }
-    });
-    // Skip targets that commit files, such as Iceberg: counting rows would read all their files.
-    if (filled.isEmpty()
-        || !pipeline.target().canBeAudited()
-        || !pipeline.target().commitDelay().isZero()) {
-      return List.of();
-    }
-    try (TableView tables = pipeline.target().tables(pipeline.name()).orElseThrow()) {
-      return filled.stream().filter(it -> tables.count(it, 1).orElse(1) == 0).toList();
-    }
+  /** Whether an interrupted run has stored its {@code --overwrite}, but not begun the snapshot. */
+  private static boolean awaitsOverwriting(@Nullable CollectionCopy it) {
+    return it != null && it.isPending() && it.uuid() == null && it.recovery().removalRequested();
   }
 
   private static Set<Namespace> recordedIn(CopyState state) {
@@ -135,9 +125,13 @@ final class CopyCheck {
     Finding first = errors.getFirst();
     List<String> lines = new ArrayList<>(List.of(first.message()));
     errors.stream().skip(1).map(CopyCheck::line).forEach(lines::add);
-    if (first.code().equals("MR-POSITION-FOREIGN")) {
+    if (first.code().equals(FOREIGN)) {
       lines.add(
-          "The target has a copy from another MongoDB. Choose another target. To replace that copy, add --pipeline with a new name, and --overwrite.");
+          "The target has a copy from another MongoDB. Choose another target. To replace that copy, add --overwrite.");
+    }
+    if (first.code().equals("MR-POSITION-FUTURE")) {
+      lines.add(
+          "If MongoDB was restored from a backup, correct its clock, or wait until it has reached that time. Then run the same command again.");
     }
     if (lines.stream().anyMatch(it -> it.contains("`sink."))) {
       lines.add("In this command, write a setting `sink.KEY` as --set KEY=VALUE.");
@@ -195,24 +189,33 @@ final class CopyCheck {
         && new KeptRows(operations, false).any();
   }
 
-  /** Lists the collections to copy. Unlike {@code run}, a copy does not wait for missing ones. */
-  private Map<Namespace, Entry.Copyable> collections() {
-    Map<Namespace, Entry.Copyable> found = new TreeMap<>();
+  private Set<Namespace> collections() {
+    Set<Namespace> found = new TreeSet<>();
     try (CopySource source = wiring.source(pipeline).copying(CopyState.Edits.NONE)) {
       source
           .list(source.now())
           .collections()
           .forEach((name, entry) -> {
-            if (entry instanceof Entry.Copyable copyable) {
-              found.put(name, copyable);
+            if (entry instanceof Entry.Copyable) {
+              found.add(name);
             }
           });
     }
+    return found;
+  }
+
+  /**
+   * Refuses names that match nothing. Unlike {@code run}, a copy does not wait for collections.
+   *
+   * @param overwritten its collections count too, because the user wants their rows removed
+   */
+  private void requireAny(Set<Namespace> existing, CopyState overwritten) {
+    Set<Namespace> found = new TreeSet<>(existing);
+    found.addAll(overwritten.collections().keySet());
     Optional<String> database = pipeline.source().database();
     for (String wanted : pipeline.source().collections()) {
       List<String> spellings = CollectionNames.withAndWithoutDatabase(List.of(wanted), database);
-      if (found.keySet().stream()
-          .noneMatch(it -> NamePattern.matchesAny(spellings, it.collection()))) {
+      if (found.stream().noneMatch(it -> NamePattern.matchesAny(spellings, it.collection()))) {
         throw refusal(
             CopyCodes.NOTHING,
             "database %s has no collection to copy that matches %s: correct --collections"
@@ -222,10 +225,9 @@ final class CopyCheck {
     if (found.isEmpty()) {
       throw refusal(
           CopyCodes.NOTHING,
-          "database %s does not exist, or has only views, time series and excluded collections: correct its name or --exclude"
+          "database %s does not exist, or has only views, time series and excluded collections: correct its name or --exclude. If it was emptied after an earlier copy, --overwrite DELETES that copy's rows too"
               .formatted(database.orElseThrow()));
     }
-    return found;
   }
 
   private static String line(Finding finding) {

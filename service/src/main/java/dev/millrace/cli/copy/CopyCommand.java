@@ -13,6 +13,8 @@ import dev.millrace.config.ConfigDraft;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.settings.Values;
@@ -60,7 +62,7 @@ public final class CopyCommand implements Callable<Integer> {
   @Option(
       names = "--overwrite",
       description =
-          "Use tables that contain other data, and replace or DELETE that data. Default: off.")
+          "Make the tables equal to the source, whatever they contain: replace or DELETE other data. Default: off.")
   private boolean overwrite;
 
   @Option(
@@ -94,7 +96,7 @@ public final class CopyCommand implements Callable<Integer> {
 
     logging.useLog(config.log(), LogConfig.Level.WARN);
     OutOfMemoryExit.useExitCode(ExitCode.OUT_OF_MEMORY);
-    RunningProgram program = start(config);
+    RunningProgram program = start(overwrite ? overwriting(config, checked) : config);
     Thread onSignal = new Thread(() -> interrupted(program), "millrace-stop");
     Runtime.getRuntime().addShutdownHook(onSignal);
     try (program) {
@@ -128,6 +130,14 @@ public final class CopyCommand implements Callable<Integer> {
       draft.set("checkpoint", "file:" + PositionFolders.temporaryFile(console.environment()));
     }
     return PipelineArguments.read(draft);
+  }
+
+  /** A log would deliver its documents twice, so only tables get a snapshot of everything. */
+  private static MillraceConfig overwriting(MillraceConfig config, CopyCheck.Passed checked) {
+    PipelineConfig pipeline = config.pipelines().getFirst();
+    boolean hasTables = pipeline.target().canBeAudited();
+    CopyPlan.Overwrite request = new CopyPlan.Overwrite(checked.foreign(), hasTables);
+    return config.with(List.of(pipeline.with(pipeline.copy().with(request))));
   }
 
   private static boolean isPipe(MillraceConfig config) {

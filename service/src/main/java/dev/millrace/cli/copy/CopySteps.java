@@ -22,11 +22,9 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.wiring.Wiring;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** Drives a started pipeline until the target has all data that the source had at the start. */
@@ -45,22 +43,13 @@ final class CopySteps {
 
   CopySummary run(CopyCheck.Passed checked, boolean overwrite, Consumer<String> warn) {
     watch.ask(pipeline::catchUp);
-    Set<Namespace> needSnapshot = new TreeSet<>(checked.needSnapshot());
     // Compare with the stored settings only after the start. Some targets, such as NATS, keep the
     // checkpoint in their messages, where only a starting pipeline reads it.
-    Set<Namespace> outdated = new SettingChanges(stored(), config.lastingSettings()).needSnapshot();
-    if (overwrite) {
-      needSnapshot.addAll(outdated);
-    } else if (!outdated.isEmpty()) {
+    if (!overwrite
+        && !new SettingChanges(stored(), config.lastingSettings()).needSnapshot().isEmpty()) {
       warn.accept(
           SettingChanges.CODE
               + ": an earlier copy had other settings. To take the new snapshot with this command, add --overwrite");
-    }
-    if (!needSnapshot.isEmpty()) {
-      // Request a new snapshot explicitly. Unlike a collection's first snapshot, it also deletes
-      // existing rows whose documents are not in the source.
-      List<String> names = needSnapshot.stream().map(Namespace::toString).toList();
-      watch.ask(() -> pipeline.request(new CopyRequest.Again(names)));
     }
     CopyView view = watch.awaitSnapshots();
     Set<Namespace> withDeadLetters = withDeadLetters();

@@ -68,6 +68,12 @@ public final class ExistingRows {
           CopyState own = all.getOrDefault(pipeline, CopyState.NONE);
           // A table belongs to the pipeline that has taken the last snapshot into it.
           Set<Namespace> owned = new HashSet<>(recorded);
+          if (own.active() && all.size() == 1 && (config.keepsRows() || config.softDeletes())) {
+            // The checkpoint forgets a dropped collection, whose kept rows are still its own.
+            collections.stream()
+                .filter(it -> !own.collections().containsKey(it))
+                .forEach(owned::add);
+          }
           for (CopyState other : all.values()) {
             owned.removeIf(it -> ClusterTime.isAfter(other.since(it), own.since(it)));
           }

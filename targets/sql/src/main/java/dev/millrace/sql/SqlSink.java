@@ -212,6 +212,11 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   }
 
   @Override
+  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+    return await(submit(() -> new EmptyTables(database, config).among(collections)));
+  }
+
+  @Override
   public long deadLetters() {
     return deadLetters.count();
   }

@@ -31,6 +31,9 @@ public final class LeadershipTerm {
 
   private boolean hasRunBefore;
 
+  /** Whether a start has stored its checkpoint, and with it what it was asked to overwrite. */
+  boolean hasStarted;
+
   public LeadershipTerm(Owner owner, Lead lead) {
     this.owner = owner;
     this.lead = lead;

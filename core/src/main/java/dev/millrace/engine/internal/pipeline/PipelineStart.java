@@ -2,16 +2,20 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
+import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Landmark;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.KeptRows;
@@ -22,7 +26,6 @@ import dev.millrace.source.StartFrom;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,7 +49,6 @@ public record PipelineStart(
     @Nullable CopySource copySource,
     Checkpoint start) {
   private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
-  private static final int MAX_NAMES = 20;
 
   public enum Beginning {
     /** Resume from the stored position or, without one, as the plan specifies. */
@@ -74,11 +76,15 @@ public record PipelineStart(
       // Record the position now, so that the status shows it even if the source cannot be opened.
       stored.ifPresent(checkpoint -> metrics.resumesFrom(checkpoint.position()));
       CopyState copy = copyState(plan, stored, sink, historyLost);
+      Overwrite overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
       Source source =
           resources.keep(
               historyLost
                   ? connecting.open(Optional.empty(), new StartFrom.Now(), copy.edits())
-                  : connecting.open(stored, plan.startFrom(), copy.edits()));
+                  : resume(connecting, stored, plan.startFrom(), copy, overwrite != null));
+      if (historyLost) {
+        stored.ifPresent(it -> requireLaterClock(source.opened(), it.position()));
+      }
       if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
         copy = adaptToChangedScope(plan, copy, stored.get().scope(), source.scope());
       }
@@ -89,6 +95,14 @@ public record PipelineStart(
       settings
           .warnings()
           .forEach(it -> LOG.warn("{}: pipeline {}: {}", it.code(), plan.name(), it.message()));
+      CopySource rows = copy.active() ? resources.keep(plan.source().copying(copy.edits())) : null;
+      if (rows != null) {
+        Refills refills = new Refills(plan.name(), sink, rows);
+        copy = refills.ofEmptyTables(copy, stored.map(Checkpoint::landmark).isEmpty());
+        if (overwrite != null) {
+          copy = refills.overwriting(copy, overwrite, settings.needSnapshot());
+        }
+      }
       Checkpoint start =
           new Checkpoint(
               source.opened(),
@@ -97,13 +111,18 @@ public record PipelineStart(
               source.scope(),
               stored.map(Checkpoint::mark).orElse(""),
               copy,
-              settings.toStore());
+              settings.toStore(),
+              landmark(
+                  source,
+                  stored.filter(it -> !historyLost && !needsScan(it, source)),
+                  copy.active()));
       metrics.resumesFrom(start.position());
       if (stored.isEmpty() || !stored.get().equals(start)) {
         // After a crash before the first batch, the next start must resume from here.
         store.save(start);
         metrics.saved(start.position());
       }
+      leadershipTerm.hasStarted = true;
       LOG.info(
           "pipeline {}: term {}, starting from position {} ({})",
           plan.name(),
@@ -112,7 +131,6 @@ public record PipelineStart(
           historyLost
               ? "changes were lost, new snapshot of all collections"
               : stored.isPresent() ? "stored position" : "first start");
-      CopySource rows = copy.active() ? resources.keep(plan.source().copying(copy.edits())) : null;
       return new PipelineStart(
           leadershipTerm.lead(), begun.term(), store, sink, source, rows, start);
     }
@@ -121,6 +139,56 @@ public record PipelineStart(
   /** Whether the source reports no changes since the checkpoint, because either is of scans. */
   private static boolean needsScan(Checkpoint stored, Source source) {
     return source.skipsChanges() || stored.position().isOfScan() != source.opened().isOfScan();
+  }
+
+  private static Source resume(
+      Connecting connecting,
+      Optional<Checkpoint> stored,
+      StartFrom first,
+      CopyState copy,
+      boolean overwrites) {
+    try {
+      return connecting.open(stored, first, copy.edits());
+    } catch (MillraceException e) {
+      if (overwrites && e.failure().code().equals("MR-POSITION-FOREIGN")) {
+        throw new MillraceException(
+            new Failure.PositionLost(e.failure().code(), e.failure().message()), e);
+      }
+      throw e;
+    }
+  }
+
+  /**
+   * Waits for a source whose clock is behind the target's rows. Their versions would win over the
+   * documents of a new snapshot, and keep it from removing them.
+   */
+  private static void requireLaterClock(Position opened, Position stored) {
+    if (ClusterTime.seconds(opened.clusterTime()) < ClusterTime.seconds(stored.clusterTime())) {
+      throw Failure.transientFailure(
+          "MR-SOURCE-BEHIND",
+          "the target has data of %s, but MongoDB's time is only %s. Millrace takes the new snapshot when that time has passed; if MongoDB's clock is wrong, correct it"
+              .formatted(
+                  ClusterTime.iso(stored.clusterTime()), ClusterTime.iso(opened.clusterTime())),
+          null);
+    }
+  }
+
+  /**
+   * Returns the landmark to start with. It must be a new one, because snapshots and lookups read
+   * writes before their events are delivered, or that have none. Events then move it on.
+   */
+  private static @Nullable Landmark landmark(
+      Source source, Optional<Checkpoint> stored, boolean takesSnapshots) {
+    Landmark known = stored.map(Checkpoint::landmark).orElse(null);
+    if (!takesSnapshots) {
+      return known;
+    }
+    long floor =
+        stored
+            .filter(it -> known != null && it.scope().equals(source.scope()))
+            .map(it -> it.position().clusterTime())
+            .orElse(ClusterTime.NONE);
+    return source.landmark(floor).map(it -> known == null ? it : known.orLater(it)).orElse(known);
   }
 
   private static Sink openSink(
@@ -169,12 +237,7 @@ public record PipelineStart(
           }
         });
     if (!changed.isEmpty()) {
-      warnOfChange(
-          plan,
-          newSnapshotWarning(
-              changed.size() > MAX_NAMES
-                  ? changed.size() + " collections"
-                  : changed.stream().map(Namespace::toString).collect(Collectors.joining(", "))));
+      warnOfChange(plan, newSnapshotWarning(Refills.names(changed)));
     }
     return copy.again(changed).unlisted();
   }

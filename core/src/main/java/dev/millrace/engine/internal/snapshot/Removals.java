@@ -92,7 +92,8 @@ final class Removals {
 
   /** The state of a collection after its snapshot. */
   CollectionCopy completed(CollectionCopy copy) {
-    return keepsRows(copy) ? copy.done() : withoutOlderRows(copy.done());
+    CollectionCopy done = keepsRows(copy) ? copy.done() : withoutOlderRows(copy.done());
+    return copy.recovery().filled() ? done.filled() : done;
   }
 
   /**

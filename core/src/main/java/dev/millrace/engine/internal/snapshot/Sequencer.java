@@ -4,6 +4,7 @@ import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Landmark;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource.Row;
@@ -389,6 +390,7 @@ public final class Sequencer {
     Change.Streamed newest = last;
     if (newest != null) {
       last = null;
+      base = base.reaching(Landmark.of(newest.event()));
       Position position = newest.event().position();
       takenThrough = position.compareTo(takenThrough) > 0 ? position : takenThrough;
       covered = ClusterTime.later(covered, ClusterTime.before(newest.event().clusterTime()));

@@ -403,11 +403,16 @@ final class SnapshotCatalog {
       }
       case Change.Renamed renamed -> {
         boolean targetHasAllRows = renameMovesAllRows(renamed);
+        CollectionSnapshot from = progress.find(name);
+        boolean movesRows = targetHasAllRows && from != null && from.copy().hasDelivered();
         if (followed.test(name)) {
           markNoSnapshotNeeded(name, event, null);
         }
         if (followed.test(renamed.to())) {
           onAppearedWithDocuments(renamed.to(), event, targetHasAllRows);
+          if (movesRows) {
+            progress.filled(renamed.to());
+          }
         } else {
           progress.become(renamed.to(), CollectionCopy.left(generationOf(event)));
         }

@@ -183,6 +183,17 @@ final class SnapshotProgress {
     return it == null ? null : it.copy().recovery().gap();
   }
 
+  /**
+   * Records that the target has a row of this collection, so that a start notices an empty table.
+   */
+  void filled(Namespace name) {
+    CollectionSnapshot it = find(name);
+    if (it != null && it.copy().copied() == 0 && !it.copy().recovery().filled()) {
+      it.update(it.copy().filled());
+      changed();
+    }
+  }
+
   /** Records that the missed changes of a collection were emitted up to this position. */
   void narrowGap(Namespace name, Position through) {
     CollectionSnapshot it = Objects.requireNonNull(find(name));

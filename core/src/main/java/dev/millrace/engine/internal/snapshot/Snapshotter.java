@@ -308,5 +308,8 @@ final class Snapshotter {
     } else if (collection.hasWindows()) {
       collection.changedKeys.note(CanonicalKey.of(one.id()), change.event().clusterTime());
     }
+    if (change instanceof Change.Upsert) {
+      progress.filled(change.namespace());
+    }
   }
 }

@@ -180,6 +180,11 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   @Override
+  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+    return await(submit(() -> tables.areEmpty(collections)));
+  }
+
+  @Override
   public long mismatches() {
     return lacking.total();
   }

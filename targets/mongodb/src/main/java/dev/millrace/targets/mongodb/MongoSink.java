@@ -262,6 +262,17 @@ public final class MongoSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   @Override
+  public Set<Namespace> writtenCollections() {
+    return calls.call(
+        "listing the collections in", () -> collections.writtenAmong(written.ofAllPipelines()));
+  }
+
+  @Override
+  public Map<Namespace, Boolean> areEmpty(Set<Namespace> sources) {
+    return calls.call("looking for empty collections in", () -> collections.areEmpty(sources));
+  }
+
+  @Override
   public long deadLetters() {
     return deadLetters.count();
   }

@@ -46,6 +46,12 @@ final class SqliteDml implements SqlDml {
   }
 
   @Override
+  public String hasElementsSql(List<String> path) {
+    return "json_array_length(document, %s) > 0"
+        .formatted(literal("$.\"" + String.join("\".\"", path) + "\""));
+  }
+
+  @Override
   public String literal(String text) {
     return "'" + text.replace("'", "''") + "'";
   }

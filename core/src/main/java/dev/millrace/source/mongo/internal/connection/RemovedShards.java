@@ -48,6 +48,13 @@ public final class RemovedShards {
    * @param time from which the stream reads
    */
   public static void requireNoneAfter(long time, MongoClient client) {
+    if (areAnyAfter(time, client)) {
+      throw historyLost(null);
+    }
+  }
+
+  /** Whether a shard was removed after this time; false if the user may not read that. */
+  public static boolean areAnyAfter(long time, MongoClient client) {
     MongoDatabase config = client.getDatabase("config");
     try {
       // Both addShard and removeShard store their cluster time as a topologyTime in config.shards.
@@ -57,7 +64,7 @@ public final class RemovedShards {
               config
                   .getCollection("shards")
                   .countDocuments(Filters.gt("topologyTime", new BsonTimestamp(time)));
-      if (changed > 0
+      return changed > 0
           && config
               .getCollection("changelog")
               .find(Filters.in("what", "addShard", "removeShard"))
@@ -65,12 +72,11 @@ public final class RemovedShards {
               .limit(changed)
               .map(entry -> entry.getString("what"))
               .into(new ArrayList<>())
-              .contains("removeShard")) {
-        throw historyLost(null);
-      }
+              .contains("removeShard");
     } catch (MongoCommandException notAllowed) {
       MongoFailures.throwIfWorthRetrying(notAllowed);
       LOG.warn("MR-SOURCE-CLUSTER-UNKNOWN: {}", MISSING_PRIVILEGE_WARNING);
+      return false;
     }
   }
 

@@ -9,6 +9,7 @@ import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Landmark;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
@@ -95,6 +96,7 @@ public final class MongoSource implements Source {
   private final String fingerprint;
   private final int batchSize;
   private final Position opened;
+  private final Landmarks landmarks;
 
   /**
    * Events up to this position were already delivered. They come again if the stream was opened by
@@ -151,6 +153,7 @@ public final class MongoSource implements Source {
   public MongoSource(Context context, From from, @Nullable Position skipThrough) {
     this.client = context.client;
     this.facts = context.facts;
+    this.landmarks = new Landmarks(context);
     this.watch = context.watch;
     this.times = context.times;
     this.cursorClient = context.cursorClient;
@@ -245,7 +248,7 @@ public final class MongoSource implements Source {
    * answers, so the wait lasts as long as it works on the request. mongos needs no special wait: it
    * answers in time, without events, while its shards scan their oplogs.
    */
-  private static CursorSession.Request getMore(Context context) {
+  static CursorSession.Request getMore(Context context) {
     Duration usual = MongoClients.readTimeout(context.options.uri());
     return context.facts.isSharded() || usual.isZero()
         ? RawReply::run
@@ -296,6 +299,17 @@ public final class MongoSource implements Source {
   @Override
   public Position opened() {
     return opened;
+  }
+
+  @Override
+  public Optional<Landmark> landmark(long floor) {
+    long until =
+        ClusterTime.later(facts.now().getValue(), ClusterTime.before(opened.clusterTime()));
+    try {
+      return Optional.of(landmarks.newest(floor, until, options.scope().database()));
+    } catch (MongoException e) {
+      throw MongoFailures.of(e, "looking for the newest change");
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
+import dev.millrace.targets.crate.client.Blame;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateFailures;
 import dev.millrace.targets.crate.client.CrateSettings;
@@ -308,6 +309,33 @@ public final class CrateCatalog {
   /** The collections that have a table. */
   public Set<Namespace> collections() {
     return entries.all().keySet();
+  }
+
+  /** Whether each collection's table is empty. Omits those that are missing or cannot be read. */
+  public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
+    Set<String> existing = existingTables();
+    Map<Namespace, Boolean> areEmpty = new HashMap<>();
+    for (Namespace each : collections) {
+      try {
+        entries
+            .of(each)
+            .map(CatalogEntry::table)
+            .filter(existing::contains)
+            .ifPresent(table -> areEmpty.put(each, isEmpty(table)));
+      } catch (MillraceException e) {
+        if (!Blame.isAssigned(e)) {
+          throw e;
+        }
+      }
+    }
+    return areEmpty;
+  }
+
+  /** Queries see only refreshed rows, so refresh first: either rows or their deletes may be new. */
+  private boolean isEmpty(String table) {
+    client.runLong("refreshing", table, "REFRESH TABLE " + quoted(table));
+    String anyRow = "SELECT 1 FROM %s LIMIT 1".formatted(quoted(table));
+    return client.run("reading from", table, anyRow).rows().isEmpty();
   }
 
   /**

@@ -52,6 +52,17 @@ public final class WrittenCollections {
     return writers;
   }
 
+  /** Returns the source name of each target collection that any pipeline has written, by UUID. */
+  public Map<BsonBinary, Namespace> ofAllPipelines() {
+    Map<BsonBinary, Namespace> sources = new HashMap<>();
+    for (BsonDocument record : records.find()) {
+      sources.put(
+          record.getBinary("uuid"),
+          Namespace.parse(record.getDocument("_id").getString("source").getValue()));
+    }
+    return sources;
+  }
+
   /** Reloads the records. Returns each target collection's UUID, by source name. */
   public Map<Namespace, BsonBinary> read() {
     written.clear();

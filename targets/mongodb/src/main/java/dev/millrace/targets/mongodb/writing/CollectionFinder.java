@@ -1,7 +1,9 @@
 package dev.millrace.targets.mongodb.writing;
 
+import com.mongodb.MongoException;
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetCollection;
 import java.util.Collection;
@@ -9,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -93,20 +96,41 @@ final class CollectionFinder {
   }
 
   private void removeEmpty(Map<Namespace, BsonBinary> collections) {
+    // A collection whose read has failed, or was interrupted, is left out too.
+    read(collections.keySet(), it -> it)
+        .forEach((targetName, answer) -> {
+          if (!answer.exceptionally(error -> false).getNow(false)) {
+            collections.remove(targetName);
+          }
+        });
+  }
+
+  /** Omits the collections that MongoDB refuses to read, and throws if a retry may help. */
+  Map<Namespace, Boolean> areEmpty(Set<Namespace> sources, UnaryOperator<Namespace> nameOf) {
+    Map<Namespace, Boolean> areEmpty = new HashMap<>();
+    read(sources, nameOf)
+        .forEach((source, answer) -> {
+          if (!answer.isCompletedExceptionally()) {
+            areEmpty.put(source, !answer.getNow(true));
+          } else if (answer.exceptionNow() instanceof MongoException e) {
+            MongoFailures.throwIfWorthRetrying(e);
+          }
+        });
+    return areEmpty;
+  }
+
+  /** Reads in parallel whether each collection has documents. */
+  private Map<Namespace, CompletableFuture<Boolean>> read(
+      Set<Namespace> names, UnaryOperator<Namespace> nameOf) {
     Map<Namespace, CompletableFuture<Boolean>> answers = new HashMap<>();
     try (ExecutorService readers =
         Executors.newFixedThreadPool(READS_AT_ONCE, Thread.ofVirtual().factory())) {
-      for (Namespace targetName : collections.keySet()) {
+      for (Namespace name : names) {
         answers.put(
-            targetName, CompletableFuture.supplyAsync(() -> hasDocuments(targetName), readers));
+            name, CompletableFuture.supplyAsync(() -> hasDocuments(nameOf.apply(name)), readers));
       }
     }
-    // A collection whose read has failed, or was interrupted, is left out too.
-    answers.forEach((targetName, answer) -> {
-      if (!answer.exceptionally(error -> false).getNow(false)) {
-        collections.remove(targetName);
-      }
-    });
+    return answers;
   }
 
   private boolean hasDocuments(Namespace targetName) {

@@ -175,6 +175,29 @@ public final class TargetCollections {
     return target.collection(targetName).find().limit(1).first() == null;
   }
 
+  /** Whether the target collection of each source is empty; omits those that it cannot read. */
+  public Map<Namespace, Boolean> areEmpty(Set<Namespace> sources) {
+    return new CollectionFinder(target, false).areEmpty(sources, names::of);
+  }
+
+  /**
+   * Returns the source names whose target collections were written from them.
+   *
+   * @param written source names, by the UUID of the collection that they were written to
+   */
+  public Set<Namespace> writtenAmong(Map<BsonBinary, Namespace> written) {
+    Map<String, Optional<Map<Namespace, BsonBinary>>> listings = new HashMap<>();
+    Set<Namespace> found = new HashSet<>();
+    written.forEach((uuid, source) -> {
+      Namespace targetName = names.of(source);
+      listings
+          .computeIfAbsent(targetName.database(), this::listedIfAllowed)
+          .filter(listed -> uuid.equals(listed.get(targetName)))
+          .ifPresent(listed -> found.add(source));
+    });
+    return found;
+  }
+
   /** Creates one of Millrace's own collections, if it is missing. */
   public void create(Namespace targetName) {
     create(targetName, new BsonDocument());

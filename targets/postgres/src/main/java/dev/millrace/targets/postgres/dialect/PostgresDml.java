@@ -58,6 +58,13 @@ record PostgresDml(PostgresDialect dialect) implements SqlDml {
    * standard_conforming_strings}.
    */
   @Override
+  public String hasElementsSql(List<String> path) {
+    String keys = String.join(", ", path.stream().map(this::literal).toList());
+    return "(jsonb_typeof(%1$s) = 'array' AND %1$s <> '[]')"
+        .formatted("document::jsonb #> ARRAY[%s]".formatted(keys));
+  }
+
+  @Override
   public String literal(String text) {
     return "E'" + text.replace("\\", "\\\\").replace("'", "\\047") + "'";
   }

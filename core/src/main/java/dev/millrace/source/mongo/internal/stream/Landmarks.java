@@ -1,0 +1,292 @@
+package dev.millrace.source.mongo.internal.stream;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoExecutionTimeoutException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Landmark;
+import dev.millrace.model.MillraceException;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.RemovedShards;
+import dev.millrace.source.mongo.internal.protocol.RawReply;
+import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
+import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.RawBsonDocument;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Finds a {@link Landmark} in MongoDB's history, and checks at a later start that it still exists.
+ *
+ * <p>Nothing else shows a restore. The replica set keeps its id, and its term grows as after any
+ * restart. MongoDB resumes from a high-water token without a check, and reports a missing event
+ * only when a later one arrives, with the same error as after a change of the filter.
+ *
+ * <p>All reads are of majority-committed data, which an election cannot change. The streams have no
+ * filter, so they do not depend on the pipeline's settings.
+ */
+public final class Landmarks {
+  /** A search that takes longer would delay the start too much, and returns what it has. */
+  private static final Duration SEARCH_LIMIT = Duration.ofSeconds(2);
+
+  /** How long a check waits until a majority, or every shard, has passed the landmark. */
+  private static final Duration CHECK_LIMIT = Duration.ofSeconds(30);
+
+  private static final int EVENTS_AT_ONCE = 200;
+  private static final long POLL_MILLIS = 50;
+  private static final long SECOND = 1L << 32;
+
+  private final MongoSource.Context context;
+  private final MongoClient client;
+  private final boolean isSharded;
+
+  public Landmarks(MongoSource.Context context) {
+    this.context = context;
+    this.client = context.client();
+    this.isSharded = context.facts().isSharded();
+  }
+
+  /**
+   * The first events of a stream.
+   *
+   * @param isComplete whether there are no others up to the requested time
+   */
+  private record Probe(List<Landmark> events, boolean isComplete) {}
+
+  /**
+   * Returns the newest oplog entry up to {@code until} or, if the user may not read the oplog, the
+   * newest event of the database.
+   *
+   * @param floor events before this time are not needed
+   * @param database null for all databases
+   */
+  Landmark newest(long floor, long until, @Nullable String database) {
+    BsonDocument upTo = new BsonDocument("$lte", new BsonTimestamp(until));
+    Optional<BsonDocument> entry =
+        isSharded
+            ? Optional.empty()
+            : ifAvailable(() -> oplogEntry(new BsonDocument("ts", upTo), -1, until));
+    return entry
+        .map(it -> new Landmark(timeOf(it), Landmark.OPLOG))
+        .orElseGet(() -> newestEvent(floor, until, database));
+  }
+
+  /**
+   * A stream reads only forwards, so this opens it further and further back. It bisects after it
+   * has found too many events, or passed the start of the oplog.
+   */
+  private Landmark newestEvent(long floor, long until, @Nullable String database) {
+    long deadline = System.nanoTime() + SEARCH_LIMIT.toNanos();
+    Landmark newest = Landmark.NOT_FOUND;
+    // The times from low to before high remain to be searched.
+    long low = ClusterTime.later(floor, SECOND);
+    long high = until + 1;
+    long step = EVENTS_AT_ONCE / 2;
+    boolean bisects = false;
+    while (ClusterTime.isAfter(high, low) && System.nanoTime() - deadline < 0) {
+      long from = bisects ? low + (high - low) / 2 : high - Math.min(step, high - low);
+      Optional<Probe> probe =
+          ifAvailable(() -> Optional.of(probe(database, from, until, EVENTS_AT_ONCE, deadline)));
+      if (probe.isEmpty()) {
+        low = from + SECOND;
+        bisects = true;
+      } else if (probe.get().events().isEmpty()) {
+        high = from;
+        step = Math.max(SECOND, 4 * step);
+      } else {
+        newest = probe.get().events().getLast();
+        low = probe.get().isComplete() ? high : newest.time() + 1;
+        bisects = true;
+      }
+    }
+    return newest;
+  }
+
+  /**
+   * Passes if the landmark exists, and if that cannot be known: the oplog has rolled over, or the
+   * user has lost a privilege.
+   *
+   * @throws MillraceException {@code PositionLost} if the source was restored
+   */
+  public void require(Landmark landmark) {
+    if (landmark.time() != ClusterTime.NONE && isKnownToBeMissing(landmark)) {
+      throw new MillraceException(
+          new Failure.PositionLost(
+              "MR-SOURCE-RESTORED",
+              "the target may have data that MongoDB no longer has: its history lacks a write of %s that Millrace has seen, so it was restored from a backup or replaced"
+                  .formatted(ClusterTime.iso(landmark.time()))),
+          null);
+    }
+  }
+
+  private boolean isKnownToBeMissing(Landmark landmark) {
+    try {
+      return isMissing(landmark);
+    } catch (MongoCommandException e) {
+      if (MongoFailures.ofStream(e, "").failure() instanceof Failure.Transient
+          && !MongoFailures.isRefusedByAtlas(e)) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private boolean isMissing(Landmark landmark) {
+    long time = landmark.time();
+    if (landmark.database().equals(Landmark.OPLOG)) {
+      return isEntryMissing(time);
+    }
+    long deadline = System.nanoTime() + CHECK_LIMIT.toNanos();
+    Probe probe = probe(landmark.database(), time, time + 1, 1, deadline);
+    if (probe.events().isEmpty() && !probe.isComplete()) {
+      throw notReached(time);
+    }
+    return probe.events().stream().noneMatch(it -> it.time() == time) && !mayBeOfRemovedShard(time);
+  }
+
+  private boolean isEntryMissing(long time) {
+    BsonDocument from = new BsonDocument("ts", new BsonDocument("$gte", new BsonTimestamp(time)));
+    if (timeOf(oplogEntry(from, 1, ClusterTime.NONE).orElseThrow(() -> notReached(time))) == time) {
+      return false;
+    }
+    // Read the oldest entry last, because the oplog may roll over between the two reads.
+    return oplogEntry(new BsonDocument(), 1, ClusterTime.NONE)
+        .filter(oldest -> ClusterTime.isAfter(time, timeOf(oldest)) || beginsReplicaSet(oldest))
+        .isPresent();
+  }
+
+  private static boolean beginsReplicaSet(BsonDocument entry) {
+    return new BsonString("initiating set")
+        .equals(entry.getDocument("o", new BsonDocument()).get("msg"));
+  }
+
+  private boolean mayBeOfRemovedShard(long time) {
+    return isSharded && RemovedShards.areAnyAfter(time, client);
+  }
+
+  private static MillraceException notReached(long time) {
+    return Failure.transientFailure(
+        "MR-SOURCE-BEHIND",
+        "MongoDB has not yet reached the time of a write that Millrace has seen, %s"
+            .formatted(ClusterTime.iso(time)),
+        null);
+  }
+
+  /**
+   * Returns the first matching entry of the oplog.
+   *
+   * @param direction -1 to begin with the newest
+   */
+  private Optional<BsonDocument> oplogEntry(BsonDocument filter, int direction, long after) {
+    Duration limit = after == ClusterTime.NONE ? CHECK_LIMIT : SEARCH_LIMIT;
+    BsonDocument find =
+        new BsonDocument("find", new BsonString("oplog.rs"))
+            .append("filter", filter)
+            .append("sort", new BsonDocument("$natural", new BsonInt32(direction)))
+            .append("projection", BsonDocument.parse("{ts: 1, 'o.msg': 1}"))
+            .append("limit", new BsonInt32(1))
+            .append("readConcern", majority(after))
+            .append("maxTimeMS", new BsonInt64(limit.toMillis()));
+    return documents(RawReply.run(client.getDatabase(Landmark.OPLOG), find)).stream().findFirst();
+  }
+
+  /**
+   * Reads the first events at or after {@code from}, until the stream has reached {@code until}.
+   *
+   * @param limit 1 for a check, which waits as long as the server scans its oplog
+   */
+  private Probe probe(@Nullable String database, long from, long until, int limit, long deadline) {
+    BsonDocument stage =
+        new BsonDocument("startAtOperationTime", new BsonTimestamp(from))
+            .append("showExpandedEvents", BsonBoolean.TRUE)
+            .append("allChangesForCluster", BsonBoolean.valueOf(database == null));
+    BsonDocument aggregate =
+        StreamCommands.aggregate(
+            new BsonArray(
+                List.of(
+                    new BsonDocument("$changeStream", stage),
+                    BsonDocument.parse("{$project: {clusterTime: 1, 'ns.db': 1}}"))));
+    if (limit > 1) {
+      // A replica set limits the time for scanning its oplog only in the first request.
+      long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
+      aggregate
+          .append("cursor", new BsonDocument("batchSize", new BsonInt32(limit)))
+          .append("readConcern", majority(until))
+          .append("maxTimeMS", new BsonInt64(millis));
+    }
+    MongoDatabase where = client.getDatabase(database == null ? "admin" : database);
+    try (CursorSession cursor =
+        new CursorSession(
+            client,
+            where,
+            client.startSession(MongoClients.PLAIN_SESSION),
+            context.facts().sessionTimeout(),
+            MongoSource.getMore(context))) {
+      List<Landmark> events = new ArrayList<>();
+      RawReply reply = cursor.open(aggregate);
+      for (boolean hasRead = limit > 1 && !isSharded; ; hasRead = true) {
+        documents(reply).stream()
+            .filter(it -> it.isDocument("ns"))
+            .forEach(it ->
+                events.add(
+                    new Landmark(
+                        it.getTimestamp("clusterTime").getValue(),
+                        it.getDocument("ns").getString("db").getValue())));
+        if (events.size() >= limit || reply.cursorId == 0 || System.nanoTime() - deadline >= 0) {
+          return new Probe(events, false);
+        }
+        if (hasRead && !ClusterTime.isAfter(until, reply.position().clusterTime())) {
+          return new Probe(events, true);
+        }
+        reply = cursor.more(reply.cursorId, limit - events.size(), POLL_MILLIS);
+      }
+    }
+  }
+
+  private static BsonDocument majority(long after) {
+    BsonDocument concern = new BsonDocument("level", new BsonString("majority"));
+    return after == ClusterTime.NONE
+        ? concern
+        : concern.append("afterClusterTime", new BsonTimestamp(after));
+  }
+
+  private static List<BsonDocument> documents(RawReply reply) {
+    List<BsonDocument> documents = new ArrayList<>();
+    for (ReplyOffsets offsets = new ReplyOffsets(reply); offsets.hasNext(); ) {
+      int at = offsets.next();
+      documents.add(new RawBsonDocument(reply.bytes, at, reply.bytes.length - at));
+    }
+    return documents;
+  }
+
+  private static long timeOf(BsonDocument oplogEntry) {
+    return oplogEntry.getTimestamp("ts").getValue();
+  }
+
+  /**
+   * Returns empty if MongoDB denies the read, lacks that part of its history, or takes too long.
+   */
+  private static <T> Optional<T> ifAvailable(Supplier<Optional<T>> read) {
+    try {
+      return read.get();
+    } catch (MongoCommandException | MongoExecutionTimeoutException e) {
+      MongoFailures.throwIfWorthRetrying(e);
+      return Optional.empty();
+    }
+  }
+}
