@@ -5,8 +5,10 @@ import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
+import dev.millrace.lab.S3Server;
 import dev.millrace.testing.RestoredMongo;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.net.URISyntaxException;
 import java.net.URL;
 import java.nio.file.Files;
@@ -20,8 +22,10 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
+import org.apache.iceberg.aws.s3.S3FileIO;
 
 /**
  * Servers and files as a released Millrace left them: {@code src/test/resources/fixtures} has them,
@@ -35,6 +39,9 @@ final class Released implements AutoCloseable {
 
   /** Empty for a version without that target. */
   final Optional<KafkaServer> kafka;
+
+  /** Has the files of Iceberg's tables; empty for a version without them. */
+  final Optional<S3Server> s3;
 
   private final String version;
   private final String database = Lab.freshName("released");
@@ -50,6 +57,7 @@ final class Released implements AutoCloseable {
     mongo = RestoredMongo.start(file("mongodb.bson.gz"), folder);
     nats = startNats();
     kafka = Files.exists(folder.resolve("kafka")) ? Optional.of(startKafka()) : Optional.empty();
+    s3 = Files.exists(folder.resolve("s3")) ? Optional.of(startS3()) : Optional.empty();
     Lab.postgres().createDatabase(database);
     try (Connection connection = DriverManager.getConnection(postgres());
         Statement statement = connection.createStatement()) {
@@ -84,6 +92,7 @@ final class Released implements AutoCloseable {
             "SOURCE", mongo.uri(),
             "NATS", nats.url(),
             "KAFKA", kafka.map(KafkaServer::address).orElse(""),
+            "S3", s3.map(S3Server::endpoint).orElse(""),
             "POSTGRES", Lab.postgres().uri(database),
             "FOLDER", folder.toString(),
             "HTTP_PORT", "0"));
@@ -124,10 +133,33 @@ final class Released implements AutoCloseable {
     return server;
   }
 
+  private S3Server startS3() throws IOException {
+    S3Server server = S3Server.start();
+    Path stored = folder.resolve("s3");
+    // As the target does: SeaweedFS rejects the SDK's trailing checksums.
+    System.setProperty("aws.requestChecksumCalculation", "WHEN_REQUIRED");
+    Map<String, String> properties = new HashMap<>(server.icebergProperties());
+    properties.put("http-client.type", "urlconnection");
+    try (S3FileIO bucket = new S3FileIO();
+        Stream<Path> files = Files.walk(stored)) {
+      bucket.initialize(properties);
+      for (Path file : files.filter(Files::isRegularFile).toList()) {
+        try (OutputStream out =
+            bucket
+                .newOutputFile(S3Server.BUCKET + "/" + stored.relativize(file))
+                .createOrOverwrite()) {
+          Files.copy(file, out);
+        }
+      }
+    }
+    return server;
+  }
+
   @Override
   public void close() {
     mongo.close();
     nats.close();
     kafka.ifPresent(KafkaServer::close);
+    s3.ifPresent(S3Server::close);
   }
 }

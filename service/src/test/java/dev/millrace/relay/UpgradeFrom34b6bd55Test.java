@@ -12,7 +12,6 @@ import dev.millrace.lab.S3Server;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -20,12 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
-import org.apache.iceberg.aws.s3.S3FileIO;
 import org.apache.iceberg.catalog.TableIdentifier;
 import org.apache.iceberg.data.Record;
 import org.bson.Document;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -38,8 +34,6 @@ import tools.jackson.databind.json.JsonMapper;
 @NeedsServers
 @SystemTest
 class UpgradeFrom34b6bd55Test extends UpgradeFixture {
-  private S3Server s3;
-
   /** The rows of the table {@code orders} before the upgrade, by pipeline and id. */
   private final Map<String, Map<String, Record>> ordersBefore = new HashMap<>();
 
@@ -48,9 +42,7 @@ class UpgradeFrom34b6bd55Test extends UpgradeFixture {
   @BeforeAll
   void upgrade(@TempDir Path folder) throws Exception {
     restore("34b6bd55", folder);
-    s3 = S3Server.start();
-    upload(folder.resolve("s3"));
-    variables.putAll(Map.of("S3", s3.endpoint(), "AUDIT_RATE", "10000"));
+    variables.put("AUDIT_RATE", "10000");
     for (String pipeline : List.of("lake", "pending")) {
       ordersBefore.put(pipeline, orders(pipeline));
     }
@@ -63,15 +55,6 @@ class UpgradeFrom34b6bd55Test extends UpgradeFixture {
     start();
     orders.insertOne(new Document("_id", "new").append("note", "gift"));
     relay.awaitDelivered(now());
-  }
-
-  @AfterAll
-  @Override
-  void stop() {
-    super.stop();
-    if (s3 != null) {
-      s3.close();
-    }
   }
 
   @ParameterizedTest
@@ -178,27 +161,8 @@ class UpgradeFrom34b6bd55Test extends UpgradeFixture {
         .into(new ArrayList<>());
   }
 
-  private void upload(Path folder) throws IOException {
-    // As the target does: SeaweedFS rejects the SDK's trailing checksums.
-    System.setProperty("aws.requestChecksumCalculation", "WHEN_REQUIRED");
-    Map<String, String> properties = new HashMap<>(s3.icebergProperties());
-    properties.put("http-client.type", "urlconnection");
-    try (S3FileIO bucket = new S3FileIO();
-        Stream<Path> files = Files.walk(folder)) {
-      bucket.initialize(properties);
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        try (OutputStream out =
-            bucket
-                .newOutputFile(S3Server.BUCKET + "/" + folder.relativize(file))
-                .createOrOverwrite()) {
-          Files.copy(file, out);
-        }
-      }
-    }
-  }
-
   private IcebergImage lake(String pipeline) {
-    Map<String, String> properties = new HashMap<>(s3.icebergProperties());
+    Map<String, String> properties = new HashMap<>(released.s3.orElseThrow().icebergProperties());
     properties.put("uri", "jdbc:sqlite:" + released.folder.resolve(pipeline + ".db"));
     return IcebergImage.inS3(S3Server.BUCKET + "/warehouse", properties);
   }
