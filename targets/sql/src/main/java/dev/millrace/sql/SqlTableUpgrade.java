@@ -198,8 +198,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
         new TypedTables(
             database,
             connection,
-            config.columns(),
-            config.softDeletes(),
+            config,
             new TableNames(dialect(), connection, config.name()),
             new ColumnWarnings(database, (collection, reason) -> {}),
             new PostponedChanges(dialect(), connection, pipeline));

@@ -109,6 +109,7 @@ final class Takeover {
   /** Returns this pipeline's collections whose tables a user has dropped. */
   private Set<Namespace> reviewTables(
       Connection connection, Catalog opened, Optional<Checkpoint> inTarget) throws SQLException {
+    opened.unrecorded().review(inTarget);
     TableInventory.Findings found = opened.inventory().findUnversionedAndDropped();
     warnOfUnversioned(found.unversioned());
     if (inTarget.isEmpty()) {

@@ -54,6 +54,16 @@ public final class AdoptedTables {
   void add(Namespace namespace, String name) throws SQLException {
     foreign.add(name);
     privateRows.takenOver(name);
+    if (names.kindOf(name).isPresent()) {
+      LOG.warn(
+          "{}: {}: table {} contains rows of an earlier pipeline. A snapshot of collection {} {} every row whose document does not exist in MongoDB. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
+          dialect.code(OVERWRITE_CODE),
+          database,
+          name,
+          namespace,
+          effect(config));
+      return;
+    }
     LOG.warn(
         "{}: {}: table {} contains rows that Millrace did not write. A snapshot of collection {} {} every row whose document does not exist in MongoDB, and save it in table {}. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
         dialect.code(OVERWRITE_CODE),

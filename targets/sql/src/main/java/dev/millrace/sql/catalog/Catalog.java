@@ -63,6 +63,7 @@ public final class Catalog {
   private final ForeignKeyCatalog foreignKeys;
   private final RowSecurity rowSecurity;
   private final AdoptedTables adopted;
+  private final UnrecordedTables unrecorded;
   private boolean keepsPrivateNotes;
   private Optional<UnchangedRows> unchanged = Optional.empty();
 
@@ -93,15 +94,7 @@ public final class Catalog {
     PostponedChanges postponed = new PostponedChanges(dialect, connection, pipeline);
     this.typed =
         typed
-            ? Optional.of(
-                new TypedTables(
-                    database,
-                    connection,
-                    config.columns(),
-                    config.softDeletes(),
-                    names,
-                    warnings,
-                    postponed))
+            ? Optional.of(new TypedTables(database, connection, config, names, warnings, postponed))
             : Optional.empty();
     this.parts =
         new CatalogParts(
@@ -118,6 +111,7 @@ public final class Catalog {
     this.foreignKeys = new ForeignKeyCatalog(parts);
     this.rowSecurity = new RowSecurity(parts);
     this.adopted = new AdoptedTables(parts);
+    this.unrecorded = new UnrecordedTables(parts);
   }
 
   public ForeignKeyCatalog foreignKeys() {
@@ -151,6 +145,10 @@ public final class Catalog {
 
   public SettingsReview settings() {
     return new SettingsReview(this, parts);
+  }
+
+  public UnrecordedTables unrecorded() {
+    return unrecorded;
   }
 
   AdoptedTables adopted() {
@@ -287,8 +285,13 @@ public final class Catalog {
       throws SQLException {
     if (!dialect.metadata().exists(connection, name)) {
       definitions.create(namespace, name, first);
-    } else if (inventory().hasRows(name)) {
-      adopted.add(namespace, name);
+    } else {
+      if (inventory().hasRows(name)) {
+        adopted.add(namespace, name);
+      }
+      if (typed.isPresent()) {
+        typed.get().adopted(name);
+      }
     }
     assign(namespace, name);
     return name;

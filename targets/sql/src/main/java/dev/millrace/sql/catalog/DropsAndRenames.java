@@ -295,7 +295,7 @@ public final class DropsAndRenames {
     if (typed.get().hasHistory(to)) {
       typed
           .get()
-          .recordRenameInHistory(definitions.shape(tables.nameOf(to).orElseThrow()), version);
+          .recordRenameInHistory(to, definitions.shape(tables.nameOf(to).orElseThrow()), version);
     }
   }
 
@@ -308,6 +308,10 @@ public final class DropsAndRenames {
       Task afterCopy)
       throws SQLException {
     if (tables.nameOf(to).isPresent() || !move(name, from, to, version)) {
+      if (typed.isPresent()) {
+        // This recovers the table's columns if their records were lost.
+        typed.get().open(from, name);
+      }
       TableShape arrived = definitions.shape(name);
       Table target = tables.table(to);
       if (typed.isPresent()) {

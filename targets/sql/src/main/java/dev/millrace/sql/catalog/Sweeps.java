@@ -124,6 +124,7 @@ public final class Sweeps {
 
   public void endBatch(CopyState snapshots) throws SQLException {
     unchanged.lowerFormatIfDone(snapshots);
+    tables.unrecorded().reportAbandoned(snapshots);
   }
 
   private void repeatSnapshot(Namespace namespace, String reason) {

@@ -52,7 +52,7 @@ public final class StoredDocuments {
    * Parses plain JSON. The driver's parser would round decimals, and take a field such as {@code
    * $date} for a type.
    */
-  static BsonDocument plain(String json) {
+  public static BsonDocument plain(String json) {
     Matcher tokens = TOKEN.matcher(json);
     return value(next(tokens), tokens).asDocument();
   }

@@ -95,7 +95,7 @@ public final class TableColumns {
     return rules;
   }
 
-  boolean isChildTable() {
+  public boolean isChildTable() {
     return !prefix.isEmpty();
   }
 

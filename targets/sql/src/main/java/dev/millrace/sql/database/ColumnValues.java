@@ -12,6 +12,11 @@ public interface ColumnValues extends ColumnStorage {
   /** Returns the SQL type, as in {@code CREATE TABLE}. */
   String definition(ColumnType type);
 
+  /** Returns the SQL type without a collation. */
+  default String typeName(ColumnType type) {
+    return definition(type).split(" ", 2)[0];
+  }
+
   /** Whether the name belongs to a system column, or is not allowed for a column. */
   boolean isReserved(String name);
 

@@ -34,9 +34,10 @@ public interface SqlMetadata {
   /** The names of a table's columns. */
   List<String> columnNames(Connection connection, String table) throws SQLException;
 
-  /**
-   * Returns each column's type by its name, as the first word of {@link ColumnValues#definition}.
-   */
+  /** The names of the columns that have a default, or are generated. */
+  List<String> columnsWithDefault(Connection connection, String table) throws SQLException;
+
+  /** Returns each column's {@link ColumnValues#typeName} by its name, in the table's order. */
   Map<String, String> columnTypes(Connection connection, String table) throws SQLException;
 
   /** Returns a column's type and collation, as in {@code CREATE TABLE}. */

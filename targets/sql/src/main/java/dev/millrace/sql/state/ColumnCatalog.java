@@ -121,7 +121,8 @@ public final class ColumnCatalog {
 
   /**
    * Returns the tables that lacked a recorded column when they were last opened. If one of them is
-   * a child table, the result includes its parent table too.
+   * a child table, the result includes its parent table too. If no column is recorded, as after a
+   * user has emptied the records, returns the tables of all collections.
    */
   public Set<String> tablesWithMissingColumns() throws SQLException {
     if (!dialect.metadata().hasColumn(connection, NAME, "is_missing")) {
@@ -131,7 +132,8 @@ public final class ColumnCatalog {
         new HashSet<>(
             Queries.texts(
                 connection,
-                "SELECT table_name FROM %s WHERE is_missing".formatted(dialect.quoted(NAME))));
+                "SELECT table_name FROM %1$s WHERE is_missing UNION SELECT table_name FROM %2$s WHERE NOT EXISTS (SELECT 1 FROM %1$s)"
+                    .formatted(dialect.quoted(NAME), dialect.quoted(TableNames.NAME))));
     for (String table : List.copyOf(tables)) {
       tables.addAll(new RelatedTables(dialect, connection).parentOf(table));
     }

@@ -4,6 +4,8 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.sql.columns.ColumnOrder;
+import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.table.NameWarnings;
@@ -23,7 +25,7 @@ import java.util.stream.Stream;
  * <p>Every method works inside the open transaction.
  */
 public final class TableNames {
-  private static final String NAME = "millrace_collections";
+  static final String NAME = "millrace_collections";
 
   private final Dialect dialect;
   private final Connection connection;
@@ -88,6 +90,11 @@ public final class TableNames {
       tables.keySet().retainAll(checkpoint.copy().collections().keySet());
     }
     return tables;
+  }
+
+  /** Whether no collection has a table. */
+  public boolean isEmpty() throws SQLException {
+    return !Queries.any(connection, sql("SELECT 1 FROM %s LIMIT 1"));
   }
 
   /** Returns the table names of all collections. */
@@ -272,7 +279,7 @@ public final class TableNames {
   private String free(Namespace namespace, Condition inUse) throws SQLException {
     Condition taken = it -> inUse.holds(it) || isReservedAgainst(namespace, it);
     String name = former.nameOf(namespace, configured(namespace)).orElse(configured(namespace));
-    if (taken.holds(name)) {
+    if (hasUnrecordedSubstitute(namespace) || taken.holds(name)) {
       name = dialect.fitting(namespace.toString());
     }
     while (taken.holds(name)) {
@@ -281,20 +288,42 @@ public final class TableNames {
     return name;
   }
 
+  /** Whether the collection had the table {@code database.collection} before records were lost. */
+  private boolean hasUnrecordedSubstitute(Namespace namespace) throws SQLException {
+    String name = dialect.fitting(namespace.toString());
+    return kindOf(name).equals(Optional.of(ColumnOrder.Kind.COLLECTION)) && !isTaken(name);
+  }
+
+  /** What Millrace wrote to the table, as its columns show; empty for other and missing tables. */
+  public Optional<ColumnOrder.Kind> kindOf(String table) throws SQLException {
+    return dialect.metadata().hasColumn(connection, table, TableShape.MISMATCHES)
+        ? ColumnOrder.of(dialect.metadata().columnNames(connection, table)).map(ColumnOrder::kind)
+        : Optional.empty();
+  }
+
   /** Returns the wanted name, with a number appended if it is in use. */
   public String unused(String wanted) throws SQLException {
+    return firstUnused(wanted, name -> dialect.metadata().exists(connection, name));
+  }
+
+  /** Like {@link #unused}, but accepts a table of this kind whose record was lost. */
+  public String formerOrUnused(String wanted, ColumnOrder.Kind kind) throws SQLException {
+    return firstUnused(
+        wanted,
+        name ->
+            dialect.metadata().exists(connection, name) && !kindOf(name).equals(Optional.of(kind)));
+  }
+
+  private String firstUnused(String wanted, Condition exists) throws SQLException {
     String name = dialect.fitting(wanted);
-    for (int i = 2;
-        dialect.metadata().exists(connection, name)
-            || isTaken(name)
-            || former.ownerOf(name).isPresent();
-        i++) {
+    for (int i = 2; exists.holds(name) || isTaken(name) || former.ownerOf(name).isPresent(); i++) {
       name = dialect.fitting(wanted + "_" + i);
     }
     return name;
   }
 
-  private boolean isTaken(String name) throws SQLException {
+  /** Whether the name is recorded for a table, or no table can have it. */
+  public boolean isTaken(String name) throws SQLException {
     return dialect.isReserved(name)
         || dialect.metadata().isNameBlocked(connection, name)
         || related.has(name)

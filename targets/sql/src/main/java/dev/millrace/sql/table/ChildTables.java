@@ -1,6 +1,7 @@
 package dev.millrace.sql.table;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnOrder;
 import dev.millrace.sql.columns.ColumnPlan;
 import dev.millrace.sql.columns.ColumnPlanner;
 import dev.millrace.sql.columns.FieldColumn;
@@ -98,8 +99,13 @@ public final class ChildTables implements RelatedRows {
       related.remove(known.get());
       catalog.remove(known.get().name());
     }
-    String name = names.unused(wantedName(parent.name(), path, rules));
-    createTable(name, List.of());
+    String name =
+        names.formerOrUnused(wantedName(parent.name(), path, rules), ColumnOrder.Kind.CHILD);
+    if (dialect.metadata().exists(connection, name)) {
+      review.recovery().adopted(name);
+    } else {
+      createTable(name, List.of());
+    }
     related.add(parent.name(), path, name);
     if (new TableRows(connection, dialect, parent).hasRowWhere(TableRows.ALL)) {
       snapshotReason = "its child table %s is new".formatted(name);
@@ -347,7 +353,13 @@ public final class ChildTables implements RelatedRows {
       }
     }
 
-    private List<FieldColumn> extend(Map<String, ColumnType> fields) throws SQLException {
+    private List<FieldColumn> extend(Map<String, ColumnType> wanted) throws SQLException {
+      Map<String, ColumnType> fields = new LinkedHashMap<>(wanted);
+      List<FieldColumn> claimed = review.recovery().claim(table, wanted);
+      claimed.forEach(it -> fields.remove(it.field()));
+      if (fields.isEmpty()) {
+        return claimed;
+      }
 
       List<FieldColumn> added =
           new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
@@ -359,7 +371,7 @@ public final class ChildTables implements RelatedRows {
       } else {
         review.late().add(name, added, !table.waiting().isEmpty());
       }
-      return added;
+      return Stream.concat(claimed.stream(), added.stream()).toList();
     }
   }
 }

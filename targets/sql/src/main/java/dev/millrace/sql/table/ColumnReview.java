@@ -2,6 +2,7 @@ package dev.millrace.sql.table;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.ColumnEntry;
+import dev.millrace.sql.columns.ColumnOrder;
 import dev.millrace.sql.columns.ColumnPlan;
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.FieldValues;
@@ -40,6 +41,7 @@ public final class ColumnReview {
   private final ColumnCatalog catalog;
   private final ColumnWarnings warnings;
   private final LateColumns late;
+  private final ColumnRecovery recovery;
 
   /** The tables that were already searched for ids that a join on {@code id} would miss. */
   private final Set<String> reviewedIds = new HashSet<>();
@@ -49,13 +51,19 @@ public final class ColumnReview {
       Connection connection,
       ColumnOptions options,
       ColumnWarnings warnings,
-      LateColumns late) {
+      LateColumns late,
+      ColumnRecovery recovery) {
+    this.recovery = recovery;
     this.dialect = dialect;
     this.connection = connection;
     this.options = options;
     this.catalog = new ColumnCatalog(dialect, connection);
     this.warnings = warnings;
     this.late = late;
+  }
+
+  ColumnRecovery recovery() {
+    return recovery;
   }
 
   LateColumns late() {
@@ -71,6 +79,13 @@ public final class ColumnReview {
     FieldRules rules = options.rules().of(namespace);
     List<ColumnEntry> entries = catalog.entries(name);
     Map<String, String> types = dialect.metadata().columnTypes(connection, name);
+    if (entries.isEmpty()) {
+      TableColumns none = new TableColumns(namespace, name, prefix, rules, entries, types.keySet());
+      if (recovery.recover(none, types)) {
+        entries = catalog.entries(name);
+        warnings.unfilled(none, "millrace_columns had no record of its columns");
+      }
+    }
     Set<String> lateFields =
         entries.stream().anyMatch(ColumnEntry::isMissing)
             ? late.postponed().claimFields(name)
@@ -78,6 +93,17 @@ public final class ColumnReview {
     TableColumns table =
         new TableColumns(namespace, name, prefix, rules, entries, types.keySet(), lateFields);
     noteMissing(table, entries, types.keySet());
+    List<String> unrecorded =
+        new ArrayList<>(
+            ColumnOrder.of(types.keySet()).map(ColumnOrder::original).orElse(List.of()));
+    table.present().forEach(it -> unrecorded.remove(it.name()));
+    warnings.replaced(
+        table,
+        having(
+            table,
+            it ->
+                it.name().endsWith("_")
+                    && unrecorded.contains(rules.columnName(it.field(), prefix))));
     warnings.unused(table, having(table, it -> !rules.hasColumn(table.path(it.field()))));
     warnings.flattened(
         table,
@@ -91,17 +117,19 @@ public final class ColumnReview {
     warnings.notUpgraded(
         table, having(table, it -> rules.type(table.path(it.field()), it.type()) != it.type()));
     warnings.altered(
-        table, having(table, it -> !typeName(it).equalsIgnoreCase(types.get(it.name()))));
+        table,
+        having(
+            table,
+            it ->
+                !dialect
+                    .columnValues()
+                    .typeName(it.type())
+                    .equalsIgnoreCase(types.get(it.name()))));
     return table;
   }
 
   private static List<FieldColumn> having(TableColumns table, Predicate<FieldColumn> condition) {
     return table.present().stream().filter(condition).toList();
-  }
-
-  /** Returns the column's SQL type, without a collation. */
-  private String typeName(FieldColumn column) {
-    return dialect.columnValues().definition(column.type()).split(" ", 2)[0];
   }
 
   private void noteMissing(TableColumns table, List<ColumnEntry> entries, Set<String> names)

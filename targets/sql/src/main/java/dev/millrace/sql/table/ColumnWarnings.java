@@ -10,6 +10,7 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
 import java.sql.SQLException;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -161,6 +162,43 @@ public final class ColumnWarnings {
           "columns of table %s (%s) can differ from the documents: %s"
               .formatted(table.name(), names(columns), reason));
     }
+  }
+
+  void unwritten(String table, List<String> columns) {
+    if (!columns.isEmpty()) {
+      warn(
+          dialect.code("COLUMN-STALE"),
+          "Millrace does not write these columns of table %s: %s. Its record of the table's columns was lost, and they match no field. If you added them, or their fields no longer exist, do nothing. Otherwise use the settings that the table was written with, or drop them"
+              .formatted(table, String.join(", ", columns)));
+    }
+  }
+
+  void replaced(TableColumns table, List<FieldColumn> substitutes) {
+    if (!substitutes.isEmpty()) {
+      warn(
+          dialect.code("COLUMN-STALE"),
+          "table %1$s has columns that are NULL or keep old values, because an earlier version of Millrace lost its record of them and added these in their place: %2$s. To use the first ones again, stop the pipeline, drop the added ones, and delete the rows of table %1$s from millrace_columns. Then start it and run `millrace snapshot`"
+              .formatted(table.name(), names(substitutes)));
+    }
+  }
+
+  void guessed(TableColumns table, FieldColumn column, List<String> possible) {
+    warn(
+        dialect.code("COLUMN-STALE"),
+        "column %s of table %s has field %s, but can have had another meaning, because Millrace's record of the table's columns was lost. The field's name fits these columns: %s. To choose another one, set `rename` and run `millrace tables upgrade`"
+            .formatted(
+                column.name(),
+                table.name(),
+                table.path(column.field()),
+                String.join(", ", possible)));
+  }
+
+  /** Warns of tables that Millrace wrote before its records were lost, and no longer writes. */
+  public void abandoned(Collection<String> tables) {
+    warn(
+        dialect.code("COLUMN-STALE"),
+        "these tables keep whatever rows they have, also those of deleted documents: %s. Millrace wrote them before its records were lost, and no collection or setting of this pipeline uses them. Drop them, unless another pipeline needs them"
+            .formatted(String.join(", ", tables)));
   }
 
   void unusedChildTable(String table, String path) {

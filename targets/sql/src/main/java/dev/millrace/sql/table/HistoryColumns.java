@@ -2,6 +2,7 @@ package dev.millrace.sql.table;
 
 import dev.millrace.sql.columns.ColumnEntry;
 import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.TableColumns;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.StatementQueue;
@@ -27,8 +28,10 @@ final class HistoryColumns {
   private final Dialect dialect;
   private final Connection connection;
   private final LateColumns late;
+  private final ColumnRecovery recovery;
   private final ColumnCatalog catalog;
   private final TableShape parent;
+  private final TableColumns history;
   private final String name;
 
   private final Map<String, String> copies = new LinkedHashMap<>();
@@ -39,13 +42,19 @@ final class HistoryColumns {
   private boolean isAnyLate;
 
   HistoryColumns(
-      Dialect dialect, Connection connection, LateColumns late, TableShape parent, String name) {
+      Dialect dialect,
+      Connection connection,
+      ColumnReview review,
+      TableShape parent,
+      TableColumns history) {
     this.dialect = dialect;
     this.connection = connection;
-    this.late = late;
+    this.late = review.late();
+    this.recovery = review.recovery();
     this.catalog = new ColumnCatalog(dialect, connection);
     this.parent = parent;
-    this.name = name;
+    this.history = history;
+    this.name = history.name();
   }
 
   /**
@@ -65,6 +74,14 @@ final class HistoryColumns {
               lateInParent.contains(it.field())
                   && writable.stream().noneMatch(other -> other.field().equals(it.field())))
           .forEach(wanted::add);
+    }
+    List<FieldColumn> unknown =
+        wanted.stream().filter(it -> !known.containsKey(it.field())).toList();
+    if (!isNew && !unknown.isEmpty()) {
+      if (known.isEmpty()) {
+        recovery.adopted(name);
+      }
+      recovery.claimInHistory(history, unknown).forEach(it -> known.put(it.field(), it));
     }
     boolean mustWait =
         !lateInParent.isEmpty()

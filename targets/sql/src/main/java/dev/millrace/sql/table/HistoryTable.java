@@ -2,6 +2,9 @@ package dev.millrace.sql.table;
 
 import static dev.millrace.sql.database.KeyRanges.ROW_BY_ROW;
 
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnOrder;
+import dev.millrace.sql.columns.TableColumns;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.KeyRanges;
@@ -12,6 +15,7 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.PrivateNotes;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.table.FieldRules;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import java.sql.Connection;
@@ -61,7 +65,13 @@ public final class HistoryTable implements RelatedRows {
 
   /** Creates the table if it does not exist. {@link #catchUp} or {@link #replaced} must follow. */
   HistoryTable(
-      Connection connection, Dialect dialect, TableShape source, TableNames names, LateColumns late)
+      Connection connection,
+      Dialect dialect,
+      Namespace namespace,
+      FieldRules rules,
+      TableShape source,
+      TableNames names,
+      ColumnReview review)
       throws SQLException {
     this.connection = connection;
     this.dialect = dialect;
@@ -74,18 +84,31 @@ public final class HistoryTable implements RelatedRows {
       related.remove(known.get());
       catalog.remove(known.get().name());
     }
-    this.name = exists ? known.get().name() : names.unused(wantedName(source.name()));
-    if (!exists) {
+    this.name =
+        exists
+            ? known.get().name()
+            : names.formerOrUnused(wantedName(source.name()), ColumnOrder.Kind.HISTORY);
+    boolean isNew = !exists && !dialect.metadata().exists(connection, name);
+    if (isNew) {
       createTable();
+    }
+    if (!exists) {
       related.add(source.name(), RelatedTables.HISTORY, name);
     }
     copy("id", "id");
     copy("document", "document");
     copy(TableShape.MISMATCHES, TableShape.MISMATCHES);
-    this.fields = new HistoryColumns(dialect, connection, late, source, name);
-    fields.open(!exists).forEach(this::copy);
-    dialect.ddl().ensureReplicaIdentity(connection, name, !exists);
-    this.isBehind = !exists || !known.get().isCurrent();
+    this.fields =
+        new HistoryColumns(
+            dialect, connection, review, source, TableColumns.none(namespace, name, rules));
+    fields.open(isNew).forEach(this::copy);
+    dialect.ddl().ensureReplicaIdentity(connection, name, isNew);
+    // A table that was emptied together with the records does not show that its documents were
+    // deleted. The snapshot then ends the states of those that were.
+    this.isBehind =
+        exists
+            ? !known.get().isCurrent()
+            : isNew || TableRows.hasRowWhere(connection, table(), TableRows.ALL);
     if (exists && isBehind) {
       related.setCurrent(known.get(), true);
     }

@@ -23,6 +23,7 @@ import dev.millrace.table.ColumnRules;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.TableOptions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -53,6 +54,7 @@ public final class TypedTables {
   private final ColumnPlanner planner;
   private final ColumnReview review;
   private final LateColumns late;
+  private final ColumnRecovery recovery;
 
   /** The collections that were already checked for post-images. */
   private final Set<Namespace> askedForImages = new HashSet<>();
@@ -66,22 +68,23 @@ public final class TypedTables {
   public TypedTables(
       Database database,
       Connection connection,
-      ColumnOptions options,
-      boolean softDeletes,
+      TableOptions config,
       TableNames names,
       ColumnWarnings warnings,
       PostponedChanges postponed) {
+    ColumnOptions options = config.columns();
     this.dialect = database.dialect();
     this.connection = connection;
     this.rules = options.rules();
     this.declared = options.declared();
-    this.softDeletes = softDeletes;
+    this.softDeletes = config.softDeletes();
     this.catalog = new ColumnCatalog(dialect, connection);
     this.names = names;
     this.warnings = warnings;
     this.planner = new ColumnPlanner(dialect, options, warnings::fieldsWithoutColumns);
     this.late = new LateColumns(dialect, connection, postponed, warnings);
-    this.review = new ColumnReview(dialect, connection, options, warnings, late);
+    this.recovery = new ColumnRecovery(database, connection, config, warnings);
+    this.review = new ColumnReview(dialect, connection, options, warnings, late, recovery);
   }
 
   /** Creates {@code millrace_columns} and {@code millrace_related_tables}. */
@@ -209,6 +212,11 @@ public final class TypedTables {
         .require(table, dialect.ddl().addColumnsSql(table, List.of(definition)));
   }
 
+  /** Call it for an existing table that no collection had, according to the records. */
+  public void adopted(String table) throws SQLException {
+    recovery.adopted(table);
+  }
+
   /** Reads the columns of a collection's table, and reports what is wrong with them. */
   public Table.Typed open(Namespace namespace, String table) throws SQLException {
     return new Table.Typed(review.open(namespace, table, ""), review);
@@ -235,6 +243,7 @@ public final class TypedTables {
   public void swept(Namespace namespace, TableShape table) throws SQLException {
     new PrivateColumns(dialect, connection, declared.privatePaths(namespace))
         .swept(table, warnings);
+    recovery.swept(table.name());
   }
 
   /** Checks a collection's tables against changed settings, and requests a snapshot if needed. */
@@ -271,8 +280,7 @@ public final class TypedTables {
       indexKey(name, table.rules(), columns);
       review.added(table, plan, columns);
     } else {
-      review.added(
-          table, plan, extend(table.namespace(), name, plan.fields(), !table.waiting().isEmpty()));
+      review.added(table, plan, extend(table, plan.fields(), !table.waiting().isEmpty()));
     }
   }
 
@@ -282,18 +290,22 @@ public final class TypedTables {
    * commit.
    */
   public void addLater(TableColumns table, ColumnPlan plan) throws SQLException {
-    review.added(table, plan, extend(table.namespace(), table.name(), plan.fields(), true));
+    review.added(table, plan, extend(table, plan.fields(), true));
   }
 
   /**
-   * Adds a column for each field, or adopts one that a user has created for it in advance. Returns
-   * the columns of both kinds.
+   * Adds a column for each field, unless it had one before the records were lost, or a user has
+   * created one for it in advance. Returns the columns of all kinds.
    *
    * @param mustWait whether to postpone adding the columns without trying it now
    */
   private List<FieldColumn> extend(
-      Namespace namespace, String table, Map<String, ColumnType> fields, boolean mustWait)
-      throws SQLException {
+      TableColumns present, Map<String, ColumnType> wanted, boolean mustWait) throws SQLException {
+    Namespace namespace = present.namespace();
+    String table = present.name();
+    Map<String, ColumnType> fields = new LinkedHashMap<>(wanted);
+    List<FieldColumn> claimed = recovery.claim(present, wanted);
+    claimed.forEach(it -> fields.remove(it.field()));
     List<String> taken = catalog.takenNames(table);
     NewColumns naming = new NewColumns(dialect, rules(namespace), "");
     List<FieldColumn> prepared = new ArrayList<>();
@@ -316,7 +328,7 @@ public final class TypedTables {
     if (added.isEmpty() || late.add(table, added, mustWait)) {
       indexKey(table, rules(namespace), all);
     }
-    return all;
+    return Stream.concat(claimed.stream(), all.stream()).toList();
   }
 
   /** Indexes the columns for the fields of a compound {@code _id}, once the last of them exists. */
@@ -397,7 +409,7 @@ public final class TypedTables {
           new ChildTables(connection, dialect, namespace, shape, its, names, planner, review));
     }
     if (hasHistory(namespace) && !pausedHistories.contains(namespace)) {
-      HistoryTable history = new HistoryTable(connection, dialect, shape, names, late);
+      HistoryTable history = history(namespace, shape);
       history.catchUp();
       found.add(history);
     }
@@ -419,8 +431,13 @@ public final class TypedTables {
   }
 
   /** Records the table's rows in its history, as valid from the time of a rename. */
-  public void recordRenameInHistory(TableShape shape, String version) throws SQLException {
-    new HistoryTable(connection, dialect, shape, names, late).replaced(version);
+  public void recordRenameInHistory(Namespace namespace, TableShape shape, String version)
+      throws SQLException {
+    history(namespace, shape).replaced(version);
+  }
+
+  private HistoryTable history(Namespace namespace, TableShape shape) throws SQLException {
+    return new HistoryTable(connection, dialect, namespace, rules(namespace), shape, names, review);
   }
 
   /**

@@ -109,6 +109,14 @@ final class SqliteMetadata implements SqlMetadata {
   }
 
   @Override
+  public List<String> columnsWithDefault(Connection connection, String table) throws SQLException {
+    return Queries.texts(
+        connection,
+        "SELECT name FROM pragma_table_xinfo(?) WHERE dflt_value IS NOT NULL OR hidden > 0",
+        table);
+  }
+
+  @Override
   public String declaredType(Connection connection, String table, String column) {
     return "TEXT";
   }

@@ -172,7 +172,16 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
         """
         SELECT attname, replace(format_type(atttypid, atttypmod), 'timestamp with time zone', 'timestamptz')
         FROM pg_attribute WHERE attrelid = ?::regclass AND attnum > 0 AND NOT attisdropped
+        ORDER BY attnum
         """,
+        dialect.quoted(table));
+  }
+
+  @Override
+  public List<String> columnsWithDefault(Connection connection, String table) throws SQLException {
+    return Queries.texts(
+        connection,
+        "SELECT attname FROM pg_attribute WHERE attrelid = ?::regclass AND atthasdef",
         dialect.quoted(table));
   }
 

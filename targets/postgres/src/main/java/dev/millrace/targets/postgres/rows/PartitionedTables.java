@@ -70,8 +70,7 @@ public final class PartitionedTables {
     if (role.contains("key")) {
       return Optional.of(TIMES.contains(declared) ? ColumnType.TIMESTAMP : found);
     }
-    boolean fits =
-        dialect.columnValues().definition(found).split(" ", 2)[0].equalsIgnoreCase(declared);
+    boolean fits = dialect.columnValues().typeName(found).equalsIgnoreCase(declared);
     String hasValue = Identifiers.quote(column) + " IS NOT NULL";
     return fits && !new KeyRanges(connection, dialect, table).hasRowWhere(hasValue)
         ? Optional.of(found)

@@ -1,0 +1,15 @@
+package dev.millrace.targets.postgres;
+
+import dev.millrace.sql.FreshDatabase;
+import dev.millrace.sql.LostRecordCases;
+import dev.millrace.testing.NeedsServers;
+
+@NeedsServers
+class PostgresLostRecordsTest extends LostRecordCases {
+  private final FreshDatabase place = new PostgresSchema();
+
+  @Override
+  protected FreshDatabase place() {
+    return place;
+  }
+}

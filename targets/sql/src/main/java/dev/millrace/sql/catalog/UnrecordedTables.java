@@ -1,0 +1,93 @@
+package dev.millrace.sql.catalog;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnOrder;
+import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.state.TableNames;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * The tables that Millrace wrote before {@code millrace_collections} was emptied or lost.
+ *
+ * <p>Every method works inside the open transaction.
+ */
+public final class UnrecordedTables {
+  private final CatalogParts parts;
+  private final Dialect dialect;
+  private final Connection connection;
+  private final TableNames names;
+
+  /** The tables to report if no collection has them when the snapshots are complete. */
+  private final Set<String> doubtful = new TreeSet<>();
+
+  UnrecordedTables(CatalogParts parts) {
+    this.parts = parts;
+    this.dialect = parts.dialect();
+    this.connection = parts.connection();
+    this.names = parts.names();
+  }
+
+  /**
+   * Call it at a start. Gives the checkpoint's collections their tables again, because a drop or a
+   * rename would otherwise leave the rows behind.
+   */
+  public void review(Optional<Checkpoint> inTarget) throws SQLException {
+    if (!names.isEmpty()) {
+      return;
+    }
+    doubtful.addAll(dialect.metadata().tablesWithColumn(connection, TableShape.MISMATCHES));
+    for (Map.Entry<Namespace, CollectionCopy> each :
+        inTarget.map(Checkpoint::copy).orElse(CopyState.NONE).collections().entrySet()) {
+      if (each.getValue().status() == CollectionCopy.Status.DONE) {
+        String name = names.free(each.getKey());
+        if (dialect
+            .metadata()
+            .optionalColumns(connection, name)
+            .filter(OptionalColumns::versioned)
+            .isPresent()) {
+          names.add(each.getKey(), name);
+        }
+      }
+    }
+  }
+
+  /**
+   * Call it at the end of each batch. Warns once of the tables that no snapshot has written. Reads
+   * none of them, because a lock or a missing privilege would fail the batch.
+   */
+  void reportAbandoned(CopyState snapshots) throws SQLException {
+    if (doubtful.isEmpty() || snapshots.collections().isEmpty() || snapshots.isAnyPending()) {
+      return;
+    }
+    List<String> abandoned = new ArrayList<>();
+    for (String table : doubtful) {
+      if (!names.isTaken(table) && isOwn(table)) {
+        abandoned.add(table);
+      }
+    }
+    doubtful.clear();
+    if (!abandoned.isEmpty()) {
+      parts.warnings().abandoned(abandoned);
+    }
+  }
+
+  /** A copy of a collection's table, such as a backup, has its columns but no key. */
+  private boolean isOwn(String table) throws SQLException {
+    Optional<ColumnOrder.Kind> kind = names.kindOf(table);
+    return kind.isPresent()
+        && (kind.get() != ColumnOrder.Kind.COLLECTION
+            || dialect.metadata().optionalColumns(connection, table).isPresent());
+  }
+}

@@ -1,0 +1,163 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.sql.columns.DocumentCells;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.Layout;
+import dev.millrace.sql.columns.StoredDocuments;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.RowFields;
+import dev.millrace.table.TableOptions;
+import java.math.BigDecimal;
+import java.nio.charset.StandardCharsets;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import org.bson.BsonDocument;
+import org.bson.json.JsonParseException;
+import org.jspecify.annotations.Nullable;
+
+/** Finds the fields whose values a column has, by comparing some rows with their documents. */
+final class ColumnEvidence {
+  /** How many rows with a value are compared. */
+  private static final int ROWS = 100;
+
+  private final Dialect dialect;
+  private final Connection connection;
+
+  /** One for each format of {@code document}, because the record of that can be lost too. */
+  private final List<DocumentCells> readers;
+
+  /**
+   * What the rows with a value in the column show.
+   *
+   * @param fields the fields of their documents, each with the type of a value
+   * @param equal each field, with each type, that gives the column's value in all of them
+   */
+  record Found(boolean hasValues, Map<String, ColumnType> fields, Set<FieldColumn> equal) {}
+
+  ColumnEvidence(Dialect dialect, Connection connection, TableOptions config) {
+    this.dialect = dialect;
+    this.connection = connection;
+    this.readers =
+        List.of(
+            new DocumentCells(config, Layout.TYPED), new DocumentCells(config, Layout.UPGRADED));
+  }
+
+  /**
+   * @param table a collection's table, a child table or a history
+   * @param types the types that the column can have, all with its SQL type. If there are none, no
+   *     field is equal
+   */
+  Found of(TableColumns table, String column, List<ColumnType> types) throws SQLException {
+    FieldColumn read =
+        new FieldColumn("", column, types.isEmpty() ? ColumnType.TEXT : types.getFirst());
+    String held = dialect.quoted(table.name());
+    String key = table.isChildTable() ? ChildTables.PARENT : "id";
+    String hasValue = dialect.quotedColumn(column) + " IS NOT NULL";
+    String page =
+        new KeyRanges(connection, dialect, table.name(), key).forPage(hasValue, null, ROWS);
+    String document = "document, 0";
+    if (table.isChildTable()) {
+      String parent =
+          new RelatedTables(dialect, connection).named(table.name()).orElseThrow().table();
+      document =
+          "(SELECT p.document FROM %s AS p WHERE p.id = millrace_row.%s), %s"
+              .formatted(dialect.quoted(parent), key, ChildTables.POSITION);
+    }
+    Tally tally = new Tally(table, read, types);
+    Queries.select(
+        connection,
+        "SELECT %s, %s, %s FROM %s AS millrace_row WHERE %s AND %s LIMIT %d"
+            .formatted(
+                key, document, dialect.columnValues().selected(read), held, hasValue, page, ROWS),
+        tally::add);
+    Set<FieldColumn> equal = new LinkedHashSet<>(tally.equalRows.keySet());
+    equal.removeIf(it -> !Objects.equals(tally.equalRows.get(it), tally.rows));
+    return new Found(tally.rows > 0, tally.fields, equal);
+  }
+
+  /** Counts, for each field and type, the rows in which it gives the column's value. */
+  private final class Tally {
+    private final TableColumns table;
+    private final FieldColumn read;
+    private final List<ColumnType> types;
+    private final Map<String, ColumnType> fields = new LinkedHashMap<>();
+    private final Map<FieldColumn, Integer> equalRows = new LinkedHashMap<>();
+    private int rows;
+
+    Tally(TableColumns table, FieldColumn read, List<ColumnType> types) {
+      this.table = table;
+      this.read = read;
+      this.types = types;
+    }
+
+    void add(ResultSet row) throws SQLException {
+      String json = row.getString(2);
+      if (json == null) {
+        // A child row without its parent, which the snapshot removes.
+        return;
+      }
+      rows++;
+      Object stored = dialect.columnValues().read(row, 4, read.type());
+      Set<FieldColumn> equal = new LinkedHashSet<>();
+      for (DocumentCells reader : readers) {
+        RowFields document = reader.read(table.namespace(), row.getString(1), json);
+        for (Cell cell : table.rowsOf(document).skip(row.getInt(3)).findFirst().orElse(List.of())) {
+          fields.putIfAbsent(cell.field(), cell.type());
+          for (ColumnType type : types) {
+            FieldColumn column = new FieldColumn(cell.field(), read.name(), type);
+            if (gives(column, reader.typed(table.namespace(), cell, type), stored)) {
+              equal.add(column);
+            }
+          }
+        }
+      }
+      equal.forEach(it -> equalRows.merge(it, 1, Integer::sum));
+    }
+
+    private boolean gives(FieldColumn column, Cell cell, @Nullable Object stored) {
+      FieldValues values = new FieldValues(dialect.columnValues(), List.of(column.asMap()));
+      Object wanted = values.of(List.of(cell)).stored()[0];
+      return wanted != null && stored != null && isSame(column.type(), wanted, stored);
+    }
+  }
+
+  private static boolean isSame(ColumnType type, Object one, Object other) {
+    if (Objects.deepEquals(one, other)) {
+      return true;
+    }
+    try {
+      return switch (type) {
+        case BINARY -> false;
+        case NUMBER -> new BigDecimal(text(one)).compareTo(new BigDecimal(text(other))) == 0;
+        case JSON -> parsed(one).equals(parsed(other));
+        default -> text(one).equals(text(other));
+      };
+    } catch (NumberFormatException | JsonParseException e) {
+      return false;
+    }
+  }
+
+  private static BsonDocument parsed(Object json) {
+    return StoredDocuments.plain("{\"value\": " + text(json) + "}");
+  }
+
+  private static String text(Object value) {
+    return value instanceof byte[] utf8
+        ? new String(utf8, StandardCharsets.UTF_8)
+        : value.toString();
+  }
+}

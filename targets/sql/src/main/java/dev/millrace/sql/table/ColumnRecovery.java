@@ -1,0 +1,352 @@
+package dev.millrace.sql.table;
+
+import dev.millrace.model.Failure;
+import dev.millrace.sql.columns.ColumnOrder;
+import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.NewColumns;
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
+import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.UnclaimedColumns;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.TableOptions;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Gives fields their earlier columns after {@code millrace_columns} was emptied or lost. A column
+ * with values is recognized by them, at once. A column without values is <i>unclaimed</i> until a
+ * field arrives that would get its name.
+ *
+ * <p>Every method works inside the open transaction.
+ */
+final class ColumnRecovery {
+  private final String database;
+  private final Dialect dialect;
+  private final Connection connection;
+  private final ColumnWarnings warnings;
+  private final ColumnCatalog catalog;
+  private final UnclaimedColumns unclaimed;
+  private final ColumnEvidence evidence;
+
+  ColumnRecovery(
+      Database database, Connection connection, TableOptions config, ColumnWarnings warnings) {
+    this.database = database.name();
+    this.dialect = database.dialect();
+    this.connection = connection;
+    this.warnings = warnings;
+    this.catalog = new ColumnCatalog(dialect, connection);
+    this.unclaimed = new UnclaimedColumns(dialect, connection);
+    this.evidence = new ColumnEvidence(dialect, connection, config);
+  }
+
+  /**
+   * A column that Millrace may have written.
+   *
+   * @param types those that have the column's SQL type; none if a user has altered it
+   * @param isOriginal whether it is certainly Millrace's: see {@link ColumnOrder#original}
+   */
+  private record Candidate(String name, List<ColumnType> types, boolean isOriginal) {
+    /** Returns the wanted type if the column can have it. */
+    ColumnType type(ColumnType wanted) {
+      return types.isEmpty() || types.contains(wanted) ? wanted : types.getFirst();
+    }
+  }
+
+  /** Leaves out the appended columns that Millrace would not have defined in this way. */
+  private List<Candidate> candidates(String table, Map<String, String> sqlTypes)
+      throws SQLException {
+    ColumnOrder order = ColumnOrder.of(sqlTypes.keySet()).orElse(null);
+    if (order == null) {
+      return List.of();
+    }
+    List<String> withDefault =
+        order.appended().isEmpty()
+            ? List.of()
+            : dialect.metadata().columnsWithDefault(connection, table);
+    List<Candidate> found = new ArrayList<>();
+    sqlTypes.forEach((name, sqlType) -> {
+      List<ColumnType> types =
+          Stream.of(ColumnType.values())
+              .filter(it -> dialect.columnValues().typeName(it).equalsIgnoreCase(sqlType))
+              .toList();
+      if (order.original().contains(name)
+          || (order.appended().contains(name) && !types.isEmpty() && !withDefault.contains(name))) {
+        found.add(new Candidate(name, types, order.original().contains(name)));
+      }
+    });
+    return found;
+  }
+
+  private List<Candidate> candidates(String table) throws SQLException {
+    return candidates(table, dialect.metadata().columnTypes(connection, table));
+  }
+
+  private static List<String> names(List<Candidate> columns) {
+    return columns.stream().map(Candidate::name).toList();
+  }
+
+  /** Call it for an existing table that the records did not list. */
+  void adopted(String table) throws SQLException {
+    if (catalog.of(table).isEmpty()) {
+      unclaimed.add(table, names(candidates(table)));
+    }
+  }
+
+  /**
+   * Records the columns whose values show their fields, and returns whether there are any.
+   *
+   * @param table a table without recorded columns
+   * @throws dev.millrace.model.MillraceException if a column of Millrace would keep old values
+   */
+  boolean recover(TableColumns table, Map<String, String> sqlTypes) throws SQLException {
+    List<Candidate> candidates = candidates(table.name(), sqlTypes);
+    Map<String, FieldColumn> byField = new LinkedHashMap<>();
+    Map<Candidate, Map<String, ColumnType>> unequal = new LinkedHashMap<>();
+    List<Candidate> empty = new ArrayList<>();
+    for (Candidate candidate : candidates) {
+      ColumnEvidence.Found found = evidence.of(table, candidate.name(), candidate.types());
+      Optional<FieldColumn> column =
+          found.equal().stream()
+              .filter(it -> !byField.containsKey(it.field()) && resembles(table, it))
+              .min(mostLikelyFirst(table));
+      if (column.isPresent()) {
+        byField.put(column.get().field(), column.get());
+      } else if (found.hasValues()) {
+        unequal.put(candidate, found.fields());
+      } else {
+        empty.add(candidate);
+      }
+    }
+    for (Map.Entry<Candidate, Map<String, ColumnType>> each : unequal.entrySet()) {
+      if (each.getKey().isOriginal()) {
+        FieldColumn column = byName(table, each.getKey(), each.getValue(), byField.keySet());
+        byField.put(column.field(), column);
+      }
+    }
+    if (!byField.isEmpty() || candidates.stream().anyMatch(Candidate::isOriginal)) {
+      unclaimed.add(table.name(), names(empty));
+      warnings.unwritten(
+          table.name(), names(unequal.keySet().stream().filter(it -> !it.isOriginal()).toList()));
+    }
+    unclaimed.remove(
+        table.name(), names(candidates.stream().filter(it -> !empty.contains(it)).toList()));
+    record(table, byField.values());
+    return !byField.isEmpty();
+  }
+
+  private void record(TableColumns table, Collection<FieldColumn> columns) throws SQLException {
+    catalog.add(table.name(), List.copyOf(columns), 0);
+    for (FieldColumn column : columns) {
+      if (column.type() == ColumnType.JSON
+          && table.rules().flattens(table.path(column.field()))
+          && columns.stream().noneMatch(it -> it.field().startsWith(column.field() + "."))
+          && hasObjects(table, column)) {
+        catalog.setMap(table.name(), column.field());
+      }
+    }
+  }
+
+  /** The column of a flattened field has objects only if they are maps. */
+  private boolean hasObjects(TableColumns table, FieldColumn column) throws SQLException {
+    String key = table.isChildTable() ? ChildTables.PARENT : "id";
+    return new KeyRanges(connection, dialect, table.name(), key)
+        .hasRowWhere("CAST(%s AS TEXT) LIKE '{%%'".formatted(dialect.quotedColumn(column.name())));
+  }
+
+  /** Whether the field had this column's name under these settings, or without snake case. */
+  private boolean resembles(TableColumns table, FieldColumn column) {
+    return isNamedAfterField(table, column)
+        || letters(column.name()).equals(letters(column.field()));
+  }
+
+  private static String letters(String name) {
+    return name.replaceAll("[^\\p{L}\\p{N}]", "").toLowerCase(Locale.ROOT);
+  }
+
+  private boolean isNamedAfterField(TableColumns table, FieldColumn column) {
+    return new NewColumns(dialect, table.rules(), table.path("")).isAsConfigured(column);
+  }
+
+  /**
+   * Orders the explanations of a column's values. Text comes first among the types, because it
+   * accepts all values that the others store in the same way.
+   */
+  private Comparator<FieldColumn> mostLikelyFirst(TableColumns table) {
+    return Comparator.comparing((FieldColumn it) -> !isNamedAfterField(table, it))
+        .thenComparing(it -> it.field().equals(FieldRules.ID_AS_TEXT))
+        .thenComparing(it -> table.rules().type(table.path(it.field()), it.type()) != it.type())
+        .thenComparing(FieldColumn::type);
+  }
+
+  /** Finds the field of a column whose values are outdated. */
+  private FieldColumn byName(
+      TableColumns table, Candidate column, Map<String, ColumnType> fields, Set<String> taken) {
+    return fields.entrySet().stream()
+        .filter(it -> !taken.contains(it.getKey()))
+        .map(it -> new FieldColumn(it.getKey(), column.name(), column.type(it.getValue())))
+        .filter(it -> !column.types().isEmpty() && isNamedAfterField(table, it))
+        .findFirst()
+        .orElseThrow(() ->
+            Failure.fatal(
+                dialect.code("TABLE"),
+                "%1$s: column %2$s of table %3$s would keep its old values, because millrace_columns has lost its record, and no field has a column of this name and type under the settings. Use the settings that the table was written with, drop the column, or run UPDATE %4$s SET %5$s = NULL"
+                    .formatted(
+                        database,
+                        column.name(),
+                        table.name(),
+                        dialect.quoted(table.name()),
+                        dialect.quotedColumn(column.name()))));
+  }
+
+  private List<Candidate> unclaimed(String table) throws SQLException {
+    List<String> names = unclaimed.of(table);
+    return names.isEmpty()
+        ? List.of()
+        : candidates(table).stream().filter(it -> names.contains(it.name())).toList();
+  }
+
+  /**
+   * Gives new fields the unclaimed columns of their names, and records and returns these.
+   *
+   * @param fields in the order in which a new table would get their columns
+   */
+  List<FieldColumn> claim(TableColumns table, Map<String, ColumnType> fields) throws SQLException {
+    if (!table.isEmpty() && catalog.of(table.name()).isEmpty()) {
+      // The records were emptied while the table was open. A first new entry would hide that.
+      record(table, table.present());
+    }
+    List<Candidate> free = new ArrayList<>(unclaimed(table.name()));
+    if (free.isEmpty()) {
+      return List.of();
+    }
+    Map<String, List<Candidate>> options = new LinkedHashMap<>();
+    fields.forEach((field, type) ->
+        options.put(
+            field,
+            free.stream()
+                .filter(it -> it.isOriginal() || it.type(type).accepts(type))
+                .filter(it -> isNamedAfterField(table, new FieldColumn(field, it.name(), type)))
+                .toList()));
+    List<String> order = new ArrayList<>(options.keySet());
+    // A field with one possible column chooses first, so that no other takes it.
+    order.sort(Comparator.comparing(it -> options.getOrDefault(it, List.of()).size() > 1));
+    List<FieldColumn> claimed = new ArrayList<>();
+    for (String field : order) {
+      ColumnType type =
+          table.rules().type(table.path(field), fields.getOrDefault(field, ColumnType.TEXT));
+      List<Candidate> own = new ArrayList<>(options.getOrDefault(field, List.of()));
+      own.retainAll(free);
+      List<Candidate> rivalled = new ArrayList<>(own);
+      rivalled.removeIf(
+          it -> options.values().stream().filter(other -> other.contains(it)).count() == 1);
+      if (rivalled.isEmpty() && own.stream().noneMatch(Candidate::isOriginal)) {
+        // Millrace appends a suffix if a user's column has the field's name.
+        own = own.reversed();
+      }
+      Optional<Candidate> chosen =
+          own.stream().min(Comparator.comparing(it -> it.type(type) != type));
+      if (chosen.isPresent() && take(table, chosen.get(), field, type, claimed)) {
+        free.remove(chosen.get());
+        if (own.stream().filter(it -> it.type(type) == chosen.get().type(type)).count() > 1
+            && !field.equals(FieldRules.ID_AS_TEXT)) {
+          warnings.guessed(table, claimed.getLast(), names(own));
+        }
+      }
+    }
+    return register(table.name(), claimed);
+  }
+
+  /**
+   * Like {@link #claim}, for a history. Its columns have the types and names of the collection's
+   * table, with a number if that name was taken.
+   */
+  List<FieldColumn> claimInHistory(TableColumns history, List<FieldColumn> wanted)
+      throws SQLException {
+    List<Candidate> free = unclaimed(history.name());
+    List<FieldColumn> claimed = new ArrayList<>();
+    for (FieldColumn column : wanted) {
+      Optional<Candidate> last =
+          free.reversed().stream()
+              .filter(it -> it.types().contains(column.type()))
+              .filter(it ->
+                  it.name().equals(column.name())
+                      || (it.name().replaceFirst("_\\d+$", "").equals(column.name())
+                          && wanted.stream().noneMatch(other -> other.name().equals(it.name()))))
+              .findFirst();
+      if (last.isPresent()) {
+        take(history, last.get(), column.field(), column.type(), claimed);
+      }
+    }
+    return register(history.name(), claimed);
+  }
+
+  /** Adds the column to {@code claimed}, unless it has other values than those of the field. */
+  private boolean take(
+      TableColumns table,
+      Candidate candidate,
+      String field,
+      ColumnType type,
+      List<FieldColumn> claimed)
+      throws SQLException {
+    FieldColumn column = new FieldColumn(field, candidate.name(), candidate.type(type));
+    if (!candidate.isOriginal()) {
+      ColumnEvidence.Found found = evidence.of(table, column.name(), List.of(column.type()));
+      if (found.hasValues() && !found.equal().contains(column)) {
+        return false;
+      }
+    }
+    return claimed.add(column);
+  }
+
+  private List<FieldColumn> register(String table, List<FieldColumn> claimed) throws SQLException {
+    if (!claimed.isEmpty()) {
+      catalog.add(table, claimed, catalog.of(table).size());
+      unclaimed.remove(table, claimed.stream().map(FieldColumn::name).toList());
+    }
+    return claimed;
+  }
+
+  /**
+   * Call it when a snapshot is complete. Reports the columns that no field has claimed. The
+   * appended ones count as the user's from now on.
+   */
+  void swept(String table) throws SQLException {
+    if (!unclaimed.exists()) {
+      return;
+    }
+    release(table);
+    for (RelatedTables.Related each : new RelatedTables(dialect, connection).all()) {
+      if (!each.table().equals(table) || !dialect.metadata().exists(connection, each.name())) {
+        continue;
+      }
+      if (each.path().equals(RelatedTables.HISTORY)) {
+        List<String> left = new ArrayList<>(unclaimed.of(each.name()));
+        left.removeAll(unclaimed.of(table));
+        unclaimed.remove(each.name(), left);
+      } else {
+        release(each.name());
+      }
+    }
+  }
+
+  private void release(String table) throws SQLException {
+    List<Candidate> left = unclaimed(table);
+    warnings.unwritten(table, names(left));
+    unclaimed.remove(table, names(left.stream().filter(it -> !it.isOriginal()).toList()));
+  }
+}
