@@ -26,7 +26,7 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "COLUMN-STALE",
                     Reaction.CONTINUES,
-                    "A column or child table does not follow the documents, because the settings or the table changed.",
+                    "A column or table does not follow the documents, because the settings or the table changed, or the tables `millrace_…` were lost.",
                     "Undo the change, or drop what no query needs. After a change of `types`, run `millrace tables upgrade`."),
                 new Code(
                     prefix + "COLUMN-UNFILLED",

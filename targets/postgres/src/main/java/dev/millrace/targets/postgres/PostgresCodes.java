@@ -80,8 +80,8 @@ public final class PostgresCodes implements CodeSection {
             Reaction.STOPS,
             "The only collection needs a table whose name another program's table has, "
                 + "without the columns `id` (unique) and `document`. Millrace has not changed"
-                + " it.",
-            "Rename that table, or choose other names with `sink.table`. Then run `millrace restart`."),
+                + " it. Or Millrace lost its records, and a column has values that fit no field.",
+            "For a column, follow the message. Otherwise rename that table, or choose other names with `sink.table`. Then run `millrace restart`."),
         new Code(
             "MR-POSTGRES-OVER",
             Reaction.CONTINUES,

@@ -111,8 +111,8 @@ public final class SqliteCodes implements CodeSection {
             Reaction.STOPS,
             "The only collection needs a table whose name another program's table has, "
                 + "without the columns `id` (unique) and `document`. Millrace has not changed"
-                + " it.",
-            "Rename that table, or name another `sink.file`. Then run `millrace restart`."),
+                + " it. Or Millrace lost its records, and a column has values that fit no field.",
+            "For a column, follow the message. Otherwise rename that table, or name another `sink.file`. Then run `millrace restart`."),
         new Code(
             "MR-SQLITE",
             Reaction.RETRIES,
