@@ -62,8 +62,7 @@ record StoredStatus(
       return;
     }
     out.printf(
-        "Pipeline %s is not running. It has delivered the changes up to %s.%n",
-        name, time().orElseThrow());
+        "Pipeline %s is not running. %s %s.%n", name, checkpoint.get().position().isOfScan() ? "It scans the source, and last ran at" : "It has delivered the changes up to", time().orElseThrow());
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("COLLECTION", "SNAPSHOT", "ROWS", "DETAIL"));
     new TreeMap<>(checkpoint.get().copy().collections())

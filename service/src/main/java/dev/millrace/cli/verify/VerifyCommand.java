@@ -1,5 +1,6 @@
 package dev.millrace.cli.verify;
 
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -117,13 +119,29 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private VerifyReport repairHere(MillraceConfig config, PipelineConfig one, Duration patience) {
+    Wiring wiring = new Wiring(config);
     // Start nothing if the target cannot be compared, or belongs to another configuration.
     try (VerifyProgress progress = new VerifyProgress(one.name(), console.err())) {
-      Comparison.open(new Wiring(config), one, patience, new ScanLimiter(ScanLimit.NONE), progress)
-          .close();
+      Comparison.open(wiring, one, patience, new ScanLimiter(ScanLimit.NONE), progress).close();
     }
-    try (LocalPipeline local =
-        starter.start(config.with(List.of(one)), options.hasAddresses(), console)) {
+    Supplier<LocalPipeline> start =
+        () -> starter.start(config.with(List.of(one)), options.hasAddresses(), console);
+    if (hasCompletedScan(wiring, one)) {
+      // A start scans again. It would repair the rows before the comparison could report them.
+      return compare(
+          config,
+          one,
+          patience,
+          rows -> {
+            if (!rows.isEmpty()) {
+              try (LocalPipeline local = start.get()) {
+                local.settle();
+              }
+            }
+            return true;
+          });
+    }
+    try (LocalPipeline local = start.get()) {
       local.settle();
       return compare(
           config,
@@ -133,6 +151,16 @@ public final class VerifyCommand implements Callable<Integer> {
             RepairRequest.batches(rows).forEach(it -> local.refresh(it.namespace(), it.ids()));
             return true;
           });
+    }
+  }
+
+  private static boolean hasCompletedScan(Wiring wiring, PipelineConfig one) {
+    try (CheckpointStore store = wiring.store(one)) {
+      return store
+          .read()
+          .flatMap(CheckpointStore.Stored::checkpoint)
+          .filter(it -> it.position().isOfScan() && !it.copy().isAnyPending())
+          .isPresent();
     }
   }
 

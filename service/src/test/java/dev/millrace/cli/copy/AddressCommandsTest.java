@@ -85,6 +85,18 @@ class AddressCommandsTest extends CopyFixture {
   }
 
   @Test
+  void commandsInspectAndRepairAScannedCopy() throws SQLException {
+    copied("--scan");
+    sql("DELETE FROM orders WHERE name = 'Ada'");
+    sql("UPDATE users SET name = 'wrong' WHERE name = 'Ada'");
+
+    assertThat(succeeded("status --scan")).contains("It scans the source", " --scan`");
+    assertThat(succeeded("verify --repair --scan")).contains("\"missing\":1", "\"repaired\":2");
+    assertThat(succeeded("snapshot users --scan")).contains("complete");
+    succeeded("verify --scan");
+  }
+
+  @Test
   void thePrintedCommandsRetypeAColumn() throws SQLException {
     source.getCollection("zips").insertOne(new Document("zip", 8001));
     copied("--exclude", "carts");
