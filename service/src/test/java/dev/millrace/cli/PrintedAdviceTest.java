@@ -7,6 +7,7 @@ import dev.millrace.cli.common.Advice;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.docs.Repository;
+import dev.millrace.table.ColumnAdvice;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -62,7 +63,7 @@ class PrintedAdviceTest {
   /** The commands in the program's strings, with a sample for each placeholder. */
   private static List<String> allAdvice() {
     return Stream.concat(
-            Stream.of("`millrace tables upgrade --retype 'a.b`c'`"),
+            Stream.of("`" + ColumnAdvice.command("a.it's`c") + "`"),
             Repository.sources().stream()
                 .filter(it -> !it.endsWith("Advice.java"))
                 .map(Repository::read)
@@ -187,6 +188,13 @@ class PrintedAdviceTest {
     assertThat(advice.complete("Set `sink.schema`."))
         .contains("--set KEY=VALUE", "`millrace init \"$MONGO_URI\" \"$DW\"`");
     assertThat(advice.complete("Set `sink.schema`.")).isEqualTo("Set `sink.schema`.");
+  }
+
+  @Test
+  void longTextOfAUserStaysAsItIs() {
+    String text = "rejected: `millrace snapshot " + "a'b' ".repeat(100_000);
+
+    assertThat(after(EXPORTED, SOURCE, TARGET).complete(text)).isEqualTo(text);
   }
 
   @Test

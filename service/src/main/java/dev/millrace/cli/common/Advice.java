@@ -25,7 +25,7 @@ public final class Advice {
    */
   private static final Pattern COMMAND =
       Pattern.compile(
-          "`millrace ((copy|init|%s)(?: (?!--help|SOURCE)(?:'[^'\\n]*'|[^`\\n])*?)??)(?: -f FILE)?`(?! (?:has|and its file|with its file)\\b)"
+          "`millrace ((copy|init|%s)(?: (?!--help|SOURCE)(?:'[^'\\n]*+'|\\\\'|[^`'\\n])*+)?)`(?! (?:has|and its file|with its file)\\b)"
               .formatted(COMMANDS));
 
   /** A key with its section, a key with a value, or a reference to the configuration. */
@@ -113,9 +113,11 @@ public final class Advice {
         .matcher(text)
         .replaceAll(found -> {
           String added = argumentsOf(found.group(2), found.group(1), text);
-          // Addresses name exactly one pipeline.
-          String typed =
-              arguments.hasAddresses() ? found.group(1).replace(" -p NAME", "") : found.group(1);
+          String typed = found.group(1).replace(" -f FILE", "");
+          if (arguments.hasAddresses()) {
+            // Addresses name exactly one pipeline.
+            typed = typed.replace(" -p NAME", "");
+          }
           StringBuilder line = new StringBuilder("`" + program() + " " + typed);
           if (isJson) {
             JsonStringEncoder.getInstance().quoteAsString(added, line);

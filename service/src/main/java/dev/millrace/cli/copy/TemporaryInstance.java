@@ -76,7 +76,14 @@ public final class TemporaryInstance implements LocalPipeline {
     }
     requireStopped(new Wiring(config), pipeline, console);
     if (hasAddresses) {
-      new CopyCheck(config).run(false);
+      try {
+        new CopyCheck(config).run(false);
+      } catch (CommandFailure refusal) {
+        // Its message advises options that only copy applies.
+        throw notStarted(
+            "of an error that `millrace copy` must resolve first:\n" + refusal.getMessage(),
+            pipeline);
+      }
     }
     console
         .err()
@@ -136,7 +143,15 @@ public final class TemporaryInstance implements LocalPipeline {
             "it last ran with other collections or settings. Give the same options or file as then",
             pipeline);
       }
-      stored.owner().ifPresent(owner -> requireNoProgress(store, stored, owner.address(), console));
+      stored
+          .owner()
+          .ifPresent(owner ->
+              requireNoProgress(
+                  store,
+                  stored,
+                  owner.address(),
+                  SECONDS_BETWEEN_SAVES + pipeline.limits().saveEvery().toSeconds(),
+                  console));
     }
   }
 
@@ -145,14 +160,22 @@ public final class TemporaryInstance implements LocalPipeline {
    * machine. Only the second still saves positions.
    */
   private static void requireNoProgress(
-      CheckpointStore store, Stored before, String address, Console console) {
+      CheckpointStore store, Stored before, String address, long seconds, Console console) {
     String owner = address.isEmpty() ? "another command" : "the instance at " + address;
+    if (store.hasCostlySaves() && !address.isEmpty() && !address.contains(HttpConfig.LOOPBACK)) {
+      // An idle pipeline hardly saves in such a store, so watching it would show nothing.
+      throw new CommandFailure(
+          ExitCode.RUNNING,
+          "MR-RUNNING",
+          "%s does not answer, and may still run the pipeline: run this command on its machine. If it has ended, start the pipeline with `millrace run`"
+              .formatted(owner));
+    }
     console
         .err()
         .printf(
             "Waiting up to %d s to see whether %s, which does not answer, still runs the pipeline.%n",
-            SECONDS_BETWEEN_SAVES, owner);
-    for (int i = 0; i < SECONDS_BETWEEN_SAVES; i++) {
+            seconds, owner);
+    for (long i = 0; i < seconds; i++) {
       LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
       Stored now = store.read().orElse(before);
       if (now.owner().isEmpty()) {

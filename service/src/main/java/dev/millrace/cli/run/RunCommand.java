@@ -40,6 +40,8 @@ public final class RunCommand implements Callable<Integer> {
           "",
           "If a pipeline fails, the process keeps running. `millrace status`, the log and the web page show the error, and /health/ready returns 503. Logs go to stderr.",
           "",
+          "With SOURCE TARGET, this command is the same as `copy --follow`.",
+          "",
           "Environment variables, if there is no configuration file:",
           "  MONGO_URI  Connection string; the database in its path is replicated. Required.",
           "  MONGO_WATCH_COLLECTIONS  Collections, separated by commas; * matches any text. Default: all.",

@@ -62,7 +62,12 @@ record StoredStatus(
       return;
     }
     out.printf(
-        "Pipeline %s is not running. %s %s.%n", name, checkpoint.get().position().isOfScan() ? "It scans the source, and last ran at" : "It has delivered the changes up to", time().orElseThrow());
+        "Pipeline %s is not running. %s %s.%n",
+        name,
+        checkpoint.get().position().isOfScan()
+            ? "It scans the source, and last ran at"
+            : "It has delivered the changes up to",
+        time().orElseThrow());
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("COLLECTION", "SNAPSHOT", "ROWS", "DETAIL"));
     new TreeMap<>(checkpoint.get().copy().collections())

@@ -195,6 +195,13 @@ public final class VerifyCommand implements Callable<Integer> {
         report.examples(console.err());
         if (repair) {
           requestRepair(verification, report, refresh);
+        } else if (options.hasAddresses() && found.repairable() > 0) {
+          console
+              .err()
+              .println(
+                  "To overwrite or DELETE the rows that differ, run `millrace verify --repair`.");
+        } else if (options.hasAddresses() && found.undelivered() > 0) {
+          console.err().println("To deliver the pending changes, run `millrace copy`.");
         }
         return report;
       }
