@@ -22,7 +22,8 @@ public final class ClusterTime {
 
   /** Whether a scan has made up this time, so that no server knows it. */
   public static boolean isOfScan(long time) {
-    return (time & OF_SCAN) != 0;
+    // The times just before a real second have both top bits of the increment set.
+    return (time & 3 * OF_SCAN) == OF_SCAN;
   }
 
   public static boolean isAfter(long a, long b) {

@@ -13,6 +13,7 @@ public final class Lab {
   private static final AtomicLong NAMES = new AtomicLong();
 
   private static @Nullable MongoServers mongo;
+  private static @Nullable MongoServers standalone;
   private static @Nullable NatsServer nats;
   private static @Nullable NatsServer natsOld;
   private static @Nullable PostgresServer postgres;
@@ -30,6 +31,14 @@ public final class Lab {
       mongo = MongoServers.replicaSet();
     }
     return mongo;
+  }
+
+  /** A mongod without a replica set, as its package starts it. */
+  public static synchronized MongoServers standalone() {
+    if (standalone == null) {
+      standalone = MongoServers.builder().kind(MongoServers.Kind.STANDALONE).start();
+    }
+    return standalone;
   }
 
   /**

@@ -29,6 +29,7 @@ import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.Members.Condition;
 import dev.millrace.source.mongo.Members.Member;
 import dev.millrace.source.mongo.Preflight;
+import dev.millrace.source.mongo.ScanCheck;
 import dev.millrace.source.mongo.SchemaTypes;
 import dev.millrace.targets.PositionFile;
 import dev.millrace.targets.Target;
@@ -134,9 +135,8 @@ public final class Checks {
             ? Optional.of(in.namespace())
             : Optional.empty();
     Preflight preflight = new Preflight(wiring.sourceOptions(pipeline), checkpoint);
-    List<Finding> findings =
-        new ArrayList<>(
-            wiring.source(pipeline).check(preflight, pipeline.target().namedCollections()));
+    ScanCheck scans = wiring.source(pipeline).check(preflight);
+    List<Finding> findings = new ArrayList<>(scans.run(pipeline.target().namedCollections()));
     if (findings.stream().anyMatch(finding -> finding.level() == Level.FAULT)) {
       return new SourceCheck(findings, Optional.empty(), List.of(), Optional.empty());
     }
@@ -148,8 +148,7 @@ public final class Checks {
       hasReadStore = true;
       Optional<Checkpoint> last = stored.flatMap(Stored::checkpoint);
       findings.add(
-          last.flatMap(it -> wiring.source(pipeline).checkPosition(it, findings))
-              .orElseGet(() -> position(pipeline, preflight, last)));
+          last.flatMap(scans::position).orElseGet(() -> position(pipeline, preflight, last)));
       store.rehearse();
       if (pipeline.checkpoint() instanceof CheckpointConfig.File file) {
         findings.addAll(

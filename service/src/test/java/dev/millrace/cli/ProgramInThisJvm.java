@@ -32,8 +32,10 @@ public final class ProgramInThisJvm implements AutoCloseable {
    * @param log gets what the process would write to stderr
    */
   public ProgramInThisJvm(Map<String, String> environment, List<String> arguments, Path log) {
-    ConfigOptions options =
-        CommandLine.populateCommand(new ConfigOptions(), arguments.toArray(String[]::new));
+    ConfigOptions options = new ConfigOptions();
+    CommandLine line = new CommandLine(options);
+    options.acceptAddresses(line.getCommandSpec());
+    line.parseArgs(arguments.toArray(String[]::new));
     MillraceConfig config =
         options.load(new Console(environment, System.out, System.err), LogConfig.Level.TRACE);
     appender.setContext(context);

@@ -111,11 +111,11 @@ public final class Preflight {
   }
 
   /** The checks that apply if the pipeline scans. */
-  List<Finding> runForScans(Map<String, Set<String>> namedByTarget) {
+  List<Finding> runForScans(Map<String, Set<String>> namedByTarget, boolean hasViews) {
     findings.clear();
     try (MongoClient client = MongoClients.connect(options.uri())) {
       checkDatabase(client);
-      checkUnusedRules(new UnusedRules(client, options), namedByTarget);
+      checkUnusedRules(new UnusedRules(client, options, hasViews), namedByTarget);
     } catch (MongoException e) {
       findings.add(explained(MongoFailures.of(e, "checking the source").failure()));
     }

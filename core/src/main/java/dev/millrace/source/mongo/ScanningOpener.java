@@ -5,12 +5,9 @@ import com.mongodb.client.MongoClient;
 import dev.millrace.internal.Internal;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
-import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
-import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.Scanning.When;
@@ -22,22 +19,14 @@ import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.scan.EmptyStream;
-import dev.millrace.source.mongo.internal.scan.ScanCatalog;
+import dev.millrace.source.mongo.internal.scan.SameServer;
 import dev.millrace.source.mongo.internal.scan.ScanClock;
 import dev.millrace.source.mongo.internal.scan.ScanReader;
 import dev.millrace.source.mongo.internal.scan.ScannedServer;
-import dev.millrace.source.mongo.internal.scan.ScannedServer.Identity;
 import java.time.InstantSource;
-import java.util.ArrayList;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -53,7 +42,7 @@ import org.slf4j.LoggerFactory;
 public final class ScanningOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(ScanningOpener.class);
 
-  private static final Set<String> NO_STREAM = Set.of("MR-SOURCE-STANDALONE", "MR-SOURCE-VERSION");
+  static final Set<String> NO_STREAM = Set.of("MR-SOURCE-STANDALONE", "MR-SOURCE-VERSION");
 
   /** Each start can put the times of scans a second ahead. A stream waits for that, not more. */
   private static final long LONGEST_WAIT_SECONDS = 5;
@@ -68,16 +57,13 @@ public final class ScanningOpener implements SourceOpener {
   /** Whether the last start scans; null before the first. */
   private volatile @Nullable Boolean scans;
 
-  /** The server that the last start scans; null before the first. */
-  private volatile @Nullable Scanned scanned;
+  /** Watches the server that the last start scans; null before the first. */
+  private volatile @Nullable SameServer scanned;
 
   private volatile boolean hasCheckedFilterTypes;
 
-  /**
-   * @param since the time at which this process first scanned
-   * @param hadCollections whether the server was found to have any
-   */
-  private record Scanned(ScannedServer server, long since, AtomicBoolean hadCollections) {}
+  /** The time at which this process first scanned. */
+  private volatile long firstScan = ClusterTime.NONE;
 
   /**
    * @param obstacle why this pipeline cannot scan, with the remedy
@@ -162,13 +148,13 @@ public final class ScanningOpener implements SourceOpener {
         : e;
   }
 
-  private static Failure withBothWays(Failure failure) {
+  static Failure withBothWays(Failure failure) {
     if (!NO_STREAM.contains(failure.code())) {
       return failure;
     }
     String message =
         failure.message()
-            + " . Or let Millrace read all documents at an interval, with `scan: auto` under `source` in the file; for a standalone, the URI must not have replicaSet=";
+            + ". Or let Millrace read all documents at an interval: add `scan: auto` under `source` in the file (the URI of a standalone must not name a replica set)";
     return failure instanceof Failure.Transient
         ? new Failure.Transient(failure.code(), message)
         : new Failure.Fatal(failure.code(), message);
@@ -194,7 +180,7 @@ public final class ScanningOpener implements SourceOpener {
     ScannedServer server = ScannedServer.ask(client);
     long lastScan = ClusterTime.seconds(stored.position().clusterTime());
     clock.skipPast(stored.position().clusterTime());
-    refuseOtherServer(client, server, stored, edits);
+    new SameServer(server, options.edited(edits)).refuseOther(client, stored);
     if (lastScan - ClusterTime.seconds(server.time()) < LONGEST_WAIT_SECONDS
         && awaitClusterTimeAfter(lastScan, edits)) {
       return true;
@@ -230,58 +216,32 @@ public final class ScanningOpener implements SourceOpener {
           refuseObstacle(found);
           clock.follow(found.time());
           stored.ifPresent(it -> clock.skipPast(it.position().clusterTime()));
-          stored.ifPresent(it -> refuseOtherServer(client, found, it, edits));
-          new UnusedRules(client, edited)
+          stored.ifPresent(it -> new SameServer(found, edited).refuseOther(client, it));
+          new UnusedRules(client, edited, scanning.when() == When.ALWAYS)
               .ofPrivateCollections()
               .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
           return found;
         });
-    Scanned before = scanned;
-    long since = before == null ? clock.tick() : before.since();
+    if (firstScan == ClusterTime.NONE) {
+      firstScan = clock.tick();
+    }
     // Rows that another process has read can be of any age, so only this one's scan continues.
     boolean continues =
         stored
             .filter(it -> it.position().isOfScan() && it.copy().isAnyPending())
-            .filter(it -> ClusterTime.isAfter(it.position().clusterTime(), since))
+            .filter(it -> ClusterTime.isAfter(it.position().clusterTime(), firstScan))
             .filter(it -> it.deployment().equals(server.id()))
             .isPresent();
-    scanned = new Scanned(server, since, new AtomicBoolean());
+    scanned = new SameServer(server, edited);
     scans = true;
     return new EmptyStream(clock, server.id(), edited.fingerprint(), scanning.every(), !continues);
   }
 
-  private void refuseObstacle(ScannedServer server) {
+  void refuseObstacle(ScannedServer server) {
     if (obstacle.isPresent()) {
       throw Failure.fatal(
           "MR-SCAN-REFUSED",
           "Millrace cannot scan %s, because %s".formatted(server.description(), obstacle.get()));
-    }
-  }
-
-  /** A scan removes the rows that the server lacks, which is right only for the same server. */
-  private void refuseOtherServer(
-      MongoClient client, ScannedServer server, Checkpoint stored, CopyState.Edits edits) {
-    Identity identity = server.comparedWith(stored.deployment(), client);
-    Map<Namespace, CollectionCopy> copied = new HashMap<>(stored.copy().collections());
-    copied.values().removeIf(it -> !it.isPending() && it.status() != CollectionCopy.Status.DONE);
-    if (identity == Identity.SAME || (copied.isEmpty() && stored.copy().active())) {
-      return;
-    }
-    Map<Namespace, UUID> existing =
-        new ScanCatalog(client, options.edited(edits), false).existing();
-    boolean hasName = copied.keySet().stream().anyMatch(existing::containsKey);
-    Set<UUID> uuids = new HashSet<>(existing.values());
-    // Only a random UUID is the server's own; others are made from names.
-    boolean hasUuid =
-        copied.values().stream()
-            .map(CollectionCopy::uuid)
-            .anyMatch(uuid -> uuid != null && uuid.version() == 4 && uuids.contains(uuid));
-    if (!hasUuid && (identity == Identity.OTHER || !hasName)) {
-      throw Failure.fatal(
-          "MR-POSITION-FOREIGN",
-          identity == Identity.OTHER
-              ? "a scan would DELETE the rows of the target, because they are from another MongoDB server than the one that the URI connects to"
-              : "a scan would DELETE all rows of the target, because the server has none of their collections, and may be another one than before");
     }
   }
 
@@ -301,7 +261,7 @@ public final class ScanningOpener implements SourceOpener {
 
   private CopySource scanReader(CopyState.Edits edits) {
     MongoSourceOptions edited = options.edited(edits);
-    Scanned start = scanned;
+    SameServer start = scanned;
     if (start == null) {
       clock.follow(InstantSource.system().instant().getEpochSecond() << Integer.SIZE);
     }
@@ -313,87 +273,28 @@ public final class ScanningOpener implements SourceOpener {
                 scanning.when() == When.ALWAYS,
                 clock,
                 times,
-                start == null ? client -> {} : client -> restartIfChanged(client, start, edited)));
+                start == null ? client -> {} : client -> restartIfChanged(client, start)));
   }
 
   /** The server can be replaced or converted while the pipeline runs. A new start judges that. */
-  private void restartIfChanged(MongoClient client, Scanned start, MongoSourceOptions edited) {
+  private void restartIfChanged(MongoClient client, SameServer start) {
     ScannedServer now = ScannedServer.ask(client);
-    boolean hasChanged = !now.id().equals(start.server().id());
-    if (now.id().isEmpty()) {
-      boolean hasCollections = !new ScanCatalog(client, edited, false).existing().isEmpty();
-      hasChanged |= start.hadCollections().getAndSet(hasCollections) && !hasCollections;
-    }
     boolean mayStream =
         scanning.when() == When.AUTO
             && now.hasStream()
             && ClusterTime.seconds(clock.tick()) <= ClusterTime.seconds(now.time()) + 1;
-    if (hasChanged || mayStream) {
+    if (mayStream || start.mayHaveChanged(client, now)) {
       throw new MillraceException(
           new Failure.Again("MR-SCAN-SERVER", "the server has changed; starting again"), null);
     }
   }
 
-  /**
-   * Checks the source for the stream or for scans, whichever this pipeline would use.
-   *
-   * @param namedByTarget as for {@link Preflight#run(Map)}
-   */
-  public List<Finding> check(Preflight preflight, Map<String, Set<String>> namedByTarget) {
-    List<Finding> findings = new ArrayList<>();
-    if (scanning.when() != When.ALWAYS) {
-      findings.addAll(preflight.run(namedByTarget));
-      Finding first = findings.getFirst();
-      if (!NO_STREAM.contains(first.code())) {
-        return findings;
-      }
-      if (scanning.when() == When.NEVER) {
-        return List.of(bothWays(first));
-      }
-    }
-    try {
-      ScannedServer server = withClient(ScannedServer::ask);
-      refuseObstacle(server);
-      findings.clear();
-      findings.add(Finding.warning("MR-SCAN", promise(server)));
-      findings.addAll(preflight.runForScans(namedByTarget));
-      return findings;
-    } catch (MillraceException e) {
-      return List.of(bothWays(Finding.fault(Members.explain(options.uri(), e.failure()))));
-    }
+  /** The checks of the source, for the stream or for scans, whichever this pipeline would use. */
+  public ScanCheck check(Preflight preflight) {
+    return new ScanCheck(this, options, scanning.when(), preflight);
   }
 
-  private static Finding bothWays(Finding error) {
-    return Finding.fault(withBothWays(new Failure.Fatal(error.code(), error.message())));
-  }
-
-  private static String promise(ScannedServer server) {
-    return "Millrace scans all documents%s. A document that changes during a scan may be right in the target only after the next one"
-        .formatted(
-            server.hasStream()
-                ? ""
-                : ", because %s has no change stream that it can use"
-                    .formatted(server.description()));
-  }
-
-  /** Checks whether the pipeline can continue from a checkpoint, if scans are involved. */
-  public Optional<Finding> checkPosition(Checkpoint stored, List<Finding> ofSource) {
-    if (!stored.position().isOfScan()
-        && ofSource.stream().noneMatch(it -> it.code().equals("MR-SCAN"))) {
-      return Optional.empty();
-    }
-    try (Source source = open(Optional.of(stored), new StartFrom.Now(), stored.copy().edits())) {
-      return Optional.of(
-          Finding.ok(
-              source.opened().isOfScan()
-                  ? "the next start scans all documents again"
-                  : "the next start takes a snapshot, and then follows the change stream"));
-    } catch (MillraceException e) {
-      return Optional.of(Finding.fault(e.failure()));
-    }
-  }
-
-  private <T> T withClient(Function<MongoClient, T> question) {
+  <T> T withClient(Function<MongoClient, T> question) {
     try (MongoClient client =
         MongoFailures.opened("the source", () -> MongoClients.connect(options.uri()))) {
       return question.apply(client);

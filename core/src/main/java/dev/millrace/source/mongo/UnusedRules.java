@@ -45,9 +45,18 @@ final class UnusedRules {
   private final Scope scope;
   private final Subset subset;
   private final List<Field> fields;
+  private final boolean hasViews;
   private @Nullable List<Namespace> existing;
 
   UnusedRules(MongoClient client, MongoSourceOptions options) {
+    this(client, options, false);
+  }
+
+  /**
+   * @param hasViews whether the pipeline can read views and time series
+   */
+  UnusedRules(MongoClient client, MongoSourceOptions options, boolean hasViews) {
+    this.hasViews = hasViews;
     this.client = client;
     this.reads = DocumentReads.ofSnapshots(client, options);
     this.scope = options.scope();
@@ -274,7 +283,10 @@ final class UnusedRules {
 
   private List<Namespace> existing() {
     if (existing == null) {
-      existing = list(scope::includesDatabase, Filters.eq("type", "collection"));
+      existing =
+          list(
+              scope::includesDatabase,
+              hasViews ? Filters.empty() : Filters.eq("type", "collection"));
     }
     return existing;
   }

@@ -4,6 +4,7 @@ import dev.millrace.cli.common.Table;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.CopyView;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -88,7 +89,9 @@ record CopySummary(
     }
     // Mark a collection that $out or a rename has replaced, because its counts omit the documents
     // that arrived under its former name.
-    boolean isNew = before.active() && before.since(it.namespace()) != after.since(it.namespace());
+    long since = after.since(it.namespace());
+    boolean isNew =
+        before.active() && before.since(it.namespace()) != since && !ClusterTime.isOfScan(since);
     return (isNew ? "complete (new or replaced)" : "complete")
         + (missingValues.containsKey(it.namespace()) ? ", but columns lack values" : "");
   }

@@ -285,10 +285,12 @@ final class SnapshotCatalog {
    */
   private void removeRowsOfMissing(Namespace name) {
     commits.withdraw("collection " + name + " no longer exists");
+    CollectionSnapshot known = progress.find(name);
+    boolean wasScanned = known != null && ClusterTime.isOfScan(known.copy().generation().since());
     CollectionCopy gone = CollectionCopy.empty(null, newGeneration());
     removals.warnIfRowsStay(name, gone);
     removals.reset(name, gone, () -> {});
-    if (watermarks.areOfScans()) {
+    if (watermarks.areOfScans() || wasScanned) {
       removals.sweep(name, gone, () -> {});
       removals.drop(name, gone, () -> progress.forget(name));
     } else {

@@ -105,14 +105,17 @@ public final class ScanCatalog {
 
   private Entry ofView(Definition it, Map<String, Definition> database) {
     boolean isView = it.type().equals("view");
-    if (includesViews && (!isView || scope.named().contains(it.name()))) {
+    boolean isNamed = scope.named().contains(it.name());
+    if (includesViews && (!isView || isNamed)) {
       return new Entry.Copyable(
           it.uuid(database), false, -1, -1, it.options().containsKey("collation"));
     }
     return new Entry.NotCopyable(
         isView
-            ? "a view; to copy it, name it among the collections"
-                + (includesViews ? "" : " and " + ASK_FOR_IT)
+            ? "a view; to copy it, "
+                + (isNamed
+                    ? ASK_FOR_IT
+                    : "name it among the collections" + (includesViews ? "" : " and " + ASK_FOR_IT))
             : "a time-series collection; to copy it, " + ASK_FOR_IT);
   }
 

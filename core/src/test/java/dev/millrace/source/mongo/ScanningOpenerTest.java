@@ -1,0 +1,358 @@
+package dev.millrace.source.mongo;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.lab.Lab;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.ExactBson;
+import dev.millrace.model.Generation;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
+import dev.millrace.model.Position;
+import dev.millrace.model.Term;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.CopySource.Chunk;
+import dev.millrace.source.CopySource.Entry;
+import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.CopySource.Span;
+import dev.millrace.source.FullDocument;
+import dev.millrace.source.PreImage;
+import dev.millrace.source.PrivateFields;
+import dev.millrace.source.Scanning;
+import dev.millrace.source.Scanning.When;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceOpener;
+import dev.millrace.source.StartFrom;
+import dev.millrace.source.Subset;
+import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.testing.NeedsServers;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@NeedsServers
+class ScanningOpenerTest {
+  private static final CopyState.Edits NO_EDITS = CopyState.Edits.NONE;
+
+  /** In MongoDB's order. */
+  private static final BsonArray IDS_OF_ALL_TYPES =
+      BsonArray.parse(
+          """
+          [{$minKey: 1}, null, {$numberDouble: 'NaN'}, {$numberDouble: '-Infinity'}, 1, {$numberLong: '2'},
+           {$numberDecimal: '2.5'}, '', 'a', {a: 1}, {b: 2}, {$binary: {base64: 'AQ==', subType: '00'}},
+           {$oid: '000000000000000000000001'}, false, true, {$date: 5}, {$timestamp: {t: 1, i: 1}},
+           {$code: 'f'}, {$maxKey: 1}]\
+          """);
+
+  private final String name = Lab.freshName("scan");
+  private final MongoDatabase database = Lab.standalone().client().getDatabase(name);
+  private String uri = Lab.standalone().uri(name);
+  private List<String> collections = List.of();
+  private PrivateFields privateFields = PrivateFields.NONE;
+  private Subset subset = Subset.ALL;
+
+  @AfterEach
+  void drop() {
+    database.drop();
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 100})
+  void readsIdsOfAllTypesInOrder(int rows) {
+    IDS_OF_ALL_TYPES.reversed().forEach(id -> insert("all", new BsonDocument("_id", id)));
+    database.createView("view", "all", List.of());
+    collections = List.of("all", "view");
+
+    try (CopySource source = opener(When.ALWAYS).copying(NO_EDITS)) {
+      for (String each : collections) {
+        assertThat(readAll(source, each, rows))
+            .extracting(it -> it.get("_id"))
+            .containsExactlyElementsOf(IDS_OF_ALL_TYPES);
+      }
+    }
+  }
+
+  @Test
+  void viewContinuesAfterAnyIdWithoutItsCursor() {
+    IDS_OF_ALL_TYPES.forEach(id -> insert("all", new BsonDocument("_id", id)));
+    database.createView("view", "all", List.of());
+    collections = List.of("view");
+
+    try (CopySource source = opener(When.ALWAYS).copying(NO_EDITS)) {
+      UUID uuid = uuid(source, "view");
+      for (int at = IDS_OF_ALL_TYPES.size() - 2; at >= 0; at--) {
+        Outcome next = source.read(chunk("view", uuid, IDS_OF_ALL_TYPES.get(at), 1));
+        assertThat(((Outcome.Rows) next).last()).isEqualTo(IDS_OF_ALL_TYPES.get(at + 1));
+      }
+    }
+  }
+
+  @Test
+  void appliesFilterProjectionAndPrivateFields() {
+    insert("users", "{_id: 1, ok: true, mail: 'a@b', note: 'x'}", "{_id: 2}", "{_id: 3, ok: true}");
+    subset = new Subset(BsonDocument.parse("{ok: true}"), BsonDocument.parse("{note: 0}"));
+    excludeMailOf("users");
+
+    try (CopySource source = opener(When.AUTO).copying(NO_EDITS)) {
+      BsonDocument first = BsonDocument.parse("{_id: 1, ok: true}");
+      assertThat(readAll(source, "users", 1))
+          .containsExactly(first, BsonDocument.parse("{_id: 3, ok: true}"));
+      List<BsonValue> ids = List.of(new BsonInt32(1), new BsonInt32(2));
+      Outcome found = source.find(new CopySource.Wanted(named("users"), ids, 0, false, false));
+      assertThat(documents((Outcome.Rows) found)).containsExactly(first);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{$lookup: {from: 'users', pipeline: [], as: 'all'}}",
+        "{$unionWith: 'renamed'}",
+        "{$facet: {all: [{$unionWith: {coll: 'users', pipeline: []}}]}}",
+        "{$graphLookup: {from: 'renamed', startWith: 1, connectFromField: 'a', connectToField: '_id', as: 'all'}}"
+      })
+  void refusesViewsThatReachPrivateFields(String stage) {
+    insert("users", "{_id: 1, mail: 'a@b'}");
+    insert("orders", "{_id: 2}");
+    database.createView("renamed", "users", stages("{$project: {contact: '$mail'}}"));
+    database.createView("joined", "orders", stages(stage));
+    database.createView("harmless", "orders", List.of());
+    collections = List.of("renamed", "joined", "harmless");
+    excludeMailOf("users");
+
+    try (CopySource source = opener(When.ALWAYS).copying(NO_EDITS)) {
+      for (String view : List.of("renamed", "joined")) {
+        List<BsonValue> ids = List.of(new BsonInt32(1), new BsonInt32(2));
+        assertThat(
+                List.of(
+                    source.read(chunk(view, uuid(source, view), null, 9)),
+                    source.find(new CopySource.Wanted(named(view), ids, 0, false, false))))
+            .allSatisfy(it -> assertThat(it.toString()).contains("reads users, which has private"));
+      }
+      assertThat(readAll(source, "harmless", 9)).hasSize(1);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{$project: {_id: 0}} | has no _id",
+        "{$set: {_id: 7}} | the same _id",
+        "{$set: {_id: ['$_id']}} | is an array"
+      })
+  void refusesViewsWithoutDistinctIds(String stage, String reason) {
+    insert("orders", "{_id: 1}", "{_id: 2}");
+    database.createView("view", "orders", stages(stage));
+    collections = List.of("view");
+
+    try (CopySource source = opener(When.ALWAYS).copying(NO_EDITS)) {
+      assertThat(source.read(chunk("view", uuid(source, "view"), null, 1)))
+          .isInstanceOfSatisfying(
+              Outcome.Refused.class, it -> assertThat(it.reason()).contains(reason));
+    }
+  }
+
+  @Test
+  void noticesThatACollectionWasReplacedOrDroppedBetweenTwoPages() {
+    insert("orders", "{_id: 1}", "{_id: 2}");
+    database.createView("view", "orders", List.of());
+    collections = List.of("orders", "view");
+
+    try (CopySource source = opener(When.ALWAYS).copying(NO_EDITS)) {
+      List<Chunk> second = new ArrayList<>();
+      for (String each : collections) {
+        UUID uuid = uuid(source, each);
+        source.read(chunk(each, uuid, null, 1));
+        second.add(chunk(each, uuid, new BsonInt32(1), 1));
+      }
+      database.getCollection("orders").drop();
+      assertThat(source.readAll(second)).hasOnlyElementsOfType(Outcome.Gone.class);
+      insert("orders", "{_id: 3}");
+      assertThat(source.readAll(second)).hasOnlyElementsOfType(Outcome.Gone.class);
+    }
+  }
+
+  @Test
+  void onlyTheProcessThatBeganAScanContinuesIt() {
+    ScanningOpener process = opener(When.AUTO);
+    Checkpoint pending = start(process, Optional.empty());
+
+    try (Source again = open(process, Optional.of(pending));
+        Source later = open(opener(When.AUTO), Optional.of(pending))) {
+      assertThat(again.skipsChanges()).isFalse();
+      assertThat(later.skipsChanges()).isTrue();
+    }
+  }
+
+  @Test
+  void timesNeverGoBackIfTheClockIsBehindTheLastScan() {
+    uri = Lab.mongo().uri(name);
+    Checkpoint scanned = start(opener(When.ALWAYS), Optional.empty());
+    long tomorrow = ClusterTime.seconds(scanned.position().clusterTime()) + 86_400;
+    Checkpoint ahead = scanned.at(Position.ofScan(ClusterTime.firstOfScan(tomorrow)));
+
+    Position next = start(opener(When.AUTO), Optional.of(ahead)).position();
+
+    assertThat(next.isOfScan()).isTrue();
+    assertThat(next).isGreaterThan(ahead.position());
+    assertThatThrownBy(() -> open(opener(When.NEVER), Optional.of(ahead)))
+        .hasMessageStartingWith("MR-SCAN-AHEAD");
+  }
+
+  @Test
+  void noStreamResumesFromAScan() {
+    uri = Lab.mongo().uri(name);
+    Optional<Checkpoint> scanned = Optional.of(start(opener(When.ALWAYS), Optional.empty()));
+
+    Position next = start(opener(When.NEVER), scanned).position();
+
+    assertThat(next.isOfScan()).isFalse();
+    assertThat(next).isGreaterThan(scanned.get().position());
+    assertThatThrownBy(() -> open(new MongoSourceOpener(options()), scanned))
+        .hasMessageContaining("that of a scan");
+  }
+
+  @Test
+  void doesNotLeaveAStreamByItself() {
+    uri = Lab.mongo().uri(name);
+    Optional<Checkpoint> streamed = Optional.of(start(opener(When.AUTO), Optional.empty()));
+    uri = Lab.standalone().uri(name);
+
+    assertThatThrownBy(() -> open(opener(When.AUTO), streamed))
+        .hasMessageContainingAll("MR-SOURCE-STANDALONE", "maintenance", "--scan");
+  }
+
+  @Test
+  void serverWithoutAnIdMustHaveOneOfTheCollections() {
+    Checkpoint first = start(opener(When.AUTO), Optional.empty());
+    CopyState copy =
+        CopyState.NEW.with(
+            Map.of(named("orders"), CollectionCopy.pending(null, Generation.NONE, true)));
+    Optional<Checkpoint> ofUnknown =
+        Optional.of(new Checkpoint(first.position(), first.term(), "", first.scope(), "", copy));
+
+    assertThatThrownBy(() -> open(opener(When.AUTO), ofUnknown))
+        .hasMessageStartingWith("MR-POSITION-FOREIGN");
+    insert("orders", "{_id: 1}");
+    assertThat(start(opener(When.AUTO), ofUnknown).deployment()).isEqualTo(first.deployment());
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '"',
+      value = {
+        "{} | {ferretdbVersion: 'v1.24.2'} | FerretDB",
+        "{} | {ferretdb: {version: 'v2.5.0'}} | FerretDB",
+        "{me: 'a.b.eu-west-1.docdb.amazonaws.com:27017'} | {} | DocumentDB",
+        "{internal: {documentdb_versions: []}} | {} | DocumentDB",
+        "{me: 'ec2-1.compute.amazonaws.com:27017'} | {} |"
+      })
+  void recognizesOtherProducts(String hello, String build, @Nullable String product) {
+    assertThat(ServerFacts.otherProduct(BsonDocument.parse(hello), BsonDocument.parse(build)))
+        .isEqualTo(Optional.ofNullable(product));
+  }
+
+  private void excludeMailOf(String collection) {
+    privateFields =
+        new PrivateFields(
+            List.of(new PrivateFields.Field(collection, "mail", PrivateFields.Treatment.EXCLUDE)),
+            "");
+  }
+
+  private MongoSourceOptions options() {
+    return new MongoSourceOptions(
+        uri,
+        new Scope(name, collections, Set.of()),
+        subset,
+        EnumSet.allOf(Operation.class),
+        FullDocument.LOOKUP,
+        PreImage.OFF,
+        0,
+        privateFields);
+  }
+
+  private ScanningOpener opener(When when) {
+    return new ScanningOpener(options(), new Scanning(when, Duration.ofHours(1)), Optional.empty());
+  }
+
+  private static Source open(SourceOpener opener, Optional<Checkpoint> stored) {
+    return opener.open(stored, new StartFrom.Now(), NO_EDITS);
+  }
+
+  /** The checkpoint that a start would store. */
+  private static Checkpoint start(SourceOpener opener, Optional<Checkpoint> stored) {
+    try (Source it = open(opener, stored)) {
+      return new Checkpoint(
+          it.opened(), new Term(1), it.deployment(), it.scope(), "", CopyState.NEW);
+    }
+  }
+
+  private Namespace named(String collection) {
+    return new Namespace(name, collection);
+  }
+
+  private UUID uuid(CopySource source, String collection) {
+    Entry entry = source.list(ClusterTime.NONE).collections().get(named(collection));
+    return ((Entry.Copyable) Objects.requireNonNull(entry)).uuid();
+  }
+
+  private Chunk chunk(String collection, UUID uuid, @Nullable BsonValue after, int rows) {
+    return new Chunk(named(collection), uuid, new Span(after, null, null), 0, false, rows);
+  }
+
+  private List<BsonDocument> readAll(CopySource source, String collection, int rows) {
+    UUID uuid = uuid(source, collection);
+    List<BsonDocument> all = new ArrayList<>();
+    Outcome.Rows page = null;
+    do {
+      page =
+          (Outcome.Rows)
+              source.read(chunk(collection, uuid, page == null ? null : page.last(), rows));
+      all.addAll(documents(page));
+    } while (!page.complete());
+    return all;
+  }
+
+  private static List<BsonDocument> documents(Outcome.Rows page) {
+    List<BsonDocument> all = new ArrayList<>();
+    page.rows().forEach(row -> all.add(ExactBson.document(row.document())));
+    return all;
+  }
+
+  private static List<BsonDocument> stages(String... json) {
+    return Stream.of(json).map(BsonDocument::parse).toList();
+  }
+
+  private void insert(String collection, String... documents) {
+    stages(documents).forEach(it -> insert(collection, it));
+  }
+
+  private void insert(String collection, BsonDocument document) {
+    database.getCollection(collection, BsonDocument.class).insertOne(document);
+  }
+}
