@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -260,6 +261,31 @@ public abstract class LostRecordCases extends ColumnFixture {
     deliver(source.rename(ORDERS, sales));
 
     assertThat(lines("SELECT total FROM sales")).containsExactly("10");
+  }
+
+  @Test
+  void aStartWithoutColumnsReportsThoseThatItLeaves() {
+    open(USUAL);
+    snapshot("{_id: 1, total: 10}");
+
+    restartAfter(Loss.RECORDS_DROPPED, TableOptions.USUAL);
+    snapshot("{_id: 1, total: 20}");
+
+    assertThat(warnings("COLUMN-STALE")).contains("columns of table orders: _id, total.");
+  }
+
+  @Test
+  void softDeletedRowsKeepTheirValues() {
+    TableOptions marking = settings("{soft_deletes: true}");
+    open(marking);
+    snapshot("{_id: 1, total: 10}", "{_id: 2, total: 5}", "{_id: 3, total: 7}");
+    deliver(source.delete(ORDERS, new BsonInt32(2)));
+
+    restartAfter(Loss.RECORDS_DROPPED, marking);
+    snapshot("{_id: 1, total: 20}");
+
+    assertThat(lines("SELECT total FROM orders WHERE deleted_at IS NULL")).containsExactly("20");
+    assertThat(lines("SELECT total FROM orders ORDER BY id")).containsExactly("20", "5", "7");
   }
 
   @Test

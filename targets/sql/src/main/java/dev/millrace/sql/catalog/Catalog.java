@@ -4,6 +4,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.ColumnOrder;
 import dev.millrace.sql.columns.ColumnPlan;
 import dev.millrace.sql.columns.OptionalColumns;
 import dev.millrace.sql.columns.RowCells;
@@ -291,6 +292,9 @@ public final class Catalog {
       }
       if (typed.isPresent()) {
         typed.get().adopted(name);
+      } else {
+        ColumnOrder.of(dialect.metadata().columnNames(connection, name))
+            .ifPresent(it -> warnings.unwritten(name, it.original()));
       }
     }
     assign(namespace, name);

@@ -164,7 +164,7 @@ public final class ColumnWarnings {
     }
   }
 
-  void unwritten(String table, List<String> columns) {
+  public void unwritten(String table, List<String> columns) {
     if (!columns.isEmpty()) {
       warn(
           dialect.code("COLUMN-STALE"),
