@@ -133,7 +133,7 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   /** A log would deliver its documents twice, so only tables get a snapshot of everything. */
-  private static MillraceConfig overwriting(MillraceConfig config, CopyCheck.Passed checked) {
+  static MillraceConfig overwriting(MillraceConfig config, CopyCheck.Passed checked) {
     PipelineConfig pipeline = config.pipelines().getFirst();
     boolean hasTables = pipeline.target().canBeAudited();
     CopyPlan.Overwrite request = new CopyPlan.Overwrite(checked.foreign(), hasTables);

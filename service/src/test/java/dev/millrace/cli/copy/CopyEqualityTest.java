@@ -10,6 +10,7 @@ import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
+import dev.millrace.engine.PipelineState;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.testing.NeedsServers;
@@ -132,6 +133,44 @@ class CopyEqualityTest extends CopyFixture {
     assertThat(other.getCollection("carts").countDocuments()).isZero();
     assertThat(other.getCollection("unrelated").countDocuments()).isOne();
     other.drop();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void completesAnInterruptedOverwriteWithoutTheFlag(boolean mongoDb) throws IOException {
+    if (mongoDb) {
+      target = Lab.mongo().uri(database + "_copy");
+    }
+    copied("--pipeline", database + "-2");
+    change(source);
+    assertThat(failed(1)).contains(CopyCodes.OCCUPIED);
+
+    Path file = init();
+    Files.writeString(file, Files.readString(file) + "http: {port: 0}\n");
+    MillraceConfig config = ((ConfigResult.Valid) new ConfigReader(Map.of()).file(file)).config();
+    try (RunningProgram interrupted =
+        RunningProgram.start(CopyCommand.overwriting(config, new CopyCheck(config).run(true)))) {
+      assertThat(interrupted.supervisors().getFirst().begun().join())
+          .isInstanceOf(PipelineState.Running.class);
+    }
+    copied();
+    assertVerified();
+    Lab.mongo().client().getDatabase(database + "_copy").drop();
+  }
+
+  @Test
+  void fillsAnEmptiedTableAfterAVersionThatRecordedNoRowsFromEvents() throws SQLException {
+    source.createCollection("unused");
+    copied();
+    source.getCollection("later").insertOne(document(1, "Ada"));
+    copied();
+    assertThat(sql("SELECT checkpoint FROM millrace_state").getFirst())
+        .contains("landmark", "filled");
+    sql(
+        "UPDATE millrace_state SET checkpoint = replace(replace(checkpoint, 'landmark', 'x'), 'filled', 'y')");
+    sql("DELETE FROM later");
+    assertThat(copied()).contains("1 document ").containsOnlyOnce("new or replaced");
+    assertVerified();
   }
 
   @Test

@@ -44,6 +44,9 @@ public final class Landmarks {
   /** A search that takes longer would delay the start too much, and returns what it has. */
   private static final Duration SEARCH_LIMIT = Duration.ofSeconds(2);
 
+  /** The limit of a search without a floor, which a pipeline needs only once. */
+  private static final Duration FIRST_SEARCH_LIMIT = Duration.ofSeconds(10);
+
   /** How long a check waits until a majority, or every shard, has passed the landmark. */
   private static final Duration CHECK_LIMIT = Duration.ofSeconds(30);
 
@@ -91,7 +94,8 @@ public final class Landmarks {
    * has found too many events, or passed the start of the oplog.
    */
   private Landmark newestEvent(long floor, long until, @Nullable String database) {
-    long deadline = System.nanoTime() + SEARCH_LIMIT.toNanos();
+    Duration limit = floor == ClusterTime.NONE ? FIRST_SEARCH_LIMIT : SEARCH_LIMIT;
+    long deadline = System.nanoTime() + limit.toNanos();
     Landmark newest = Landmark.NOT_FOUND;
     // The times from low to before high remain to be searched.
     long low = ClusterTime.later(floor, SECOND);
@@ -103,7 +107,8 @@ public final class Landmarks {
       Optional<Probe> probe =
           ifAvailable(() -> Optional.of(probe(database, from, until, EVENTS_AT_ONCE, deadline)));
       if (probe.isEmpty()) {
-        low = from + SECOND;
+        // Each probe scans to the end of the oplog, so do not look for its exact beginning.
+        low = from + Math.max(SECOND, (until - from) / 16);
         bisects = true;
       } else if (probe.get().events().isEmpty()) {
         high = from;
