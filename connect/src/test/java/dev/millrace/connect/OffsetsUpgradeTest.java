@@ -8,6 +8,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.RestoredMongo;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * connector. The fixtures are those of {@code UpgradeTest}.
  */
 @NeedsServers
+@SystemTest
 class OffsetsUpgradeTest {
   private static final Path FIXTURES = Path.of("../service/src/test/resources/fixtures/b2a37788");
 

@@ -18,6 +18,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Offsets are stored whatever transforms, predicates and converters do to records. */
+@SystemTest
 class TransformsTest {
   private static final Position POSITION = Position.of("826B283D13000000032B0229296E04");
   private static final Entry ENTRY = new Entry(Map.of("run", "1"), Map.of("a", "b"));

@@ -15,6 +15,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -167,6 +168,7 @@ public abstract class DeadLetterStoreCases {
     }
   }
 
+  @SystemTest
   @Test
   void returnsThousandsOfDeadLettersInPages() {
     Sink sink = sink();

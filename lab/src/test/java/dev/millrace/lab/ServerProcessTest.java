@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.awaitility.Awaitility;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -31,6 +32,7 @@ class ServerProcessTest {
     }
   }
 
+  @Tag("system")
   @Test
   void aServerDiesWithAJvmThatIsKilled() throws Exception {
     assertThatTheServerEnds(true);

@@ -134,6 +134,7 @@ class WorkloadTest {
     assertThat(workload.documentsTouched()).isEqualTo(10);
   }
 
+  @Tag("system")
   @Test
   void writesDocumentsOfTheRequestedSize() {
     MongoCollection<BsonDocument> collection =

@@ -13,6 +13,7 @@ import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.DisplayName;
 
 /** What is asked of a pipeline while it runs and is written to: done, kept, and exact. */
+@SystemTest
 class CopyRequestsTest extends Scenario {
   @OnTableAndLog
   @DisplayName("add: only the new collection is copied, changes continue, a restart keeps it")

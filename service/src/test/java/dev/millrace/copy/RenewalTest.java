@@ -11,6 +11,7 @@ import dev.millrace.testing.Gate;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Documents that are told again on request. */
+@SystemTest
 class RenewalTest extends Scenario {
   private CopyRequest.Renew renew(Pipe pipe, BsonValue... ids) {
     return new CopyRequest.Renew(pipe.named("a"), List.of(ids));

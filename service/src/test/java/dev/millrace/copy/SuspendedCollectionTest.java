@@ -9,6 +9,7 @@ import dev.millrace.model.Change;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A person's change makes one table reject writes, and another one mends it. */
+@SystemTest
 class SuspendedCollectionTest extends Scenario {
   private void execute(Pipe pipe, String sql) throws Exception {
     boolean isFile = pipe.target == Pipe.Target.SQLITE;

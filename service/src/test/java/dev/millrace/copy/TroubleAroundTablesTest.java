@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -13,6 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /** What people do to their PostgreSQL tables while a pipeline writes them. */
+@SystemTest
 class TroubleAroundTablesTest extends Scenario {
   private void execute(String sql) throws SQLException {
     try (Connection connection = DriverManager.getConnection(Lab.postgres().url());

@@ -10,6 +10,7 @@ import dev.millrace.lab.Ports;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.crate.LiveCrate;
 import dev.millrace.targets.crate.NeedsCrate;
+import dev.millrace.testing.SystemTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
 /** {@code cdc-relay} as its users start it: by variables, on servers in every condition. */
+@SystemTest
 class CdcRelayTest extends RelayFixture {
   private static final String TABLE = "cdc-testdrive";
 

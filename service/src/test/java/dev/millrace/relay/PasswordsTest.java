@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
+import dev.millrace.testing.SystemTest;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Arbitrary passwords in each place that takes one; most servers refuse them, which makes messages.
  */
+@SystemTest
 class PasswordsTest extends RelayFixture {
   private static final List<String> WORDS = List.of("Zq8xK", "v3Tn0w", "Kp7eY");
   private static final String SPECIAL = "/?#@:,&=;%+[]$!*' \"\\ä";

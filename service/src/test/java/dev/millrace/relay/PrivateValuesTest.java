@@ -9,6 +9,7 @@ import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.Ports;
+import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.MessageInfo;
@@ -38,6 +39,7 @@ import tools.jackson.databind.JsonNode;
  * Looks for one word in everything that a process writes anywhere: first without private fields,
  * when it is everywhere, then with them.
  */
+@SystemTest
 class PrivateValuesTest extends RelayFixture {
   private static final String CANARY = "canary";
   private static final String PRIVATE =

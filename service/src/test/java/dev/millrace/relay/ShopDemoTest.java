@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What a new user sees of {@code millrace demo}. */
 @NeedsServers
+@SystemTest
 class ShopDemoTest {
   private static final String A_ROW = "House espresso, 1 kg +\\| +\\d+ \\| +\\d+\\.\\d\\d";
 
@@ -36,27 +37,23 @@ class ShopDemoTest {
     assertThat(runToTheEnd(300)).endsWith(BEST_SELLERS);
   }
 
-  @SystemTest
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "sqlite", "mongodb", "kafka", "iceberg"})
   void everyTargetHasTheSameBestSellers(String sink) {
     assertThat(runToTheEnd(300, "--sink", sink)).endsWith(BEST_SELLERS);
   }
 
-  @SystemTest
   @Test
   void aShardedShopHasTheSameBestSellers() {
     assertThat(runToTheEnd(300, "--sink", "sqlite", "--shards", "2", "--rate", "200"))
         .endsWith(BEST_SELLERS);
   }
 
-  @SystemTest
   @Test
   void aShopWithoutOrdersHasNoQuery() {
     assertThat(runToTheEnd(1, "--sink", "sqlite")).doesNotContain("best sellers");
   }
 
-  @SystemTest
   @ParameterizedTest
   @ValueSource(strings = {"nats", "iceberg"})
   void ctrlCShowsTheBestSellersAndRemovesTheData(String sink) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The program itself, killed with what it told of since its last state. */
 @NeedsServers
+@SystemTest
 class TapKillTest {
   private static final int DOCUMENTS = 4_000;
 

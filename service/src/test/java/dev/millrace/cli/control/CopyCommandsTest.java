@@ -17,6 +17,7 @@ import dev.millrace.lab.Ports;
 import dev.millrace.lab.SqliteImage;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What is copied is changed while it runs, by command line, against real servers. */
 @NeedsServers
+@SystemTest
 class CopyCommandsTest {
   private static final Pattern PAUSED = Pattern.compile("users +pending, paused");
 

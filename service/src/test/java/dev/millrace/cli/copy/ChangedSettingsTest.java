@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Timeout;
 
 @NeedsServers
 @Timeout(300)
+@SystemTest
 class ChangedSettingsTest extends CopyFixture {
   @Test
   void warnsUntilASnapshotHasAppliedTheChange() throws Exception {

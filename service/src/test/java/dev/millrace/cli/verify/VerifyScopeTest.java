@@ -7,6 +7,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Updates;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.run.RunningProgram;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Rows that settings or pending work explain are not differences. */
+@SystemTest
 class VerifyScopeTest extends VerifyFixture {
   @Test
   void rowsKeptFromADroppedCollectionAreNotReportedAsExtra() throws Exception {

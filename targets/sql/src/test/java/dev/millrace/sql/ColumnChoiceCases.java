@@ -8,6 +8,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowKey;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
@@ -151,6 +152,7 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     assertThat(sink.suspended()).containsOnlyKeys(ORDERS);
   }
 
+  @SystemTest
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -178,6 +180,7 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     assertThat(warnings("MISMATCH").contains("no room")).isEqualTo(sink.mismatches() > 0);
   }
 
+  @SystemTest
   @Test
   void keepsTheHistoryOfAWideRow() {
     open(settings("{max_columns: 1200, history: true}"));

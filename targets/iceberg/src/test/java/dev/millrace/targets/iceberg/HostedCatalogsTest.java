@@ -12,6 +12,7 @@ import dev.millrace.targets.iceberg.HttpStub.Request;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.storage.Unchecked;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rules that vendors document, or that their users have reported. */
+@SystemTest
 class HostedCatalogsTest extends HostedCatalogFixture {
   private static final String SIGV4 =
       "rest.auth.type: sigv4, rest.signing-region: us-east-1, rest.access-key-id: test-id, rest.secret-access-key: test-secret, rest.signing-name: ";

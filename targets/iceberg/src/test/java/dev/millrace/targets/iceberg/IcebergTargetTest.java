@@ -21,6 +21,7 @@ import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.targets.iceberg.settings.TableLayout;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -46,6 +47,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Settings, logins, {@code check}, {@code verify} and dead letters. */
+@SystemTest
 class IcebergTargetTest extends LakeFixture {
   private List<Finding> check(IcebergTarget target) {
     return target.check(

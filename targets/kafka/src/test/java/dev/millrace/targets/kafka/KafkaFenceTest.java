@@ -19,6 +19,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -123,6 +124,7 @@ class KafkaFenceTest {
   }
 
   /** What hundreds of collections are at is large, and rarely changes. */
+  @SystemTest
   @Test
   void writesALargeSnapshotStateOnceAndReturnsItWhole() {
     Map<Namespace, CollectionCopy> collections = new TreeMap<>();

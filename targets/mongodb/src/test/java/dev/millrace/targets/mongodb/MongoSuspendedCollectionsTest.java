@@ -16,6 +16,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SuspendedCollectionContractTest;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Collections that reject every write, beside others that do not. */
 @NeedsServers
+@SystemTest
 class MongoSuspendedCollectionsTest extends SuspendedCollectionContractTest {
   private static MongoServers servers;
 

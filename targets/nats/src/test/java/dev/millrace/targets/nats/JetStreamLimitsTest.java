@@ -10,6 +10,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Operation;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Servers, accounts and streams whose limits are lower than the defaults. */
+@SystemTest
 class JetStreamLimitsTest extends JetStreamFixture {
   private NatsServer limited;
 

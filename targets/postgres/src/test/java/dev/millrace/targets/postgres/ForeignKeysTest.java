@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Constraints that the source never violates reject nothing. */
+@SystemTest
 class ForeignKeysTest extends ConstraintFixture {
   private static final String DEFERRED = "DEFERRABLE INITIALLY DEFERRED";
   private static final String CASCADE = "ON DELETE CASCADE";
@@ -254,7 +255,6 @@ class ForeignKeysTest extends ConstraintFixture {
    */
   @ParameterizedTest
   @ValueSource(strings = {"", CASCADE, DEFERRED})
-  @SystemTest
   void anyValidChangesArrive(String options) {
     record Fields(int ref, int n) {}
     chain("{}", options);

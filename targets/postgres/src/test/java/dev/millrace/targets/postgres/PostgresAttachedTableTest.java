@@ -6,6 +6,7 @@ import dev.millrace.sql.AttachedTableCases;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.targets.postgres.dialect.PostgresAttachments;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
+@SystemTest
 class PostgresAttachedTableTest extends AttachedTableCases {
   private final PostgresSchema schema = new PostgresSchema();
 

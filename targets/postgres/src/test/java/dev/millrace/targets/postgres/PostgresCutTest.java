@@ -20,6 +20,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.targets.postgres.CutLink.Side;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * afterwards is all of the parcel with its checkpoint, or nothing of either.
  */
 @NeedsServers
+@SystemTest
 class PostgresCutTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace ITEMS = new Namespace("shop", "items");

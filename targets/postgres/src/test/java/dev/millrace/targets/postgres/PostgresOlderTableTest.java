@@ -3,8 +3,10 @@ package dev.millrace.targets.postgres;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.OlderTableCases;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 
 @NeedsServers
+@SystemTest
 class PostgresOlderTableTest extends OlderTableCases {
   private final PostgresSchema schema = new PostgresSchema();
 

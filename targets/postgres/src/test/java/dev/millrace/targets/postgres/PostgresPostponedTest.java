@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Changes of tables that the database does not allow when their batch arrives. */
 @NeedsServers
+@SystemTest
 class PostgresPostponedTest extends ColumnFixture {
   private static final Namespace OTHER = new Namespace("shop", "other");
   private static final String VALUES =
@@ -222,7 +223,6 @@ class PostgresPostponedTest extends ColumnFixture {
   }
 
   @Test
-  @SystemTest
   void fillsAColumnThatTheOwnerAddsAndPassesOverARejectedRow() throws SQLException {
     open(settings("{}"));
     deliver(order("{_id: 'a', n: 0}"));
@@ -284,7 +284,6 @@ class PostgresPostponedTest extends ColumnFixture {
   }
 
   @Test
-  @SystemTest
   void upgradeGivesUpOnATableThatIsBeingRead() throws SQLException {
     open(settings("{}"));
     deliver(order("{_id: 'a', n: 1}"));

@@ -21,6 +21,7 @@ import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The round trips of a batch do not grow with its collections. */
 @NeedsServers
+@SystemTest
 class PostgresRoundTripsTest {
   private static final Term TERM = new Term(1);
   private static final int MANY = 60;

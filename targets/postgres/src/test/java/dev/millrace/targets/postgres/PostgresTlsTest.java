@@ -15,6 +15,7 @@ import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.TlsPostgres;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NeedsServers
+@SystemTest
 class PostgresTlsTest {
   private static final Authority AUTHORITY = new Authority("ours");
   private static final Authority STRANGER = new Authority("other");

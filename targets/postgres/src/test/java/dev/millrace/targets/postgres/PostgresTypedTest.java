@@ -3,8 +3,10 @@ package dev.millrace.targets.postgres;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.TypedSuite;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 
 @NeedsServers
+@SystemTest
 class PostgresTypedTest extends TypedSuite {
   private final FreshDatabase place = new PostgresSchema();
 

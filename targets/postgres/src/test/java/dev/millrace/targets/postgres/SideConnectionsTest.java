@@ -46,6 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A batch has 16 large rows. Each row notes its session, and waits while a gate is closed. */
 @NeedsServers
+@SystemTest
 class SideConnectionsTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);
@@ -369,7 +370,6 @@ class SideConnectionsTest {
     url = url(schema.name(), Lab.postgres().port());
   }
 
-  @SystemTest
   @ParameterizedTest
   @CsvSource({"transaction,20,4", "transaction,1,1", "session,2,1"})
   void usesWhatAPoolCanSpare(String mode, int size, int writers) throws IOException {
@@ -384,7 +384,6 @@ class SideConnectionsTest {
     }
   }
 
-  @SystemTest
   @Test
   void writesNothingToAnotherServerWithTheSameTerm() throws Exception {
     try (PostgresServer other = PostgresServer.builder().start();

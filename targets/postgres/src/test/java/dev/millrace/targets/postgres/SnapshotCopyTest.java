@@ -21,6 +21,7 @@ import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -49,6 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 @NeedsServers
+@SystemTest
 class SnapshotCopyTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);
