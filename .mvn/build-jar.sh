@@ -14,7 +14,7 @@ show_progress() {
 build_jar() {
   local log=$PWD/service/target/build.log
   mkdir -p "${log%/*}"
-  if ! mvn -B -T2 -Dstyle.color=never -Dmaven.test.skip "-Dcommit=$(git rev-parse --short HEAD 2>/dev/null)" -pl service -am package 2>&1 | tee "$log" | show_progress; then
+  if ! mvn -B -Dstyle.color=never -Dmaven.test.skip "-Dcommit=$(git rev-parse --short HEAD 2>/dev/null)" -pl service -am package 2>&1 | tee "$log" | show_progress; then
     grep -v -e '^\[INFO\]' -e 'JAR will be empty' "$log" >&2 || true
     say "MR-BUILD: the build failed: see the errors of Maven above, or its whole output in $log"
     return 1
