@@ -1,5 +1,7 @@
 package dev.millrace.targets.crate;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.lab.ByValue;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
@@ -11,6 +13,7 @@ import java.util.Set;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 
 @NeedsCrate
 class CrateSinkTest extends SinkContractTest {
@@ -21,6 +24,17 @@ class CrateSinkTest extends SinkContractTest {
     // The sinks may be at work.
     closeAll();
     crate.close();
+  }
+
+  @Test
+  void findsEmptyTablesBeforeCrateDbHasRefreshedThem() {
+    Sink sink = started();
+    deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(1, "b")));
+    Set<Namespace> all = Set.of(ORDERS, ITEMS, ELSEWHERE);
+    assertThat(sink.areEmpty(all)).isEqualTo(Map.of(ORDERS, false, ITEMS, false));
+
+    deliver(sink, FIRST, source.delete(ITEMS, id(1)));
+    assertThat(sink.areEmpty(all)).isEqualTo(Map.of(ORDERS, false, ITEMS, true));
   }
 
   @Override
