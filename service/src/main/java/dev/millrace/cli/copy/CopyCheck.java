@@ -56,7 +56,7 @@ final class CopyCheck {
    * @param before the snapshot progress of earlier runs
    * @param foreign the collections whose tables have rows of another writer
    */
-  record Passed(CopyState before, Set<Namespace> foreign, List<String> warnings) {}
+  record Passed(CopyState before, Set<Namespace> foreign, List<String> warnings, boolean scans) {}
 
   CopyCheck(MillraceConfig config) {
     this.config = config;
@@ -99,7 +99,8 @@ final class CopyCheck {
         findings.stream()
             .filter(it -> it.level() == Finding.Level.WARNING && !NOT_SHOWN.contains(it.code()))
             .map(CopyCheck::line)
-            .toList());
+            .toList(),
+        findings.stream().anyMatch(it -> it.code().equals("MR-SCAN")));
   }
 
   /** Whether an interrupted run has stored its {@code --overwrite}, but not begun the snapshot. */

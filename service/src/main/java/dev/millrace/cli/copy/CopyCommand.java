@@ -117,7 +117,7 @@ public final class CopyCommand implements Callable<Integer> {
           Duration.ofNanos(System.nanoTime() - begun),
           isPipe(config) ? console.err() : console.out());
       int exitCode = report(summary.gaps());
-      return follow ? follow(pipeline) : exitCode;
+      return follow ? follow(pipeline, checked.scans()) : exitCode;
     } finally {
       removeHook(onSignal);
     }
@@ -170,8 +170,8 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   /** Waits until the pipeline ends, and returns the exit code. The pipeline logs its own error. */
-  private int follow(Supervisor pipeline) {
-    console.err().println("Following changes until Ctrl-C");
+  private int follow(Supervisor pipeline, boolean scans) {
+    console.err().println((scans ? "Repeating the scan" : "Following changes") + " until Ctrl-C");
     return pipeline.end().join() instanceof PipelineState.Stopped stopped
         ? ExitCode.of(stopped.failure())
         : ExitCode.OK;
