@@ -144,9 +144,9 @@ class CutoverSurprisesTest {
     move.inSource(
         "{create: 'users', validator: {n: {$gt: 0}}}",
         "{createIndexes: 'users', indexes: [{name: 'n', key: {n: 1}, unique: true}, {name: 'at', key: {at: 1}, expireAfterSeconds: 60}]}",
-        "{insert: 'users', documents: [{_id: 1, n: 1}]}",
+        "{insert: 'users', documents: [{_id: 1, n: 1}, {_id: 2, n: 2}]}",
         "{create: 'visits', clusteredIndex: {key: {_id: 1}, unique: true}, expireAfterSeconds: 60}",
-        "{insert: 'visits', documents: [{_id: 1}]}",
+        "{insert: 'visits', documents: [{_id: 1}, {_id: 2}]}",
         "{insert: 'draft', documents: [{_id: 1}]}",
         "{insert: 'obsolete', documents: [{_id: 1}]}");
     Relay there = replicate("", "definitions: true,");
@@ -161,10 +161,11 @@ class CutoverSurprisesTest {
     move.target
         .getCollection("draft")
         .renameCollection(new MongoNamespace(move.target.getName(), "menu"));
-    // The deletes stand for expiries before the way back starts.
+    // The deletes stand for expiries before the way back starts. A collection that is left empty
+    // gets a snapshot, so one document stays.
     move.inSource(
-        "{delete: 'visits', deletes: [{q: {}, limit: 0}]}",
-        "{delete: 'users', deletes: [{q: {}, limit: 0}]}",
+        "{delete: 'visits', deletes: [{q: {_id: 1}, limit: 0}]}",
+        "{delete: 'users', deletes: [{q: {_id: 1}, limit: 0}]}",
         "{createIndexes: 'users', indexes: [{name: 'mine', key: {mine: 1}, unique: true}]}");
 
     Relay back = move.program("run", file).inThisJvm();
@@ -173,8 +174,8 @@ class CutoverSurprisesTest {
     await()
         .untilAsserted(
             () -> assertThat(options(move.source)).containsOnlyKeys("menu", "users", "visits"));
-    assertThat(documents(move.source, "visits")).as("its TTL has changed").hasSize(1);
-    assertThat(documents(move.source, "users")).as("it gets no snapshot").isEmpty();
+    assertThat(documents(move.source, "visits")).as("its TTL has changed").hasSize(2);
+    assertThat(documents(move.source, "users")).as("it gets no snapshot").hasSize(1);
     assertThat(options(move.source).get("visits")).doesNotContainKey("expireAfterSeconds");
     assertThat(options(move.source).get("users"))
         .containsEntry("validationLevel", new BsonString("off"));
@@ -185,7 +186,7 @@ class CutoverSurprisesTest {
         .isEqualTo(Integer.MAX_VALUE);
 
     Ran repair = Ran.of(List.of("verify", "--repair", file));
-    assertThat(documents(move.source, "users")).as(repair.err()).hasSize(1);
+    assertThat(documents(move.source, "users")).as(repair.err()).hasSize(2);
     ended(0, move.cutover(), "after the way back started");
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.cli.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
@@ -54,6 +55,9 @@ class FilterCorrectionTest extends CopyFixture {
                 .formatted(uri, scan, value, target));
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace.source");
+    // An earlier command in this JVM can have turned warnings off.
+    Level level = logger.getLevel();
+    logger.setLevel(Level.WARN);
     log.start();
     logger.addAppender(log);
     try (RunningProgram running =
@@ -65,6 +69,7 @@ class FilterCorrectionTest extends CopyFixture {
       assertThat(running.supervisors().getFirst().end()).isNotDone();
     } finally {
       logger.detachAppender(log);
+      logger.setLevel(level);
     }
     return log.list.stream()
         .map(ILoggingEvent::getFormattedMessage)

@@ -110,7 +110,9 @@ class AuditTest {
 
     start("", sink, QUICK);
     awaitSummary("columns lack 3 values of n,");
-    assertThat(command("status").out()).contains("--retype " + field + "`").doesNotContain("equal");
+    assertThat(command("status").out())
+        .contains("--retype " + field + " -f ")
+        .doesNotContain("equal");
     assertThat(get("/metrics", ""))
         .containsPattern("millrace_missing_values.*orders\",field=\"n\".* 3.0");
     Ran verified = command("verify");

@@ -105,14 +105,15 @@ class VerifyScopeTest extends VerifyFixture {
   void aRuleForOneCollectionTakesASnapshotOfThatOneOnly() throws Exception {
     Target target = Target.SQLITE;
     source.getCollection("people").insertOne(new Document("_id", 1));
+    source.getCollection("people").insertOne(new Document("_id", 2));
     source.getCollection("sessions").insertOne(new Document("_id", 1));
     configure(target, ", exclude: sessions");
     try (RunningProgram running = start()) {
       awaitCopied(running);
       assertSame(verify());
     }
-    // Only a snapshot would bring this row back.
-    execute(target, "DELETE FROM people");
+    // Only a snapshot would bring this row back. The other stays, because an empty table gets one.
+    execute(target, "DELETE FROM people WHERE id = '1'");
     configure(
         target, ", per_collection: {orders: {filter: {_id: {$lt: 10}}, projection: {text: 0}}}");
     try (RunningProgram running = start()) {
