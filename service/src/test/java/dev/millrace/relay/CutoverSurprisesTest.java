@@ -144,7 +144,7 @@ class CutoverSurprisesTest {
     move.inSource(
         "{create: 'users', validator: {n: {$gt: 0}}}",
         "{createIndexes: 'users', indexes: [{name: 'n', key: {n: 1}, unique: true}, {name: 'at', key: {at: 1}, expireAfterSeconds: 60}]}",
-        "{insert: 'users', documents: [{_id: 1, n: 1}, {_id: 2, n: 2}]}",
+        "{insert: 'users', documents: [{_id: 1, n: 1}, {_id: 2, n: 2, mine: 2}]}",
         "{create: 'visits', clusteredIndex: {key: {_id: 1}, unique: true}, expireAfterSeconds: 60}",
         "{insert: 'visits', documents: [{_id: 1}, {_id: 2}]}",
         "{insert: 'draft', documents: [{_id: 1}]}",
