@@ -47,7 +47,7 @@ record CopySummary(
     before
         .collections()
         .forEach((name, copy) -> {
-          if (copy.status() == CollectionCopy.Status.DONE) {
+          if (copy.status() == CollectionCopy.Status.DONE || isLeftByScans(copy)) {
             byName.put(name, List.of(name.collection(), "", "", whyAbsent(name)));
           }
         });
@@ -62,6 +62,12 @@ record CopySummary(
         took.toMillis() / 1000.0,
         gaps().isEmpty() && missingValues.isEmpty() ? " The target is up to date." : "");
     new MissingValueReport(missingValues).lines().forEach(out::println);
+  }
+
+  /** A time series or view stays in the summary, because only --scan keeps its table current. */
+  private static boolean isLeftByScans(CollectionCopy copy) {
+    return copy.status() == CollectionCopy.Status.LEFT
+        && ClusterTime.isOfScan(copy.generation().since());
   }
 
   private String whyAbsent(Namespace name) {

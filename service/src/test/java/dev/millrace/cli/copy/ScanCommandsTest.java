@@ -159,6 +159,17 @@ class ScanCommandsTest extends CopyFixture {
   }
 
   @Test
+  void everySummaryNamesATimeSeriesThatIsNoLongerScanned() {
+    alone.createCollection(
+        "readings", new CreateCollectionOptions().timeSeriesOptions(new TimeSeriesOptions("at")));
+    alone.getCollection("readings").insertOne(new Document("at", new BsonDateTime(1)));
+    copied("--scan");
+
+    assertThat(copied()).containsPattern("readings +left out");
+    assertThat(copied()).containsPattern("readings +left out");
+  }
+
+  @Test
   void softDeletesMarkWhatAScanNoLongerFinds() throws SQLException {
     copied("--set", "soft_deletes=true");
     change(alone);
