@@ -386,7 +386,9 @@ public final class Preflight {
             .open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
       source.poll(100);
       findings.add(
-          Finding.ok("Millrace can open the change stream of %s".formatted(source.scope())));
+          Finding.ok(
+              "Millrace can open the change stream of %s"
+                  .formatted(options.scope().fingerprint())));
     }
   }
 

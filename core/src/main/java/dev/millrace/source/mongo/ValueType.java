@@ -14,7 +14,7 @@ enum ValueType {
   TEXT("text", "put the value in quotes"),
   NUMBER("a number", "write a number without quotes, such as 1000 or 2.5"),
   BOOLEAN("a Boolean", "write true or false without quotes (yes, no, on and off are text)"),
-  DATE("a date", "write {$date: \"2026-01-01T00:00:00Z\"}"),
+  DATE("a date", "write {$date: \"YYYY-MM-DDThh:mm:ssZ\"}"),
   OBJECT_ID("an ObjectId", "write {$oid: \"…\"}"),
   BINARY("binary data", "write {$uuid: \"…\"} or {$binary: {base64: \"…\", subType: \"00\"}}"),
   TIMESTAMP("a timestamp", "write {$timestamp: {t: SECONDS, i: 1}}"),
