@@ -7,9 +7,11 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
+import com.mongodb.client.MongoDatabase;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.lab.MongoServers;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
@@ -17,6 +19,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +41,27 @@ class FilterCorrectionTest extends CopyFixture {
         .asString()
         .contains("may get documents of " + database + ".users", "opted_out");
     assertThat(warningsOfRun(scan, "True", List.of("Ada", "Linus"))).isEmpty();
+  }
+
+  @Test
+  void aCorrectionRemovesRowsAlthoughNothingWasWrittenSinceTheirSnapshot() throws IOException {
+    try (MongoServers quiet =
+        MongoServers.builder().parameter("writePeriodicNoops", "false").start()) {
+      // The cluster time then grows by one with each write, and not with the clock.
+      quiet.putClusterTimeAnHourAhead();
+      uri = quiet.uri(database);
+      MongoDatabase shop = quiet.client().getDatabase(database);
+      fill(shop);
+      shop.getCollection("users").insertOne(document(3, "Grace").append("opted_out", true));
+
+      // A run can advance the cluster time by chance, so one round proves little.
+      for (int round = 0; round < 5; round++) {
+        target = folder.resolve(round + ".db").toString();
+        jdbc = "jdbc:sqlite:" + target;
+        warningsOfRun("never", "'True'", List.of("Ada", "Linus", "Grace"));
+        assertThat(warningsOfRun("never", "True", List.of("Ada", "Linus"))).isEmpty();
+      }
+    }
   }
 
   private List<String> warningsOfRun(String scan, String value, List<String> expected)

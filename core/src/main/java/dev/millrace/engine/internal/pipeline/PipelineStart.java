@@ -85,7 +85,8 @@ public record PipelineStart(
       if (historyLost) {
         stored.ifPresent(it -> requireLaterClock(source.opened(), it.position()));
       }
-      if (stored.isPresent() && !stored.get().scope().equals(source.scope())) {
+      boolean hasOtherScope = stored.isPresent() && !stored.get().scope().equals(source.scope());
+      if (hasOtherScope) {
         copy = adaptToChangedScope(plan, copy, stored.get().scope(), source.scope());
       }
       if (stored.isPresent() && copy.active() && needsScan(stored.get(), source)) {
@@ -97,6 +98,11 @@ public record PipelineStart(
           .forEach(it -> LOG.warn("{}: pipeline {}: {}", it.code(), plan.name(), it.message()));
       CopySource rows = copy.active() ? resources.keep(plan.source().copying(copy.edits())) : null;
       if (rows != null) {
+        if (hasOtherScope) {
+          // A sweep keeps the rows that were read just before its snapshot, because no document can
+          // have changed. But a new filter excludes some, so advance an idle server's cluster time.
+          rows.now();
+        }
         Refills refills = new Refills(plan.name(), sink, rows);
         copy = refills.ofEmptyTables(copy, stored.map(Checkpoint::landmark).isEmpty());
         if (overwrite != null) {
