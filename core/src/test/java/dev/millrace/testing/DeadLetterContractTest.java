@@ -113,6 +113,34 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
   }
 
   @Test
+  void keepsTheLastAcceptedVersionsThroughANewSnapshot() {
+    for (int id = 1; id <= 4; id++) {
+      deliver(source.insert(ORDERS, doc(id, "a")));
+    }
+    deliver(source.update(ORDERS, doc(1, "bad")), source.update(ORDERS, doc(4, "bad")));
+    Generation next = next();
+    deliver(
+        new Change.Reset(ORDERS, next),
+        source.read(ORDERS, doc(1, "bad"), next),
+        source.update(ORDERS, doc(2, "bad")),
+        source.read(ORDERS, doc(3, "a"), next),
+        new Change.Swept(ORDERS, next));
+    assertThat(documents(ORDERS)).containsExactly("1 a", "2 a", "3 a");
+    assertLetters("orders 1 " + code(), "orders 2 " + code());
+  }
+
+  @Test
+  void removesTheRowOfARejectedDocumentThatARestartedSnapshotLacks() {
+    deliver(source.insert(ORDERS, doc(1, "a")));
+    Generation broken = next();
+    deliver(new Change.Reset(ORDERS, broken), source.read(ORDERS, doc(1, "bad"), broken));
+    Generation next = next();
+    deliver(new Change.Reset(ORDERS, next), new Change.Swept(ORDERS, next));
+    assertThat(documents(ORDERS)).isEmpty();
+    assertLetters();
+  }
+
+  @Test
   void storesTheNumberOfDeadLettersWithTheCommitPoint() {
     deliver(
         source.insert(ORDERS, doc(1, "bad")),

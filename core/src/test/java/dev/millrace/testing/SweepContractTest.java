@@ -1,12 +1,15 @@
 package dev.millrace.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import java.util.Set;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
 /** What every sink keeps to when a collection is copied anew: part of its contract. */
@@ -41,6 +44,25 @@ public abstract class SweepContractTest extends CopyContractTest {
     deliverCopy(sink, COPYING, new Change.Swept(ORDERS, next));
     assertHolds(ORDERS, doc(1, "b"), doc(2, "b"), doc(4, "b"), doc(6, "b"));
     assertHolds(ITEMS, doc(3, "a"));
+  }
+
+  @Test
+  void keepsTheRowOfARejectedDocumentUntilASnapshotLacksIt() {
+    assumeTrue(kind() == Kind.TABLES && has(Trait.KEEPS_MISFITS) && has(Trait.COPIES_BESIDE));
+    BsonDocument accepted = doc(0, "a").append("_id", new BsonString("malformed"));
+    Sink sink = started();
+    deliverCopy(sink, COPYING, source.insert(ORDERS, accepted), source.insert(ORDERS, doc(1, "a")));
+    Generation next = resetOrders(sink);
+    deliverCopy(sink, COPYING, source.malformedRead(ORDERS, next));
+    sink.close();
+    Sink again = started();
+    deliverCopy(again, COPYING, new Change.Swept(ORDERS, next));
+    assertHolds(ORDERS, accepted);
+
+    source.highWater();
+    deliverCopy(again, COPYING, new Change.Swept(ORDERS, resetOrders(again)));
+    assertHolds(ORDERS);
+    assertThat(again.deadLetters()).isZero();
   }
 
   @Test

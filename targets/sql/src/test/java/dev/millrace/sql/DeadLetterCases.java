@@ -139,6 +139,16 @@ public abstract class DeadLetterCases extends DeadLetterContractTest {
   }
 
   @Test
+  void keepsTheRowOfADeadLetterThatIsDiscardedDuringASnapshot() {
+    deliver(source.insert(ORDERS, doc(1, "good")));
+    Generation next = next();
+    deliver(new Change.Reset(ORDERS, next), source.read(ORDERS, doc(1, "bad"), next));
+    reading().execute("DELETE FROM millrace_dead_letters");
+    deliver(new Change.Swept(ORDERS, next));
+    assertThat(documents(ORDERS)).containsExactly("1 good");
+  }
+
+  @Test
   void keepsTheRowOfADocumentThatIsRejectedWhenItIsSentAgain() {
     deliver(source.insert(ORDERS, doc(1, "good")));
     deliver(source.update(ORDERS, doc(1, "bad")));

@@ -234,6 +234,23 @@ public abstract class StaleColumnCases extends ColumnFixture {
   }
 
   @Test
+  void keepsAndNamesTheClearValuesOfARejectedDocument() {
+    String related = "{child_tables: ['items'], history: true}";
+    open(settings(related));
+    deliver(order("{_id: 1, card: '4000', items: [{n: 1}]}"), order("{_id: 2, card: '5000'}"));
+    execute("CREATE UNIQUE INDEX one_card ON orders (card)");
+    restart(settings(related).with(hiding("card")));
+    snapshot("{_id: 2, card: '5000'}", "{_id: 1, card: '5000'}");
+
+    assertThat(lines("SELECT parent_id FROM orders__items")).containsExactly("1");
+    assertThat(lines("SELECT card FROM orders_history WHERE id = '1' AND valid_to IS NULL"))
+        .containsExactly("4000");
+    String condition =
+        warnings("PRIVATE-KEPT").replaceAll("(?s).*( WHERE .*) can have clear.*", "$1");
+    assertThat(lines("SELECT id, card FROM orders" + condition)).containsExactly("1|4000");
+  }
+
+  @Test
   void takesNoSnapshotThatWouldEmptyATableWithoutVersions() {
     begin("{}");
     execute("ALTER TABLE orders DROP COLUMN version");

@@ -4,6 +4,7 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.state.DeadLetters;
 import dev.millrace.table.Row;
@@ -25,21 +26,23 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
   private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
   private static final int SHOWN_ID = 100;
 
-  void store(Connection connection, Map<RowChange, SQLException> rejected) throws SQLException {
+  void store(Connection connection, Catalog tables, Map<RowChange, SQLException> rejected)
+      throws SQLException {
     Map<Namespace, Map<RowChange, Row.Misfit>> misfits = new LinkedHashMap<>();
     rejected.forEach((row, error) ->
         misfits
             .computeIfAbsent(row.collection(), any -> new LinkedHashMap<>())
             .put(row, misfit(row, error)));
     for (Map<RowChange, Row.Misfit> ofCollection : misfits.values()) {
-      storeMisfits(connection, ofCollection);
+      storeMisfits(connection, tables, ofCollection);
     }
   }
 
   /**
    * @param misfits the rejected rows, all from one collection
    */
-  void storeMisfits(Connection connection, Map<RowChange, Row.Misfit> misfits) throws SQLException {
+  void storeMisfits(Connection connection, Catalog tables, Map<RowChange, Row.Misfit> misfits)
+      throws SQLException {
     if (misfits.isEmpty()) {
       return;
     }
@@ -53,6 +56,16 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
             .collect(Collectors.toSet());
     deadLetters.rejected(connection, rejected, it -> retried.contains(it.id()));
     DeadLetter first = rejected.getFirst();
+    tables
+        .sweeps()
+        .spare(
+            first.namespace(),
+            misfits.keySet().stream()
+                .filter(it -> !it.isDelete())
+                .collect(
+                    Collectors.groupingBy(
+                        it -> it.row().version(),
+                        Collectors.mapping(RowChange::id, Collectors.toList()))));
     // A retried document was already logged at its first rejection.
     LOG.atLevel(retried.size() == rejected.size() ? Level.DEBUG : Level.WARN)
         .log(

@@ -91,8 +91,8 @@ public final class RowSteps {
       }
     });
     rejected.values().removeIf(this::mayPassLater);
-    rejections.store(connection, rejected);
-    rejections.storeMisfits(connection, misfits);
+    rejections.store(connection, tables, rejected);
+    rejections.storeMisfits(connection, tables, misfits);
   }
 
   private boolean mayPassLater(SQLException error) {

@@ -95,6 +95,6 @@ final class WaitingRows {
       }
     });
     discard(which);
-    rejections.store(connection, rejected);
+    rejections.store(connection, tables, rejected);
   }
 }

@@ -15,6 +15,8 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -22,10 +24,12 @@ import java.util.Optional;
  * snapshot did not find.
  *
  * <p>The sweep recognizes these rows by the column {@code version}, which is older than the
- * snapshot's start. Rows that the snapshot found unchanged and did not write are exempt; {@code
- * UnchangedRows} lists them.
+ * snapshot's start. Rows that the snapshot found unchanged, or could not write because the table
+ * rejected their documents, are exempt; {@code UnchangedRows} lists them.
  */
 public final class Sweeps {
+  /** Ends the noted version of a rejected document, whose row is outdated although it stays. */
+  private static final String REJECTED = "!";
 
   private final Catalog tables;
   private final Dialect dialect;
@@ -70,6 +74,19 @@ public final class Sweeps {
       unchanged.discard(namespace);
     }
     table.snapshotBeganOrEnded();
+  }
+
+  /**
+   * Exempts the rows of rejected documents from a sweep that is due. Their dead letters cannot do
+   * that, because a user may discard them before the snapshot ends.
+   */
+  public void spare(Namespace namespace, Map<String, List<String>> idsByVersion)
+      throws SQLException {
+    if (unchanged.isSweepDue(namespace)) {
+      for (Map.Entry<String, List<String>> each : idsByVersion.entrySet()) {
+        unchanged.add(namespace, each.getKey() + REJECTED, each.getValue());
+      }
+    }
   }
 
   /** A drop or a rename ends the collection's snapshot without a sweep. */
@@ -160,21 +177,26 @@ public final class Sweeps {
               "length(coalesce(version, '')) <> %d AND %s".formatted(version.length(), unseen));
       remove(table, unseen, namespace, version, oneByOne);
     }
-    boolean hasOlderRows = step.keepsRows() && rows(table).ranges().hasRowWhere(unseen);
-    if (hasOlderRows) {
-      if (privateRows.warnOfKeptClearValues(namespace, name, earlier)
-          && noted.isPresent()
-          && table.isVersioned()) {
+    String rejected = noted.map(it -> "%s LIKE '%%%s'".formatted(it, REJECTED)).orElse("1 = 0");
+    boolean hasClearValues = privateRows.mayHaveClearValues(namespace, name);
+    boolean hasOlderRows =
+        (step.keepsRows() && rows(table).ranges().hasRowWhere(unseen))
+            || (hasClearValues
+                && noted.isPresent()
+                && rows(table).ranges().hasRowWhere(earlier + " AND " + rejected));
+    if (!hasOlderRows) {
+      privateRows.renewed(namespace, name);
+    } else if (hasClearValues) {
+      privateRows.warnOfKeptClearValues(name, earlier, step.keepsRows());
+      if (noted.isPresent() && table.isVersioned()) {
         // The warning asks the user to delete the rows with old versions. Give the unchanged rows
         // their new versions, so that the user does not delete them too.
         rows(table)
             .ranges()
             .execute(
-                "UPDATE %s SET version = %s WHERE %s AND NOT (%s)"
-                    .formatted(dialect.quoted(name), noted.get(), earlier, unseen));
+                "UPDATE %s SET version = %s WHERE %s AND NOT (%s) AND NOT (%s)"
+                    .formatted(dialect.quoted(name), noted.get(), earlier, unseen, rejected));
       }
-    } else {
-      privateRows.renewed(namespace, table.shape().name());
     }
     if (typed.isPresent()) {
       typed.get().swept(namespace, table.shape());

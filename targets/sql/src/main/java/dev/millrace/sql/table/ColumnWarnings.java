@@ -247,11 +247,16 @@ public final class ColumnWarnings {
             .formatted(table, dialect.quoted(table), condition));
   }
 
-  void privateValuesInKeptRows(String table, String condition) {
+  void privateValuesInKeptRows(String table, String condition, boolean areKeptBySettings) {
     warn(
         dialect.code("PRIVATE-KEPT"),
-        "the rows of table %s WHERE %s can have clear values of private fields, because the settings keep them and a snapshot cannot read their documents. Update them yourself, or DELETE them with `millrace snapshot`"
-            .formatted(table, condition));
+        "the rows of table %s WHERE %s can have clear values of private fields, because %s"
+            .formatted(
+                table,
+                condition,
+                areKeptBySettings
+                    ? "the settings keep them and a snapshot cannot read their documents. Update them yourself, or DELETE them with `millrace snapshot`"
+                    : "the table rejects the new versions of their documents. Run `millrace deadletters list` and remove the cause, or update these rows yourself"));
   }
 
   void privateValuesKept(Namespace namespace, String table) {

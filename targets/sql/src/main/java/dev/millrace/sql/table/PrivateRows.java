@@ -59,14 +59,19 @@ public final class PrivateRows {
     notes.set(table, new Note(source.privatePaths(namespace), ""));
   }
 
-  /** Warns, and returns true, if the rows that a snapshot has kept can have clear values. */
-  public boolean warnOfKeptClearValues(Namespace namespace, String table, String condition)
-      throws SQLException {
-    if (notes.of(table).orElse(Note.NONE).paths().containsAll(source.privatePaths(namespace))) {
-      return false;
-    }
-    warnings.privateValuesInKeptRows(table, condition);
-    return true;
+  /** Whether a field has become private since a snapshot last replaced all rows of the table. */
+  public boolean mayHaveClearValues(Namespace namespace, String table) throws SQLException {
+    List<String> paths = source.privatePaths(namespace);
+    return !paths.isEmpty() && !notes.of(table).orElse(Note.NONE).paths().containsAll(paths);
+  }
+
+  /**
+   * Warns of the rows that a snapshot has not replaced.
+   *
+   * @param areKeptBySettings false if only rows of rejected documents have stayed
+   */
+  public void warnOfKeptClearValues(String table, String condition, boolean areKeptBySettings) {
+    warnings.privateValuesInKeptRows(table, condition, areKeptBySettings);
   }
 
   /**

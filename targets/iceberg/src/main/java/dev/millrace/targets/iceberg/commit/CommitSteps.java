@@ -148,7 +148,7 @@ final class CommitSteps {
           "table %s got its rows from a table that rejected the last changes, so it needs a new snapshot"
               .formatted(entry.name()));
     }
-    committer.apply(table, change);
+    committer.apply(table, change, commit.contents().rejectedIds(entry.collection()));
   }
 
   private void rejected(PendingCommit.TableChange change, RuntimeException e) {

@@ -29,6 +29,14 @@ public record Contents(
     @Nullable CommitPoint commitPoint) {
   static final Contents EMPTY = new Contents(List.of(), List.of(), List.of(), null);
 
+  /** The ids of the collection's documents that have dead letters. */
+  Set<String> rejectedIds(Namespace collection) {
+    return deadLetters.stream()
+        .filter(it -> it.collection().equals(collection))
+        .map(Rejected::id)
+        .collect(Collectors.toSet());
+  }
+
   /**
    * The table of one collection.
    *

@@ -17,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.DeleteFile;
 import org.apache.iceberg.FileScanTask;
@@ -61,11 +62,11 @@ final class TableCommit {
   }
 
   /** Fails if the table has another current snapshot than this one. */
-  void commitAfter(long base) {
+  void commitAfter(long base, Set<String> spared) {
     change.dataFiles(table).forEach(this::add);
     delete(index.find(change.deletes().keySet()));
     if (!change.sweep().isEmpty()) {
-      delete(sweptRows());
+      delete(sweptRows(index.find(spared)));
     }
 
     Transaction transaction = CheckedOperations.onLoadedSnapshot(table);
@@ -103,12 +104,14 @@ final class TableCommit {
     index.upsert(file);
   }
 
-  /** The rows that a complete snapshot has not written again, by file. */
-  private Map<String, RoaringBitmap> sweptRows() {
+  /** The rows that a complete snapshot has not written again, by file, without the spared. */
+  private Map<String, RoaringBitmap> sweptRows(Map<String, RoaringBitmap> spared) {
     Map<String, RoaringBitmap> swept = new HashMap<>();
     Schema versions = table.schema().select(RowFormat.VERSION);
     for (String location : index.files()) {
-      RoaringBitmap live = index.positions(location);
+      RoaringBitmap live =
+          RoaringBitmap.andNot(
+              index.positions(location), spared.getOrDefault(location, new RoaringBitmap()));
       if (!live.isEmpty()) {
         ParquetFiles.read(
             table,

@@ -8,6 +8,7 @@ import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.targets.iceberg.table.Warnings;
+import java.util.Set;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Snapshot;
@@ -35,13 +36,17 @@ public final class TableCommitter {
 
   /**
    * Does nothing if the table has the change. Starts again if another program commits meanwhile.
+   *
+   * @param spared the ids whose rows a sweep keeps, because their documents were rejected
    */
-  void apply(Table table, PendingCommit.TableChange change) {
+  void apply(Table table, PendingCommit.TableChange change, Set<String> spared) {
     long added = change.dataFiles(table).stream().mapToLong(DataFile::recordCount).sum();
-    indexes.use(change.table().id(), rows(table) + added, file -> apply(table, change, file));
+    indexes.use(
+        change.table().id(), rows(table) + added, file -> apply(table, change, spared, file));
   }
 
-  private void apply(Table table, PendingCommit.TableChange change, IndexFile file) {
+  private void apply(
+      Table table, PendingCommit.TableChange change, Set<String> spared, IndexFile file) {
     for (int attempt = 1; !TableLabel.COMMIT.of(table).equals(change.table().commit()); attempt++) {
       long base = Snapshots.currentId(table);
       long sequence = lastSequence(table);
@@ -52,7 +57,8 @@ public final class TableCommitter {
           checkRows(table, index);
         }
         file.inTransaction(() ->
-            new TableCommit(table, index, change, settings.json(), rewriting).commitAfter(base));
+            new TableCommit(table, index, change, settings.json(), rewriting)
+                .commitAfter(base, spared));
         return;
       } catch (RuntimeException e) {
         if (e instanceof MillraceException

@@ -226,10 +226,17 @@ final class CollectionTable {
     changed = true;
   }
 
-  /** Deletes the rows that are older than this version. */
   void sweep(String version) {
+    sweep(version, false);
+  }
+
+  /** Deletes the rows that are older than this version, except those of rejected documents. */
+  void sweep(String version, boolean hasDeadLetters) {
     sweep = version.compareTo(sweep) > 0 ? version : sweep;
-    privatePaths = configuredPrivatePaths();
+    privatePaths =
+        configuredPrivatePaths().stream()
+            .filter(it -> !hasDeadLetters || privatePaths.contains(it))
+            .toList();
     changed = true;
   }
 
@@ -252,7 +259,7 @@ final class CollectionTable {
           .warnings()
           .warn(
               "MR-ICEBERG-PRIVATE",
-              "table %s has clear values of private fields until a snapshot of %s completes and `keep_snapshots` has passed. Rows that `soft_deletes`, `operations` or `on_drop: keep` has kept have them until you delete these rows"
+              "table %s has clear values of private fields until a snapshot of %s completes and `keep_snapshots` has passed. Rows that a dead letter, `soft_deletes`, `operations` or `on_drop: keep` has kept have them until you delete these rows"
                   .formatted(name, collection));
     }
   }

@@ -242,8 +242,9 @@ public final class LakeWriter implements AutoCloseable {
           unlessSuspended(
               sweep.namespace(),
               table -> {
-                table.sweep(sweep.version());
                 letters.swept(letters.open(), sweep.namespace(), sweep.version());
+                letters.recount(letters.open());
+                table.sweep(sweep.version(), letters.mayHaveAny(sweep.namespace()));
               });
       case TableStep.Commit commit -> commitPoint = commit.point();
     }

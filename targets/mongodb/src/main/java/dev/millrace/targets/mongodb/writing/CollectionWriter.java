@@ -90,8 +90,8 @@ public final class CollectionWriter {
   }
 
   /**
-   * If a snapshot runs over existing documents, records the written ids. At its end, Millrace
-   * deletes all documents whose ids are not recorded.
+   * If a snapshot runs over existing documents, records the ids that exist in the source, also
+   * those of rejected documents. At its end, Millrace deletes all documents with other ids.
    */
   void recordIds(Map<String, DocumentEdit> edits) {
     collection.writtenIds().ifPresent(it -> recordIds(it, edits));

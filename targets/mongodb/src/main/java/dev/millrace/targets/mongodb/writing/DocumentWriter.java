@@ -180,7 +180,7 @@ final class DocumentWriter {
       try {
         CollectionWriter rows = new CollectionWriter(target, session, collections.of(source));
         rows.write(writable, deleteFirst ? Set.of() : rows.existingKeys(writable), deleteFirst);
-        rows.recordIds(writable);
+        rows.recordIds(edits);
       } catch (RejectedDocumentException e) {
         if (e.isDuplicate() ? deleteFirst : !mayBeCausedByObsoleteIndex()) {
           reject(e);
