@@ -126,8 +126,15 @@ public sealed interface Change {
    * A collection was renamed, and replaces any collection that had the new name. The target moves
    * all rows of the old name, whatever their version, because changes arrive in order. There are no
    * rows to move if the old name was not followed, or if the same rename arrives again.
+   *
+   * @param keepsRows whether the rows that had the new name must stay, as with {@code on_drop:
+   *     keep}, because the pipeline does not deliver deletes or drops
    */
-  record Renamed(Event event, Namespace to) implements Streamed {}
+  record Renamed(Event event, Namespace to, boolean keepsRows) implements Streamed {
+    public Renamed(Event event, Namespace to) {
+      this(event, to, false);
+    }
+  }
 
   /** A database was dropped. Each of its collections was dropped before. */
   record DatabaseDropped(Event event) implements Streamed {}

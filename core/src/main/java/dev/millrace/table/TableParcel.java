@@ -125,7 +125,11 @@ public final class TableParcel extends CountingParcel {
           addStep(new TableStep.Drop(dropped.namespace(), version(dropped.event())));
       case Change.Renamed renamed ->
           addStep(
-              new TableStep.Rename(renamed.namespace(), renamed.to(), version(renamed.event())));
+              new TableStep.Rename(
+                  renamed.namespace(),
+                  renamed.to(),
+                  version(renamed.event()),
+                  renamed.keepsRows()));
       case Change.DatabaseDropped dropped ->
           addStep(
               new TableStep.DropDatabase(dropped.namespace().database(), version(dropped.event())));

@@ -124,8 +124,18 @@ public sealed interface TableStep {
   /** A collection was dropped. */
   record Drop(Namespace namespace, String version) implements TableStep {}
 
-  /** A collection was renamed. */
-  record Rename(Namespace from, Namespace to, String version) implements TableStep {}
+  /**
+   * A collection was renamed.
+   *
+   * @param keepsRows whether the rows that had the new name must stay, as with {@code on_drop:
+   *     keep}
+   */
+  record Rename(Namespace from, Namespace to, String version, boolean keepsRows)
+      implements TableStep {
+    public Rename(Namespace from, Namespace to, String version) {
+      this(from, to, version, false);
+    }
+  }
 
   /** A database was dropped. */
   record DropDatabase(String database, String version) implements TableStep {}

@@ -1,10 +1,12 @@
 package dev.millrace.testing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import java.util.ArrayList;
@@ -208,6 +210,27 @@ public abstract class SinkContractTest extends ParcelContractTest {
     deliver(sink, FIRST, source.rename(ORDERS, ITEMS));
     assertHolds(ITEMS, doc(1, "a"));
     assertHolds(ORDERS);
+  }
+
+  @Test
+  void keepsTheRowsOfAnArchiveThatARenameReplaces() {
+    Sink sink = started();
+    assumeTrue(sink.handlesKeptRows());
+    deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(2, "old")));
+    deliver(sink, FIRST, new Change.Renamed(source.rename(ORDERS, ITEMS).event(), ITEMS, true));
+    assertHolds(ORDERS);
+    assertKeptBesideRenamed(doc(2, "old"), doc(1, "a"));
+
+    // A rename from a name that the target does not have.
+    Namespace other = new Namespace("shop", "other");
+    deliver(sink, FIRST, source.insert(ORDERS, doc(3, "old")));
+    deliver(sink, FIRST, new Change.Renamed(source.rename(other, ORDERS).event(), ORDERS, true));
+    assertHolds(ORDERS, doc(3, "old"));
+  }
+
+  /** Overridden by targets that give the kept rows of {@code ITEMS} a table of their own. */
+  protected void assertKeptBesideRenamed(BsonDocument kept, BsonDocument renamed) {
+    assertHolds(ITEMS, kept, renamed);
   }
 
   @Test

@@ -33,6 +33,7 @@ import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.ScanningOpener;
 import dev.millrace.source.mongo.SchemaTypes;
+import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
@@ -141,9 +142,16 @@ public final class Wiring {
 
   private MongoSourceOptions sourceOptions(PipelineConfig pipeline, FullDocument updates) {
     SourceConfig source = pipeline.source();
+    Scope scope = source.scope(config.own());
+    // In an archive, no rename replaces a table. So a snapshot delivers the result of $out, and the
+    // tables of its temporary collections would only pile up.
+    boolean snapshotsOut =
+        pipeline.copy().isOn()
+            && (pipeline.keptRows().ofReplacedCollections()
+                || !source.operations().contains(Operation.RENAME));
     return new MongoSourceOptions(
             source.uri().reveal(),
-            source.scope(config.own()),
+            snapshotsOut ? scope.withoutTemporary() : scope,
             source.subset(),
             streamedOperations(pipeline),
             updates,

@@ -1,11 +1,13 @@
 package dev.millrace.sink.internal;
 
+import dev.millrace.model.Event;
 import dev.millrace.model.Operation;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 
 /**
  * The rows that a pipeline's settings keep although MongoDB no longer has their documents. They may
@@ -23,6 +25,25 @@ public record KeptRows(Set<Operation> operations, boolean keepsOnDrop) {
   /** Whether the row of a deleted document stays. */
   public boolean ofDeletedDocuments() {
     return !operations.contains(Operation.DELETE);
+  }
+
+  /** Whether the rows of a collection stay if a rename or {@code $out} replaces it. */
+  public boolean ofReplacedCollections() {
+    return ofDeletedDocuments() || !operations.contains(Operation.DROP);
+  }
+
+  /**
+   * Whether the target receives this event of a whole collection. A rename arrives as a drop if the
+   * rows cannot move to the new name. That must not remove kept rows, which no snapshot restores.
+   */
+  public boolean delivers(Event event) {
+    if (event.operation() == Operation.DROP
+        && (ofDeletedDocuments() || !operations.contains(Operation.RENAME))
+        && event.raw().toDocument().get("operationDescription") instanceof BsonDocument description
+        && description.containsKey("to")) {
+      return false;
+    }
+    return operations.contains(event.operation());
   }
 
   /** Whether the settings keep any rows whose documents no longer exist. */

@@ -81,6 +81,12 @@ public record Scope(
     return new Scope(database, next, own, without, excluded, excludesTemporary);
   }
 
+  /** Returns this scope without the temporary collections of {@code $out}. */
+  @Internal
+  public Scope withoutTemporary() {
+    return new Scope(database, patterns, own, removed, excluded, true);
+  }
+
   /** Whether a collection may match both names or patterns. Two patterns are assumed to overlap. */
   private static boolean mayOverlap(String one, String other) {
     return NamePattern.matches(one, other)

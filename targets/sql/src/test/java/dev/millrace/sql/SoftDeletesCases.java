@@ -121,6 +121,17 @@ public abstract class SoftDeletesCases extends SqlFixture {
   }
 
   @Test
+  void keepsNoTableOfAFailedOut() {
+    Namespace temporary = new Namespace("shop", "tmp.agg_out.1");
+    try (Sink sink = open(true, true)) {
+      sink.fence(FIRST, Optional.empty());
+      deliver(sink, source.insert(temporary, doc(1, "a")));
+      deliver(sink, source.drop(temporary));
+    }
+    assertThat(lines("SELECT count(*) FROM millrace_collections")).containsExactly("0");
+  }
+
+  @Test
   void mergesMarkedRowsWithTheRowsOfARenamedCollection() {
     Sink sink = started();
     deliver(

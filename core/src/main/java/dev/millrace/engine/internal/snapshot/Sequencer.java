@@ -7,6 +7,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Landmark;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource.Row;
 import java.util.Iterator;
 import java.util.Objects;
@@ -40,7 +41,7 @@ public final class Sequencer {
   private final CommitPoints commits;
   private final Watermarks watermarks;
   private final Announcements announcements;
-  private final Set<Operation> operations;
+  private final KeptRows kept;
 
   /** Supplies the other fields of each checkpoint, besides position and snapshot progress. */
   private Checkpoint base;
@@ -122,7 +123,7 @@ public final class Sequencer {
     this.progress = coordinator.context().progress();
     this.watermarks = coordinator.context().watermarks();
     this.announcements = coordinator.context().announcements();
-    this.operations = operations;
+    this.kept = new KeptRows(operations, false);
     this.base = start;
     this.takenThrough = start.position();
     this.covered = ClusterTime.before(start.position().clusterTime());
@@ -228,11 +229,13 @@ public final class Sequencer {
     // while suspended. The collection gets a new snapshot afterwards.
     boolean overtakesGap =
         event instanceof Change.Created && progress.gap(event.namespace()) != null;
-    if (getsNoTable || overtakesGap || !operations.contains(event.event().operation())) {
+    if (getsNoTable || overtakesGap || !kept.delivers(event.event())) {
       taken(event);
       return null;
     }
-    return event;
+    return event instanceof Change.Renamed renamed && kept.ofReplacedCollections()
+        ? new Change.Renamed(renamed.event(), renamed.to(), true)
+        : event;
   }
 
   /**

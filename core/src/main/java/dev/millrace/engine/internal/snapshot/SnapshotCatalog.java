@@ -504,8 +504,7 @@ final class SnapshotCatalog {
    * changes. {@code CatchUp} delivers them, and requests a snapshot when it reaches this event.
    */
   private boolean isLeftToCatchUp(Namespace name, Event event) {
-    return progress.gap(name) != null
-        && !context.sink().keptRows().operations().contains(event.operation());
+    return progress.gap(name) != null && !context.sink().keptRows().delivers(event);
   }
 
   /** Cancels any snapshot of this name: from here on, events deliver all its documents. */

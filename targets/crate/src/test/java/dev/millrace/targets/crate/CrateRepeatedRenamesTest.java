@@ -35,6 +35,14 @@ class CrateRepeatedRenamesTest extends CrateFixture {
   }
 
   @Test
+  void keepsNoTableOfAFailedOut() {
+    Namespace temporary = new Namespace("shop", "tmp.agg_out.1");
+    deliverTwice(
+        started(true, true), source.insert(temporary, doc(1, "a")), source.drop(temporary));
+    assertThat(crate.tables()).noneMatch(it -> it.contains("agg_out"));
+  }
+
+  @Test
   void ignoresTheChangesOfTheReplacedCollection() {
     deliverTwice(
         filled(started()),

@@ -38,6 +38,16 @@ class CrateSinkTest extends SinkContractTest {
   }
 
   @Override
+  protected void assertKeptBesideRenamed(BsonDocument kept, BsonDocument renamed) {
+    assertHolds(ITEMS, renamed);
+    String aside =
+        crate.tables().stream().filter(it -> it.startsWith("items_until_")).findAny().orElseThrow();
+    crate.query("REFRESH TABLE " + crate.quoted(aside));
+    assertThat(crate.query("SELECT data['value'] FROM " + crate.quoted(aside)).toString())
+        .contains(kept.getString("value").getValue());
+  }
+
+  @Override
   protected Sink openSink() {
     return CrateSink.open(crate.config(), "orders");
   }

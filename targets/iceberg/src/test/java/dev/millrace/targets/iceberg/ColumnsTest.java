@@ -149,6 +149,15 @@ class ColumnsTest extends LakeFixture {
   }
 
   @Test
+  void keepsNoTableOfAFailedOut() {
+    Namespace temporary = new Namespace("shop", "tmp.agg_out.1");
+    start("on_drop: keep");
+    commit(put(ORDERS, 1, "a"), put(temporary, 1, "a"));
+    commit(source.drop(temporary));
+    assertThat(lake.tableNames()).containsExactly("orders");
+  }
+
+  @Test
   void keepsAReplacedTableIfTheSettingsKeepItsRows() {
     start("on_drop: keep");
     commit(put(ORDERS, 1, "old"), put(ITEMS, 2, "new"));

@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
@@ -27,6 +29,15 @@ class IcebergSinkTest extends SinkContractTest {
   @AfterEach
   void close() throws IOException {
     lake.close();
+  }
+
+  @Override
+  protected void assertKeptBesideRenamed(BsonDocument kept, BsonDocument renamed) {
+    assertHolds(ITEMS, renamed);
+    assertThat(lake.tableNames())
+        .filteredOn(it -> it.startsWith("items_replaced_"))
+        .singleElement()
+        .satisfies(it -> assertThat(lake.rows(it)).hasSize(1));
   }
 
   @Override

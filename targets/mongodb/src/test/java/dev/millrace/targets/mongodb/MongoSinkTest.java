@@ -34,6 +34,16 @@ class MongoSinkTest extends SinkContractTest {
   private final MongoPlace place = new MongoPlace();
 
   @Override
+  protected void assertKeptBesideRenamed(BsonDocument kept, BsonDocument renamed) {
+    assertHolds(ITEMS, renamed);
+    String database = place.collection(ITEMS).getNamespace().getDatabaseName();
+    assertThat(Lab.mongo().client().getDatabase(database).listCollectionNames())
+        .filteredOn(it -> it.startsWith("items_until_"))
+        .singleElement()
+        .satisfies(it -> assertHolds(new Namespace(ITEMS.database(), it), kept));
+  }
+
+  @Override
   protected Sink openSink() {
     return MongoSink.open(place.config(), "test");
   }

@@ -337,7 +337,7 @@ public final class BatchTransaction {
           if (keys.isReferenced(to)) {
             tables.dropsAndRenames().refillReferenced(rename, isSnapshotDue, this::oneByOne);
           } else {
-            tables.dropsAndRenames().rename(from, to, rename.version(), this::oneByOne);
+            tables.dropsAndRenames().rename(rename, this::oneByOne);
           }
           parts.suspended().renamed(from, to);
           restoreAfterCascades(from, keys);

@@ -23,6 +23,7 @@ import dev.millrace.sql.table.TableRows;
 import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
+import dev.millrace.table.internal.DropAction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -78,19 +79,20 @@ public final class DropsAndRenames {
    * @param oneByOne the fallback if the table rejects the removal of all rows at once
    */
   public void drop(Namespace namespace, String version, RowsOneByOne oneByOne) throws SQLException {
-    drop(namespace, version, oneByOne, false);
+    drop(namespace, DropAction.of(config, namespace), version, oneByOne, false);
   }
 
   private void drop(
-      Namespace namespace, String version, RowsOneByOne oneByOne, boolean isReplacedByRename)
+      Namespace namespace,
+      DropAction action,
+      String version,
+      RowsOneByOne oneByOne,
+      boolean isReplacedByRename)
       throws SQLException {
     forgetNotes(namespace);
-    if (config.keepOnDrop()) {
-      return;
-    }
-    if (!config.softDeletes()) {
+    if (action == DropAction.REMOVE) {
       remove(namespace, version, oneByOne, isReplacedByRename);
-    } else if (tables.nameOf(namespace).isPresent()) {
+    } else if (action == DropAction.MARK && tables.nameOf(namespace).isPresent()) {
       tables.sweeps().removeAll(tables.table(namespace), namespace, version, oneByOne);
     }
   }
@@ -219,10 +221,9 @@ public final class DropsAndRenames {
    *
    * @param oneByOne the fallback if a table rejects the copy or removal of all rows at once
    */
-  public void rename(Namespace from, Namespace to, String version, RowsOneByOne oneByOne)
-      throws SQLException {
-    drop(to, version, oneByOne, true);
-    transferCollection(from, to, version, oneByOne, () -> {});
+  public void rename(TableStep.Rename step, RowsOneByOne oneByOne) throws SQLException {
+    drop(step.to(), DropAction.of(config, step), step.version(), oneByOne, true);
+    transferCollection(step.from(), step.to(), step.version(), oneByOne, () -> {});
   }
 
   /**
@@ -237,8 +238,10 @@ public final class DropsAndRenames {
     Optional<String> name = tables.nameOf(to);
     Optional<String> arriving = tables.nameOf(step.from());
     boolean isSweptLater = isSnapshotDue && !config.keepsRows();
-    if (!deletesRows() || name.isEmpty() || (arriving.isEmpty() && !isSweptLater)) {
-      rename(step.from(), to, step.version(), oneByOne);
+    if (DropAction.of(config, step) != DropAction.REMOVE
+        || name.isEmpty()
+        || (arriving.isEmpty() && !isSweptLater)) {
+      rename(step, oneByOne);
       return;
     }
     forgetNotes(to);

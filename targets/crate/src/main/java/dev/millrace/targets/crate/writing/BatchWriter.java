@@ -87,14 +87,16 @@ public final class BatchWriter {
         deadLetters.databaseDropped(client, database);
         suspended.databaseDropped(database);
       }
-      case TableStep.Rename(Namespace from, Namespace to, String version) -> {
+      case TableStep.Rename rename -> {
+        Namespace from = rename.from();
+        Namespace to = rename.to();
         // After a crash, the same rename can arrive again. The dead letters and suspension under
         // the new name are then the renamed collection's own, and must stay.
-        boolean isRepeated = tables.isRenamedAlready(to, version);
+        boolean isRepeated = tables.isRenamedAlready(to, rename.version());
         if (!isRepeated) {
           deadLetters.dropped(client, to);
         }
-        tables.rename(from, to, version);
+        tables.rename(rename);
         deadLetters.moved(client, from, to);
         if (!isRepeated || suspended.contains(from)) {
           suspended.renamed(from, to);

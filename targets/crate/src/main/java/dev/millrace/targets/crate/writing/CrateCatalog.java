@@ -4,6 +4,8 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
+import dev.millrace.table.TableStep;
+import dev.millrace.table.internal.DropAction;
 import dev.millrace.targets.crate.client.Blame;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateFailures;
@@ -363,14 +365,18 @@ public final class CrateCatalog {
    * {@code on_drop: keep}.
    */
   void drop(Namespace namespace, String version) {
+    drop(namespace, version, DropAction.of(config.tables(), namespace));
+  }
+
+  private void drop(Namespace namespace, String version, DropAction action) {
     finishInheritedSteps(namespace);
-    if (config.tables().keepOnDrop()
+    if (action == DropAction.KEEP
         || entries.of(namespace).isEmpty()
         || isReplacedAfter(namespace, version)) {
       return;
     }
     rejections.lacking().forget(namespace);
-    if (config.tables().softDeletes()) {
+    if (action == DropAction.MARK) {
       rowsForWriting(namespace).remover().removeAll(version);
     } else {
       remove(namespace);
@@ -422,21 +428,25 @@ public final class CrateCatalog {
    * the old table, which is then dropped (except with {@code on_drop: keep}), because the renamed
    * table has them already.
    */
-  void rename(Namespace from, Namespace to, String version) {
+  void rename(TableStep.Rename step) {
+    Namespace from = step.from();
+    Namespace to = step.to();
+    String version = step.version();
+    DropAction replaced = DropAction.of(config.tables(), step);
     finishInheritedSteps(from);
     finishInheritedSteps(to);
     if (isRenamedAlready(to, version)) {
-      if (!config.tables().keepOnDrop()) {
+      if (DropAction.of(config.tables(), from) != DropAction.KEEP) {
         remove(from);
       }
       return;
     }
     Optional<CatalogEntry> renamed = entries.of(from);
     if (renamed.isPresent() && hasUserTable(to) && columnsOf(renamed.get().table()).isPresent()) {
-      refill(from, to, version);
+      refill(from, to, version, replaced);
       return;
     }
-    drop(to, version);
+    drop(to, version, replaced);
     if (renamed.isEmpty()) {
       return;
     }
@@ -479,13 +489,13 @@ public final class CrateCatalog {
    * the replaced rows must be kept, their table is renamed, and a new one with the same definition
    * receives the copy.
    */
-  private void refill(Namespace from, Namespace to, String version) {
+  private void refill(Namespace from, Namespace to, String version, DropAction replaced) {
     CrateTable renamed = rows(from).table();
     String name = rows(to).table().name();
     rejections.lacking().forget(to);
-    if (config.tables().keepOnDrop() || config.tables().softDeletes()) {
+    if (replaced != DropAction.REMOVE) {
       String next = TableNames.sanitized("millrace_refill_%s_%s".formatted(version, name));
-      drop(to, version);
+      drop(to, version, replaced);
       userTables.createLike(name, next);
       userTables.copy(renamed, writer(to, next, config.tables().softDeletes()), version);
       close(to);

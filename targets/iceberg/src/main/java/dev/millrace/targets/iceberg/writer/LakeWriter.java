@@ -228,7 +228,7 @@ public final class LakeWriter implements AutoCloseable {
               .filter(it -> it.database().equals(drop.database()))
               .forEach(it -> drop(it, drop.version()));
       case TableStep.Rename rename -> {
-        tables.rename(rename.from(), rename.to(), rename.version());
+        tables.rename(rename);
         suspensions.renamed(rename.from(), rename.to());
         letters.renamed(letters.open(), rename.from(), rename.to());
         tables.find(rename.to()).ifPresent(CollectionTable::reviewSettings);

@@ -5,6 +5,8 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableStep;
+import dev.millrace.table.internal.DropAction;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.targets.iceberg.commit.PendingCommit;
@@ -187,15 +189,19 @@ final class TableSet {
 
   /** Returns false if the settings keep the table. */
   boolean drop(Namespace collection, String version) {
+    return drop(collection, version, DropAction.of(options, collection));
+  }
+
+  private boolean drop(Namespace collection, String version, DropAction action) {
     context.schemas().dropped(collection);
     CollectionTable table = tables.get(collection);
     if (table == null) {
       return true;
     }
-    if (options.keepOnDrop()) {
+    if (action == DropAction.KEEP) {
       return false;
     }
-    if (options.softDeletes()) {
+    if (action == DropAction.MARK) {
       table.sweep(version);
       return false;
     }
@@ -205,9 +211,11 @@ final class TableSet {
     return true;
   }
 
-  void rename(Namespace from, Namespace to, String version) {
+  void rename(TableStep.Rename step) {
+    Namespace from = step.from();
+    Namespace to = step.to();
     boolean hadTable = tables.containsKey(to);
-    drop(to, version);
+    drop(to, step.version(), DropAction.of(options, step));
     context.schemas().dropped(from);
     CollectionTable moving = tables.remove(from);
     if (moving == null) {

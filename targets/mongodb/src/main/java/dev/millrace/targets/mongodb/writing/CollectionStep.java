@@ -9,7 +9,12 @@ import dev.millrace.model.Namespace;
 sealed interface CollectionStep {
   record Drop(Namespace namespace) implements CollectionStep {}
 
-  record Rename(Namespace from, Namespace to) implements CollectionStep {}
+  /**
+   * @param time the cluster time of the rename
+   * @param keepsRows whether the documents that had the new name must stay
+   */
+  record Rename(Namespace from, Namespace to, long time, boolean keepsRows)
+      implements CollectionStep {}
 
   record DropDatabase(String database) implements CollectionStep {}
 

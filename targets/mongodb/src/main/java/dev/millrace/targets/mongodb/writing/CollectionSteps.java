@@ -52,6 +52,9 @@ public final class CollectionSteps {
   /** The field with a step's source collections. Older versions of Millrace did not store it. */
   private static final String SOURCES = "sources";
 
+  /** Whether a rename may replace a collection; true if a step lacks the field. */
+  private static final String DROP_TARGET = "dropTarget";
+
   private final TargetClient target;
   private final TargetCollections collections;
   private final WrittenCollections written;
@@ -165,8 +168,16 @@ public final class CollectionSteps {
     if (from.isPresent() && (known.isPresent() || !snapshotsOn)) {
       boolean sameDatabase = from.get().name().database().equals(to.database());
       if (!from.get().name().equals(to)) {
+        Optional<TargetCollection> kept =
+            rename.keepsRows()
+                ? findOwn(rename.to()).filter(it -> !collections.isEmpty(it.name()))
+                : Optional.empty();
+        kept.ifPresent(it -> setAside(it, rename, plan));
         plan.steps()
-            .add(step("rename", from.get(), rename.from(), rename.to()).append("to", document(to)));
+            .add(
+                step("rename", from.get(), rename.from(), rename.to())
+                    .append("to", document(to))
+                    .append(DROP_TARGET, BsonBoolean.valueOf(kept.isEmpty())));
       }
       plan.uuidsAfter().put(rename.from(), Optional.empty());
       // A rename to another database copies the collection, which gets a new UUID. That UUID is not
@@ -174,7 +185,9 @@ public final class CollectionSteps {
       plan.uuidsAfter()
           .put(rename.to(), sameDatabase ? from.map(TargetCollection::uuid) : Optional.empty());
     } else if (snapshotsOn) {
-      plan(new CollectionStep.Drop(rename.to()), plan, true);
+      if (!rename.keepsRows()) {
+        plan(new CollectionStep.Drop(rename.to()), plan, true);
+      }
     } else {
       LOG.warn(
           "MR-MONGODB-RENAME: {}: the source renamed collection {} to {}, but the target has no collection to rename. Millrace leaves target collection {} unchanged",
@@ -183,6 +196,19 @@ public final class CollectionSteps {
           rename.to(),
           to);
     }
+  }
+
+  /** Frees the name of a collection whose documents must stay. */
+  private static void setAside(TargetCollection kept, CollectionStep.Rename rename, Plan plan) {
+    Namespace name = kept.name();
+    Namespace aside =
+        new Namespace(
+            name.database(), "%s_until_%016X".formatted(name.collection(), rename.time()));
+    LOG.warn(
+        "{}: another collection has this name now. The documents of the former collection are kept in collection {}",
+        rename.to(),
+        aside);
+    plan.steps().add(step("rename", kept, rename.to()).append("to", document(aside)));
   }
 
   /**
@@ -279,7 +305,7 @@ public final class CollectionSteps {
     }
     switch (step.getString("do").getValue()) {
       case "drop" -> collections.drop(existing.get());
-      case "rename" -> rename(existing.get(), namespace(step.getDocument("to")));
+      case "rename" -> rename(existing.get(), step);
       case "reset" -> collections.startRecordingIds(existing.get());
       case "keep" -> existing.get().writtenIds().ifPresent(collections::drop);
       case "sweep" ->
@@ -335,11 +361,12 @@ public final class CollectionSteps {
     return step.equals("drop") || step.equals("rename") || collection.writtenIds().isPresent();
   }
 
-  private void rename(TargetCollection from, Namespace to) {
+  private void rename(TargetCollection from, BsonDocument step) {
+    Namespace to = namespace(step.getDocument("to"));
     BsonDocument command =
         new BsonDocument("renameCollection", new BsonString(from.name().toString()))
             .append("to", new BsonString(to.toString()))
-            .append("dropTarget", BsonBoolean.TRUE);
+            .append(DROP_TARGET, step.getBoolean(DROP_TARGET, BsonBoolean.TRUE));
     if (from.name().database().equals(to.database())) {
       // Only a rename within one database accepts the expected UUID. A rename to another database
       // copies the collection.

@@ -86,7 +86,13 @@ public final class MongoBatch extends CountingParcel {
       case Change.Dropped dropped ->
           end(new CollectionStep.Drop(dropped.namespace()), dropped.event());
       case Change.Renamed renamed ->
-          end(new CollectionStep.Rename(renamed.namespace(), renamed.to()), renamed.event());
+          end(
+              new CollectionStep.Rename(
+                  renamed.namespace(),
+                  renamed.to(),
+                  renamed.event().clusterTime(),
+                  renamed.keepsRows()),
+              renamed.event());
       case Change.DatabaseDropped dropped ->
           end(new CollectionStep.DropDatabase(dropped.namespace().database()), dropped.event());
       case Change.Reset reset ->
