@@ -13,7 +13,8 @@ import org.slf4j.LoggerFactory;
  * mark. A restored database has a lower count, and a recreated one has another id.
  *
  * @param place a random id, chosen when the pipeline first writes to the target
- * @param written the number of the pipeline's transactions
+ * @param written grows with each of the pipeline's transactions. Targets with the column {@code
+ *     changed_at} use its highest value, in microseconds
  */
 public record DataMark(String place, long written) {
   private static final Logger LOG = LoggerFactory.getLogger(DataMark.class);
@@ -88,7 +89,12 @@ public record DataMark(String place, long written) {
   }
 
   public DataMark next() {
-    return new DataMark(place, written + 1);
+    return next(0);
+  }
+
+  /** Returns the next transaction's mark, with at least this number. */
+  public DataMark next(long atLeast) {
+    return new DataMark(place, Math.max(written + 1, atLeast));
   }
 
   /**

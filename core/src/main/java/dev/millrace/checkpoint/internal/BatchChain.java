@@ -51,7 +51,11 @@ public final class BatchChain {
   }
 
   public Link next(Checkpoint through) {
-    return new Link(through.marked(mark.next().text()), mark(), last);
+    return next(through, 0);
+  }
+
+  public Link next(Checkpoint through, long leastNumber) {
+    return new Link(through.marked(mark.next(leastNumber).text()), mark(), last);
   }
 
   public void committed(Link link) {

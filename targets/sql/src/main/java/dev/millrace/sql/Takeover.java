@@ -11,6 +11,7 @@ import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.TableInventory;
 import dev.millrace.sql.columns.Layout;
 import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.ColumnSettings;
 import dev.millrace.sql.state.CommitTable;
@@ -96,6 +97,7 @@ final class Takeover {
     Optional<Checkpoint> resumeFrom = DataMark.holding(inTarget, stored, database.name());
     resumeFrom.ifPresent(suspended::retryIfTrial);
     batches.startAfter(inTarget);
+    continueClock(connection, opened, inTarget);
     state.setTerm(connection, term);
     if (layout.hasColumns()) {
       state.setLayout(connection, layout);
@@ -104,6 +106,17 @@ final class Takeover {
     Set<Namespace> droppedByUser = reviewTables(connection, opened, inTarget);
     return new Result(
         resumeFrom.map(it -> without(droppedByUser, it).marked(batches.mark())), layout, opened);
+  }
+
+  private void continueClock(Connection connection, Catalog opened, Optional<Checkpoint> inTarget)
+      throws SQLException {
+    opened.clock().continueAfter(inTarget);
+    if (inTarget.isPresent() && inTarget.get().mark().isEmpty()) {
+      // `position set` has removed the mark, and may have moved the position back.
+      for (String table : opened.parts().names().ofPipeline(inTarget.get()).values()) {
+        RowTimes.latest(connection, database.dialect(), table).ifPresent(opened.clock()::skipPast);
+      }
+    }
   }
 
   /** Returns this pipeline's collections whose tables a user has dropped. */

@@ -140,6 +140,14 @@ public abstract class TypedSuite {
   }
 
   @Nested
+  class ChangeTimes extends ChangeTimeCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
   class History extends HistoryCases {
     @Override
     protected FreshDatabase place() {

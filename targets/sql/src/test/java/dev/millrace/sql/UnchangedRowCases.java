@@ -226,14 +226,14 @@ public abstract class UnchangedRowCases extends ColumnFixture {
         "ok = NULL",
         "document = '{}'",
         "_mismatches = '{}'",
-        "changed_at = '2001-01-01'",
+        "changed_at = NULL",
         "deleted_at = '2001-01-01'",
         "version = ''"
       })
   void repairsARowThatAUserChanged(String change) {
     fill(settings("{soft_deletes: true}"));
     String row =
-        "SELECT n, ok, document, _mismatches, changed_at, deleted_at, length(version) FROM orders WHERE id = 'a'";
+        "SELECT n, ok, document, _mismatches, changed_at IS NULL, deleted_at, length(version) FROM orders WHERE id = 'a'";
     List<List<String>> before = new Reading(place()).query(row);
     execute("UPDATE orders SET " + change + " WHERE id = 'a'");
     sweep(begin(A, B));

@@ -182,6 +182,32 @@ class SideConnectionsTest {
   }
 
   @Test
+  void commitsInTheOrderOfChangedAt() {
+    start();
+    // The share with the lowest time waits longer, so the other two are ready to commit before it.
+    reading.execute(
+        """
+        CREATE FUNCTION passes(at timestamptz) RETURNS boolean LANGUAGE plpgsql SET search_path FROM CURRENT AS $$
+        BEGIN
+          WHILE extract(microseconds FROM at)::bigint % 100 = 1 AND EXISTS (SELECT FROM gate) LOOP
+            PERFORM pg_sleep(0.02);
+          END LOOP;
+          RETURN true;
+        END $$;
+        ALTER TABLE orders ADD CHECK (passes(changed_at))
+        """);
+    Delivery delivery = sendToGates(4);
+    reading.execute("DELETE FROM gate WHERE NOT of_main");
+    await().until(() -> sessions("query = 'SELECT 1'").size() == 2);
+    assertThat(reading.count(ORDERS)).isEqualTo(1);
+
+    finish(delivery);
+
+    assertThat(reading.lines("SELECT count(*) FROM orders GROUP BY changed_at ORDER BY changed_at"))
+        .containsExactly("1", "4", "4", "4", "4");
+  }
+
+  @Test
   void dividesRowsThatTheTableAlreadyHas() {
     start();
     finish(sendToGates(4));

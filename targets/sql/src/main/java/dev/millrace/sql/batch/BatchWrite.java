@@ -22,6 +22,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -107,7 +108,8 @@ public final class BatchWrite {
   }
 
   private Checkpoint commit() {
-    BatchChain.Link link = batches.next(through);
+    tables.clock().include(steps, through);
+    BatchChain.Link link = batches.next(through, tables.clock().latest());
     EarlyWrites early =
         savepoints == Savepoints.NONE
             ? EarlyWrites.of(
@@ -116,6 +118,7 @@ public final class BatchWrite {
     database.writeBatch("writing to", early, connection -> apply(connection, link));
     database.afterBatch(through.copy().isAnyPending());
     batches.committed(link);
+    tables.clock().continueAfter(Optional.of(link.checkpoint()));
     tables.committed();
     parts.deadLetters().committed();
     suspended.committed();

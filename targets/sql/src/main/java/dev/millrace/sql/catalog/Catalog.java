@@ -24,6 +24,7 @@ import dev.millrace.sql.table.TableRows;
 import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.internal.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -73,6 +74,7 @@ public final class Catalog {
 
   private final Map<Namespace, String> incomplete = new LinkedHashMap<>();
 
+  private final ChangeClock clock = new ChangeClock();
   private final OpenTables open;
   private final TableDefinitions definitions;
 
@@ -117,6 +119,10 @@ public final class Catalog {
 
   public ForeignKeyCatalog foreignKeys() {
     return foreignKeys;
+  }
+
+  public ChangeClock clock() {
+    return clock;
   }
 
   public RowSecurity rowSecurity() {
@@ -248,7 +254,7 @@ public final class Catalog {
       privateRows.opened(
           namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
     }
-    Table table = new Table(connection, dialect, shape, fields, related);
+    Table table = new Table(connection, dialect, shape, clock, fields, related);
     if (unchanged.isPresent()) {
       table.compareSnapshots(namespace, unchanged.get());
     }

@@ -10,6 +10,7 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements.Refusal;
 import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.database.StatementQueue.Task;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
@@ -222,6 +223,7 @@ public final class DropsAndRenames {
    * @param oneByOne the fallback if a table rejects the copy or removal of all rows at once
    */
   public void rename(TableStep.Rename step, RowsOneByOne oneByOne) throws SQLException {
+    renewTimes(step.from(), step.to(), step.version());
     drop(step.to(), DropAction.of(config, step), step.version(), oneByOne, true);
     transferCollection(step.from(), step.to(), step.version(), oneByOne, () -> {});
   }
@@ -244,6 +246,7 @@ public final class DropsAndRenames {
       rename(step, oneByOne);
       return;
     }
+    renewTimes(step.from(), to, step.version());
     forgetNotes(to);
     tables.close(to);
     if (!isSweptLater) {
@@ -269,6 +272,30 @@ public final class DropsAndRenames {
                 .remove(ranges -> ranges.execute(delete), missing, to, step.version(), oneByOne);
           }
         });
+  }
+
+  /**
+   * Raises {@code changed_at} in the arriving rows that readers of the replaced table would take
+   * for known. After {@code $out} there are usually none, because all its rows are newer.
+   */
+  private void renewTimes(Namespace from, Namespace to, String version) throws SQLException {
+    Optional<String> arriving = tables.nameOf(from);
+    Optional<String> replaced = tables.nameOf(to);
+    if (typed.isEmpty()
+        || arriving.isEmpty()
+        || replaced.isEmpty()
+        || RowTimes.latest(connection, dialect, arriving.get()).isEmpty()) {
+      return;
+    }
+    long now = tables.clock().of(version);
+    long known = RowTimes.latest(connection, dialect, replaced.get()).orElse(now);
+    new KeyRanges(connection, dialect, arriving.get())
+        .execute(
+            "UPDATE %s SET changed_at = %s WHERE changed_at <= %s"
+                .formatted(
+                    dialect.quoted(arriving.get()),
+                    dialect.dml().changeTime(now),
+                    dialect.dml().changeTime(known)));
   }
 
   private void transferCollection(

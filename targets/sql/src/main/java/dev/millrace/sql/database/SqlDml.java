@@ -2,6 +2,7 @@ package dev.millrace.sql.database;
 
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.TableShape;
+import dev.millrace.table.internal.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -9,7 +10,8 @@ import java.util.List;
 /** Writes rows, and builds the expressions in which databases differ. */
 public interface SqlDml {
   /** Opens a writer for a collection's table. The caller closes it. */
-  RowWriter rowWriter(Connection connection, TableShape shape) throws SQLException;
+  RowWriter rowWriter(Connection connection, TableShape shape, ChangeClock clock)
+      throws SQLException;
 
   /** Returns the writer of a child table that has these columns for fields. */
   ElementWriter elementWriter(Connection connection, String table, List<FieldColumn> columns);
@@ -22,6 +24,12 @@ public interface SqlDml {
 
   /** The placeholder for a timestamp that is bound as ISO 8601 text. */
   String timestampParameter();
+
+  /** An expression for a value of {@code changed_at}. */
+  String changeTime(long micros);
+
+  /** An expression for a timestamp without its fraction of a second. */
+  String wholeSeconds(String time);
 
   /** An expression for the later of two timestamps, one of which may be NULL. */
   String laterOf(String one, String other);

@@ -31,7 +31,7 @@ import java.util.Optional;
  * that produced the state, and {@code valid_to} that of the next change, or null.
  *
  * <p>The states of a row never overlap. A change can be older than the history, as after the resume
- * position was set back. It then gets the latest time that the history has for the row.
+ * position was set back. It then gets the latest time of the pipeline's earlier changes.
  *
  * <p>The history outlives the collection's table, so its columns are recorded separately. A field
  * whose type has changed gets a second column in the history.
@@ -39,7 +39,6 @@ import java.util.Optional;
 public final class HistoryTable implements RelatedRows {
   private static final String FROM = "valid_from";
   private static final String TO = "valid_to";
-  private static final String CHANGED = "held.changed_at";
 
   /**
    * A value for the {@code lookup} parameters, which end a subquery. It lets the server choose the
@@ -158,6 +157,11 @@ public final class HistoryTable implements RelatedRows {
     return dialect.quoted(name);
   }
 
+  /** Returns an expression for the second in which the row {@code held} last changed. */
+  private String changed() {
+    return dialect.dml().wholeSeconds("held.changed_at");
+  }
+
   private String table() {
     return dialect.quoted(source.name());
   }
@@ -255,15 +259,16 @@ public final class HistoryTable implements RelatedRows {
         && !TableRows.hasRowWhere(connection, quoted(), TableRows.ALL)) {
       return;
     }
-    String lastChange = "(SELECT max(changed_at) FROM %s)".formatted(table());
+    String lastChange =
+        dialect.dml().wholeSeconds("(SELECT max(changed_at) FROM %s)".formatted(table()));
     // Run these statements at once, so that a range that times out can be retried in smaller parts.
     // If they were queued, a timeout would fail the transaction, and the transaction that starts a
     // pipeline is not repeated as a batch is.
     StatementQueue.of(connection)
         .alone(() -> {
           ranges(name).execute(endDeletedStatesSql(lastChange, ROW_BY_ROW));
-          ranges(name).execute(endChangedStatesSql(CHANGED, ROW_BY_ROW));
-          ranges(source.name()).execute(beginStatesSql(CHANGED, ROW_BY_ROW));
+          ranges(name).execute(endChangedStatesSql(changed(), ROW_BY_ROW));
+          ranges(source.name()).execute(beginStatesSql(changed(), ROW_BY_ROW));
         });
   }
 
@@ -271,10 +276,10 @@ public final class HistoryTable implements RelatedRows {
   public void written(Map<String, Row> rows) throws SQLException {
     fields.written(rows);
     ManyIds.update(
-        connection, endChangedStatesSql(CHANGED, ANY_JOIN) + " AND past.id IN", rows.keySet());
+        connection, endChangedStatesSql(changed(), ANY_JOIN) + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, refreshColumnsSql() + " AND past.id IN", rows.keySet());
     ManyIds.update(
-        connection, beginStatesSql(CHANGED, ANY_JOIN) + " AND held.id IN", rows.keySet());
+        connection, beginStatesSql(changed(), ANY_JOIN) + " AND held.id IN", rows.keySet());
     Map<String, List<String>> goneByTime = new HashMap<>();
     rows.forEach((id, row) -> {
       if (row instanceof Row.Gone) {
@@ -302,7 +307,7 @@ public final class HistoryTable implements RelatedRows {
     fields.allWritten();
     removed(version);
     // The states begin at the rename, because the rows had another collection's name before.
-    String arrival = dialect.dml().laterOf(CHANGED, dialect.columnValues().time());
+    String arrival = dialect.dml().laterOf(changed(), dialect.columnValues().time());
     atTime(name, endChangedStatesSql(arrival, ROW_BY_ROW), version);
     atTime(source.name(), beginStatesSql(arrival, ROW_BY_ROW), version);
   }

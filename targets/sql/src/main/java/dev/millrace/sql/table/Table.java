@@ -12,6 +12,7 @@ import dev.millrace.sql.database.StatementQueue.Task;
 import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
+import dev.millrace.table.internal.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -25,6 +26,7 @@ public final class Table implements AutoCloseable {
   private final Connection connection;
   private final Dialect dialect;
   private final TableShape shape;
+  private final ChangeClock clock;
   private final RowWriter rows;
   private final Optional<Typed> typed;
   private final List<RelatedRows> related;
@@ -40,6 +42,7 @@ public final class Table implements AutoCloseable {
       Connection connection,
       Dialect dialect,
       TableShape shape,
+      ChangeClock clock,
       Optional<Typed> typed,
       List<RelatedRows> related)
       throws SQLException {
@@ -47,7 +50,8 @@ public final class Table implements AutoCloseable {
     this.connection = connection;
     this.dialect = dialect;
     this.shape = shape;
-    this.rows = dialect.dml().rowWriter(connection, shape);
+    this.clock = clock;
+    this.rows = dialect.dml().rowWriter(connection, shape, clock);
     this.typed = typed;
   }
 
@@ -177,16 +181,13 @@ public final class Table implements AutoCloseable {
                 .formatted(
                     table,
                     instant,
-                    isTyped ? ", changed_at = " + instant : "",
+                    isTyped ? ", changed_at = " + dialect.dml().changeTime(clock.of(version)) : "",
                     isVersioned() ? ", version = ?" : "",
                     condition)
             : "DELETE FROM %s WHERE %s".formatted(table, condition);
     List<String> parameters = new ArrayList<>();
     if (shape.softDeletes()) {
       parameters.add(RowVersion.instant(version));
-      if (isTyped) {
-        parameters.add(RowVersion.instant(version));
-      }
       if (isVersioned()) {
         parameters.add(version);
       }

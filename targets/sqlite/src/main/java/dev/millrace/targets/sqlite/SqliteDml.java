@@ -5,6 +5,7 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.ElementWriter;
 import dev.millrace.sql.database.RowWriter;
 import dev.millrace.sql.database.SqlDml;
+import dev.millrace.table.internal.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -12,8 +13,9 @@ import java.util.List;
 /** Writes rows to SQLite. */
 final class SqliteDml implements SqlDml {
   @Override
-  public RowWriter rowWriter(Connection connection, TableShape shape) throws SQLException {
-    return new SqliteRows(connection, shape);
+  public RowWriter rowWriter(Connection connection, TableShape shape, ChangeClock clock)
+      throws SQLException {
+    return new SqliteRows(connection, shape, clock);
   }
 
   @Override
@@ -38,6 +40,16 @@ final class SqliteDml implements SqlDml {
   @Override
   public String timestampParameter() {
     return "?";
+  }
+
+  @Override
+  public String changeTime(long micros) {
+    return literal(SqliteRows.changeTime(micros));
+  }
+
+  @Override
+  public String wholeSeconds(String time) {
+    return "substr(%s, 1, 19)".formatted(time);
   }
 
   @Override

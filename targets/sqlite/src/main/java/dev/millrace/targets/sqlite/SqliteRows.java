@@ -4,27 +4,37 @@ import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.FieldValues;
 import dev.millrace.sql.columns.OptionalColumns;
 import dev.millrace.sql.columns.TableShape;
+import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.database.RowWriter;
 import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
+import dev.millrace.table.internal.ChangeClock;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Writes rows with a prepared upsert and a prepared delete, one row at a time. Without a network,
  * that is the fastest way.
  */
 final class SqliteRows implements RowWriter {
+  /** Always with six digits, because pandas needs one format for a whole column. */
+  private static final DateTimeFormatter MICROSECONDS =
+      DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS", Locale.ROOT)
+          .withZone(ZoneOffset.UTC);
+
+  private final ChangeClock clock;
   private final OptionalColumns columns;
   private final String table;
   private final boolean softDeletes;
@@ -35,16 +45,17 @@ final class SqliteRows implements RowWriter {
   private final FieldValues values;
   private final PreparedStatement upsert;
   private final PreparedStatement delete;
-  private String lastVersion = "";
-  private String lastInstant = "";
+  private long lastMicros = -1;
+  private String lastChangeTime = "";
 
-  SqliteRows(Connection connection, TableShape shape) throws SQLException {
+  SqliteRows(Connection connection, TableShape shape, ChangeClock clock) throws SQLException {
+    this.clock = clock;
     this.columns = shape.columns();
     this.table = SqliteDialect.quote(shape.name());
     this.softDeletes = shape.softDeletes();
     this.fields = shape.fields();
     this.values = shape.newValues(SqliteValues.INSTANCE);
-    this.upsert = connection.prepareStatement(upsertSql());
+    this.upsert = connection.prepareStatement(upsertSql(shape));
     PreparedStatement second;
     try {
       second = connection.prepareStatement(deleteSql());
@@ -80,34 +91,31 @@ final class SqliteRows implements RowWriter {
     return all;
   }
 
-  private String upsertSql() {
+  private String upsertSql(TableShape shape) {
     Map<String, String> all = parametersByColumn();
     return "INSERT INTO %s AS held (%s) VALUES (%s) ON CONFLICT (id) DO UPDATE SET %s%s"
         .formatted(
             table,
             String.join(", ", all.keySet()),
             String.join(", ", all.values()),
-            all.keySet().stream()
-                .skip(1)
-                .map(it -> it + " = excluded." + it)
-                .collect(Collectors.joining(", ")),
+            RowTimes.upsertAssignments(SqliteDialect.INSTANCE.dml(), shape, all.keySet()),
             columns.versioned() ? " WHERE excluded.version >= coalesce(held.version, '')" : "");
   }
 
   /**
-   * Returns SQL that deletes a row or marks it as deleted. Its parameters are the id, the time of
-   * deletion (only with soft deletes), and the version (only if the table has that column).
+   * Returns SQL that deletes a row or marks it as deleted. Its parameters are the id, {@code
+   * deleted_at}, {@code changed_at} and the version; it ends with the last one that it needs.
    */
   private String deleteSql() {
-    if (!softDeletes) {
-      return "DELETE FROM %s WHERE id = ?1%s"
-          .formatted(table, columns.versioned() ? " AND coalesce(version, '') <= ?2" : "");
-    }
-    String marks = fields.isPresent() ? "deleted_at = ?2, changed_at = ?2" : "deleted_at = ?2";
-    return columns.versioned()
-        ? "UPDATE %s SET %s, version = ?3 WHERE id = ?1 AND coalesce(version, '') <= ?3"
-            .formatted(table, marks)
-        : "UPDATE %s SET %s WHERE id = ?1".formatted(table, marks);
+    String row = "id = ?1" + (columns.versioned() ? " AND coalesce(version, '') <= ?4" : "");
+    return softDeletes
+        ? "UPDATE %s AS held SET %s%s WHERE %s"
+            .formatted(
+                table,
+                RowTimes.markAssignments(fields.isPresent(), "?2", "?3"),
+                columns.versioned() ? ", version = ?4" : "",
+                row)
+        : "DELETE FROM %s WHERE %s".formatted(table, row);
   }
 
   @Override
@@ -173,7 +181,7 @@ final class SqliteRows implements RowWriter {
       for (int i = 0; i < row.stored().length; i++) {
         SqliteValues.INSTANCE.set(statement, next++, fields.get().get(i).type(), row.stored()[i]);
       }
-      statement.setString(next++, instant(version));
+      statement.setString(next++, changedAt(version));
       statement.setString(next, row.mismatches());
     }
   }
@@ -181,8 +189,11 @@ final class SqliteRows implements RowWriter {
   @Override
   public Set<String> unchanged(Map<String, Row.Put> rows) throws SQLException {
     Map<String, String> all = parametersByColumn();
+    all.replaceAll(RowTimes::compared);
     String same =
-        SqliteDialect.INSTANCE.dml().areSame(List.copyOf(all.keySet()), List.copyOf(all.values()));
+        SqliteDialect.INSTANCE
+            .dml()
+            .areSame(RowTimes.compared("", all.keySet()), List.copyOf(all.values()));
     FieldValues uncounted = values.uncounted();
     Set<String> unchanged = new HashSet<>();
     try (PreparedStatement select =
@@ -215,12 +226,14 @@ final class SqliteRows implements RowWriter {
 
   private void addDelete(String id, String version) throws SQLException {
     delete.setString(1, id);
-    int next = 2;
     if (softDeletes) {
-      delete.setString(next++, instant(version));
+      delete.setString(2, instant(version));
+      if (fields.isPresent()) {
+        delete.setString(3, changedAt(version));
+      }
     }
     if (columns.versioned()) {
-      delete.setString(next, version);
+      delete.setString(4, version);
     }
     delete.addBatch();
   }
@@ -230,13 +243,22 @@ final class SqliteRows implements RowWriter {
    * otherwise in ISO 8601.
    */
   private String instant(String version) {
-    // Many rows of a snapshot have the same version.
-    if (!version.equals(lastVersion)) {
-      String iso = RowVersion.instant(version);
-      lastInstant = fields.isPresent() ? iso.substring(0, iso.length() - 1).replace('T', ' ') : iso;
-      lastVersion = version;
+    String iso = RowVersion.instant(version);
+    return fields.isPresent() ? iso.substring(0, iso.length() - 1).replace('T', ' ') : iso;
+  }
+
+  private String changedAt(String version) {
+    long micros = clock.of(version);
+    // Most rows of a batch have the same time.
+    if (micros != lastMicros) {
+      lastChangeTime = changeTime(micros);
+      lastMicros = micros;
     }
-    return lastInstant;
+    return lastChangeTime;
+  }
+
+  static String changeTime(long micros) {
+    return MICROSECONDS.format(ChangeClock.instant(micros));
   }
 
   @Override

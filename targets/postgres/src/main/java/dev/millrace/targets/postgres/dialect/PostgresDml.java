@@ -5,6 +5,7 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.ElementWriter;
 import dev.millrace.sql.database.RowWriter;
 import dev.millrace.sql.database.SqlDml;
+import dev.millrace.table.internal.ChangeClock;
 import dev.millrace.targets.postgres.rows.PostgresElements;
 import dev.millrace.targets.postgres.rows.PostgresRows;
 import java.sql.Connection;
@@ -16,8 +17,9 @@ import java.util.stream.IntStream;
 /** Writes rows to PostgreSQL. */
 record PostgresDml(PostgresDialect dialect) implements SqlDml {
   @Override
-  public RowWriter rowWriter(Connection connection, TableShape shape) throws SQLException {
-    return new PostgresRows(connection, dialect, shape);
+  public RowWriter rowWriter(Connection connection, TableShape shape, ChangeClock clock)
+      throws SQLException {
+    return new PostgresRows(connection, dialect, shape, clock);
   }
 
   @Override
@@ -46,6 +48,16 @@ record PostgresDml(PostgresDialect dialect) implements SqlDml {
   @Override
   public String timestampParameter() {
     return "CAST(? AS TIMESTAMPTZ)";
+  }
+
+  @Override
+  public String changeTime(long micros) {
+    return "TIMESTAMPTZ '%s'".formatted(ChangeClock.instant(micros));
+  }
+
+  @Override
+  public String wholeSeconds(String time) {
+    return "date_trunc('second', %s)".formatted(time);
   }
 
   @Override

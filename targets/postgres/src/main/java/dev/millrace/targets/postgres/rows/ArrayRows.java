@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres.rows;
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.database.SqlDml;
 import dev.millrace.sql.database.StatementQueue;
 import java.sql.Connection;
@@ -95,6 +96,6 @@ final class ArrayRows {
   }
 
   private List<String> qualified(String table) {
-    return names.stream().map(it -> table + "." + it).toList();
+    return RowTimes.compared(table + ".", names);
   }
 }

@@ -66,8 +66,8 @@ final class BinaryValues {
   /**
    * Encodes a {@code timestamptz}: the microseconds since the start of the year 2000.
    *
-   * @param text a time such as {@code 2026-11-21T12:00:00.000Z}. It may lack the milliseconds, have
-   *     a year of more than four digits, or end with {@code BC}
+   * @param text a time such as {@code 2026-11-21T12:00:00.000Z}. It may have no fraction or six
+   *     digits, have a year of more than four digits, or end with {@code BC}
    */
   static byte[] time(String text) {
     int at = text.indexOf('-');
@@ -81,8 +81,10 @@ final class BinaryValues {
             number(text, at + 10, 2),
             number(text, at + 13, 2));
     int millis = text.charAt(at + 15) == '.' ? number(text, at + 16, 3) : 0;
+    boolean hasMicros = text.charAt(at + 15) == '.' && text.charAt(at + 19) != 'Z';
+    int micros = millis * 1_000 + (hasMicros ? number(text, at + 19, 3) : 0);
     long seconds = time.toEpochSecond(ZoneOffset.UTC) - SECONDS_UNTIL_2000;
-    return ByteBuffer.allocate(Long.BYTES).putLong((seconds * 1_000 + millis) * 1_000).array();
+    return ByteBuffer.allocate(Long.BYTES).putLong(seconds * 1_000_000 + micros).array();
   }
 
   private static int number(String text, int from, int digits) {

@@ -5,6 +5,7 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.table.internal.ChangeClock;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
 import dev.millrace.targets.postgres.transaction.SideConnection;
 import dev.millrace.targets.postgres.transaction.SideConnections;
@@ -13,6 +14,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
@@ -44,6 +46,7 @@ final class ParallelWrite {
   private final Dialect dialect;
   private final String pipeline;
   private final TableShape table;
+  private final ChangeClock clock;
   private final SideConnections sides;
   private final Writer writer;
 
@@ -56,6 +59,12 @@ final class ParallelWrite {
   private final Queue<RowColumns> untaken = new ConcurrentLinkedQueue<>();
   private final Queue<RowColumns> failed = new ConcurrentLinkedQueue<>();
   private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
+
+  /**
+   * Completes when all side transactions that have taken a share have ended; with {@code UNKNOWN}
+   * if any has that outcome. Guarded by {@code untaken}.
+   */
+  private CompletableFuture<Outcome> takers = CompletableFuture.completedFuture(Outcome.COMMITTED);
 
   /** Writes rows in the open transaction of a connection. Several threads call it at once. */
   @FunctionalInterface
@@ -70,7 +79,13 @@ final class ParallelWrite {
   }
 
   ParallelWrite(
-      Connection main, Dialect dialect, TableShape table, SideConnections sides, Writer writer) {
+      Connection main,
+      Dialect dialect,
+      TableShape table,
+      ChangeClock clock,
+      SideConnections sides,
+      Writer writer) {
+    this.clock = clock;
     this.main = main;
     this.dialect = dialect;
     this.pipeline = sides.pipeline();
@@ -85,7 +100,9 @@ final class ParallelWrite {
    * for the side transactions too. It must also have sent all its queued statements.
    */
   void write(RowColumns rows) throws SQLException {
-    int wanted = (int) Math.min(rows.ids.size(), rows.bytes() / MIN_BYTES) - 1;
+    int shares = (int) Math.min(rows.ids.size(), rows.bytes() / MIN_BYTES);
+    // Side transactions may take all shares, and each needs a time of its own.
+    int wanted = Math.min(shares, clock.earlyTimesLeft()) - 1;
     if (wanted < 1) {
       writer.write(main, rows);
       return;
@@ -160,6 +177,7 @@ final class ParallelWrite {
 
   private final class SideTransaction implements Runnable {
     private final SideConnection side;
+    private final CompletableFuture<Outcome> ended = new CompletableFuture<>();
     private @Nullable RowColumns share;
     private Outcome outcome = Outcome.NOT_COMMITTED;
     private boolean hasStateLock;
@@ -181,6 +199,7 @@ final class ParallelWrite {
       } catch (MillraceException e) {
         sides.discard(side, e.failure());
       } finally {
+        ended.complete(outcome);
         if (share != null) {
           if (outcome == Outcome.NOT_COMMITTED) {
             failed.add(share);
@@ -192,12 +211,40 @@ final class ParallelWrite {
 
     private boolean writeShare(Connection connection) throws SQLException {
       lock(connection);
-      share = hasStateLock && isMainTransactionOpen ? untaken.poll() : null;
-      if (share != null) {
-        writer.write(connection, share);
-        outcome = Outcome.UNKNOWN;
+      long changedAt;
+      CompletableFuture<Outcome> previous;
+      synchronized (untaken) {
+        share = hasStateLock && isMainTransactionOpen ? untaken.poll() : null;
+        if (share == null) {
+          return true;
+        }
+        changedAt = clock.reserveEarly();
+        previous = takers;
+        takers =
+            ended.thenCombine(
+                previous, (own, earlier) -> earlier == Outcome.UNKNOWN ? earlier : own);
       }
+      writer.write(connection, share.changedAt(changedAt));
+      awaitTurn(connection, previous);
+      outcome = Outcome.UNKNOWN;
       return true;
+    }
+
+    /** Waits until no rows with a lower {@code changed_at} can become visible any more. */
+    private void awaitTurn(Connection connection, CompletableFuture<Outcome> previous)
+        throws SQLException {
+      Outcome earlier;
+      while ((earlier =
+              previous
+                  .copy()
+                  .completeOnTimeout(null, HEARTBEAT_MILLIS, TimeUnit.MILLISECONDS)
+                  .join())
+          == null) {
+        Queries.any(connection, "SELECT 1");
+      }
+      if (earlier == Outcome.UNKNOWN) {
+        throw new SQLException("an earlier side transaction may still commit", OUTCOME_UNKNOWN);
+      }
     }
 
     /**

@@ -6,9 +6,11 @@ import dev.millrace.sql.columns.OptionalColumns;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.database.RowWriter;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
+import dev.millrace.table.internal.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -25,6 +27,7 @@ import java.util.stream.Collectors;
 public final class PostgresRows implements RowWriter {
   private final Connection connection;
   private final Dialect dialect;
+  private final ChangeClock clock;
   private final String table;
   private final OptionalColumns columns;
   private final boolean softDeletes;
@@ -37,7 +40,8 @@ public final class PostgresRows implements RowWriter {
   private final String upsert;
   private final String delete;
 
-  public PostgresRows(Connection connection, Dialect dialect, TableShape shape) {
+  public PostgresRows(Connection connection, Dialect dialect, TableShape shape, ChangeClock clock) {
+    this.clock = clock;
     this.connection = connection;
     this.columns = shape.columns();
     this.softDeletes = shape.softDeletes();
@@ -45,8 +49,8 @@ public final class PostgresRows implements RowWriter {
     this.values = shape.newValues(dialect.columnValues());
     this.dialect = dialect;
     this.table = dialect.quoted(shape.name());
-    this.snapshots = new SnapshotWriter(connection, dialect, shape, this::upsert);
-    this.upsert = upsertSql();
+    this.snapshots = new SnapshotWriter(connection, dialect, shape, clock, this::upsert);
+    this.upsert = upsertSql(shape);
     this.delete = deleteSql();
   }
 
@@ -71,14 +75,10 @@ public final class PostgresRows implements RowWriter {
     return rows;
   }
 
-  private String upsertSql() {
+  private String upsertSql(TableShape shape) {
     ArrayRows given = givenRows();
     String names = String.join(", ", given.names());
-    String sets =
-        given.names().stream()
-            .skip(1)
-            .map(it -> it + " = excluded." + it)
-            .collect(Collectors.joining(", "));
+    String sets = RowTimes.upsertAssignments(dialect.dml(), shape, given.names());
     String guard = columns.versioned() ? "excluded.version >= coalesce(held.version, '')" : "";
     String rows = given.query();
     return columns.hasUniqueId()
@@ -100,14 +100,16 @@ public final class PostgresRows implements RowWriter {
 
   private String deleteSql() {
     String guard = columns.versioned() ? " AND coalesce(held.version, '') <= u.version" : "";
-    String rows = "unnest(?::text[], ?::text[], ?::text[]) AS u(id, version, deleted_at)";
+    String rows =
+        "unnest(?::text[], ?::text[], ?::text[], ?::text[]) AS u(id, version, deleted_at, changed_at)";
     if (!softDeletes) {
       return "DELETE FROM %s AS held USING %s WHERE held.id = u.id%s".formatted(table, rows, guard);
     }
-    return "UPDATE %s AS held SET deleted_at = u.deleted_at::timestamptz%s%s FROM %s WHERE held.id = u.id%s"
+    return "UPDATE %s AS held SET %s%s FROM %s WHERE held.id = u.id%s"
         .formatted(
             table,
-            fields.isPresent() ? ", changed_at = u.deleted_at::timestamptz" : "",
+            RowTimes.markAssignments(
+                fields.isPresent(), "u.deleted_at::timestamptz", "u.changed_at::timestamptz"),
             columns.versioned() ? ", version = u.version" : "",
             rows,
             guard);
@@ -115,8 +117,8 @@ public final class PostgresRows implements RowWriter {
 
   @Override
   public void write(Map<String, Row> rows) throws SQLException {
-    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"));
-    RowColumns gone = new RowColumns(false);
+    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"), clock::of);
+    RowColumns gone = new RowColumns(false, clock::of);
     rows.forEach((id, row) -> {
       switch (row) {
         case Row.Put put -> {
@@ -140,13 +142,14 @@ public final class PostgresRows implements RowWriter {
       parameters.addTexts(gone.ids);
       parameters.addTexts(gone.versions);
       parameters.addTexts(gone.deletedAt);
+      parameters.addTexts(gone.instants());
       Queries.enqueue(connection, delete, parameters.all());
     }
   }
 
   @Override
   public Set<String> unchanged(Map<String, Row.Put> rows) throws SQLException {
-    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"));
+    RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"), clock::of);
     FieldValues uncounted = values.uncounted();
     rows.forEach((id, put) -> {
       puts.add(id, put.json(), put.version(), null);

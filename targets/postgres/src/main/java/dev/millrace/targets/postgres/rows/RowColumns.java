@@ -2,17 +2,18 @@ package dev.millrace.targets.postgres.rows;
 
 import dev.millrace.sql.columns.FieldValues;
 import dev.millrace.table.RowVersion;
+import dev.millrace.table.internal.ChangeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** The rows to write, as one list for each column. */
 final class RowColumns {
-  private static final int DIGITS_OF_SECONDS = 8;
-
   private final boolean isJsonb;
+  private final ToLongFunction<String> changeTimes;
   final List<String> ids = new ArrayList<>();
   final List<byte[]> documents = new ArrayList<>();
   final List<String> versions = new ArrayList<>();
@@ -23,8 +24,10 @@ final class RowColumns {
   /**
    * @param isJsonb whether the column {@code document} is {@code jsonb}, so that U+0000 in
    *     documents must be escaped
+   * @param changeTimes returns {@code changed_at} in microseconds for a row's version
    */
-  RowColumns(boolean isJsonb) {
+  RowColumns(boolean isJsonb, ToLongFunction<String> changeTimes) {
+    this.changeTimes = changeTimes;
     this.isJsonb = isJsonb;
   }
 
@@ -61,7 +64,7 @@ final class RowColumns {
     if (IntStream.range(0, ids.size()).allMatch(test)) {
       return this;
     }
-    RowColumns some = new RowColumns(isJsonb);
+    RowColumns some = new RowColumns(isJsonb, changeTimes);
     for (int row = 0; row < ids.size(); row++) {
       if (test.test(row)) {
         some.add(this, row);
@@ -79,7 +82,7 @@ final class RowColumns {
     long before = 0;
     for (int row = 0; row < ids.size(); row++) {
       if (before * parts >= bytes * all.size()) {
-        all.add(new RowColumns(isJsonb));
+        all.add(new RowColumns(isJsonb, changeTimes));
       }
       all.getLast().add(this, row);
       before += documents.get(row).length;
@@ -87,18 +90,23 @@ final class RowColumns {
     return all;
   }
 
-  /**
-   * Returns the time that is encoded in each row's version. Adjacent rows of the same second share
-   * one conversion.
-   */
+  /** The same rows, all with this {@code changed_at}. */
+  RowColumns changedAt(long micros) {
+    RowColumns all = new RowColumns(isJsonb, any -> micros);
+    IntStream.range(0, ids.size()).forEach(row -> all.add(this, row));
+    return all;
+  }
+
+  /** Returns each row's {@code changed_at}. Adjacent rows of one time share one conversion. */
   List<String> instants() {
     List<String> instants = new ArrayList<>(versions.size());
-    String last = "";
+    long last = -1;
     String instant = "";
     for (String version : versions) {
-      if (!version.regionMatches(0, last, 0, DIGITS_OF_SECONDS)) {
-        last = version;
-        instant = RowVersion.instant(version);
+      long micros = changeTimes.applyAsLong(version);
+      if (micros != last) {
+        last = micros;
+        instant = ChangeClock.instant(micros).toString();
       }
       instants.add(instant);
     }

@@ -6,6 +6,7 @@ import dev.millrace.sql.database.EarlyWrites;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.table.RowVersion;
+import dev.millrace.table.internal.ChangeClock;
 import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import dev.millrace.targets.postgres.transaction.SideConnections;
 import java.sql.Connection;
@@ -34,6 +35,7 @@ final class SnapshotWriter {
   private final Connection main;
   private final Dialect dialect;
   private final TableShape shape;
+  private final ChangeClock clock;
   private final SnapshotCopy copy;
   private final ParallelWrite.Writer upsert;
 
@@ -43,7 +45,13 @@ final class SnapshotWriter {
     SEVERAL_CONNECTIONS
   }
 
-  SnapshotWriter(Connection main, Dialect dialect, TableShape shape, ParallelWrite.Writer upsert) {
+  SnapshotWriter(
+      Connection main,
+      Dialect dialect,
+      TableShape shape,
+      ChangeClock clock,
+      ParallelWrite.Writer upsert) {
+    this.clock = clock;
     this.main = main;
     this.dialect = dialect;
     this.shape = shape;
@@ -112,7 +120,7 @@ final class SnapshotWriter {
     RowColumns early = rows.where(isEarly);
     RowColumns rest = rows.where(isEarly.negate());
     if (!early.ids.isEmpty()) {
-      new ParallelWrite(main, dialect, shape, sides(), this::copyOrUpsert).write(early);
+      new ParallelWrite(main, dialect, shape, clock, sides(), this::copyOrUpsert).write(early);
     }
     if (hasEnoughSnapshotRows(rest, MIN_ROWS)) {
       copyOrUpsert(main, rest);
