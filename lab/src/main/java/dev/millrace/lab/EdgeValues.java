@@ -115,13 +115,14 @@ public final class EdgeValues {
       "-1E-6176",
       "9.999999999999999999999999999999999E+6144",
       "12345678901234567890.1234567890",
-      "NaN",
-      "Infinity",
-      "-Infinity"
+      "NaN"
     };
     for (String number : decimals) {
       values.add(new BsonDecimal128(Decimal128.parse(number)));
     }
+    // The driver cannot parse "Infinity" in a Turkish locale.
+    values.add(new BsonDecimal128(Decimal128.POSITIVE_INFINITY));
+    values.add(new BsonDecimal128(Decimal128.NEGATIVE_INFINITY));
   }
 
   private static void addTexts(List<BsonValue> values) {

@@ -9,6 +9,7 @@ import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
+import java.util.TimeZone;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
@@ -59,6 +60,21 @@ class PartitionedTablesTest extends ColumnFixture {
     snapshot(of("a", 2024), of("b", 2024));
     deliver(order(of("a", 2025)));
     assertThat(rows()).containsExactly("a|2025|y2025", "b|2024|y2024");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"timestamp", "date"})
+  void storesTheDayInUtcWhateverTheMachinesZoneIs(String type) {
+    TimeZone machine = TimeZone.getDefault();
+    TimeZone.setDefault(TimeZone.getTimeZone("America/Chicago"));
+    try {
+      open(settings("{}"));
+      partition("id text, document jsonb, version text, n numeric, at " + type);
+      snapshot(of("a", 2024));
+    } finally {
+      TimeZone.setDefault(machine);
+    }
+    assertThat(lines("SELECT at::timestamp FROM orders")).containsExactly("2024-06-01 00:00:00");
   }
 
   @Test

@@ -56,7 +56,12 @@ public final class PostgresSession {
   private final boolean pooled;
   private final List<String> limits =
       new ArrayList<>(
-          List.of("idle_in_transaction_session_timeout = '10s'", "lock_timeout = '10s'"));
+          List.of(
+              "idle_in_transaction_session_timeout = '10s'",
+              "lock_timeout = '10s'",
+              // The driver sends the machine's zone, which would decide the day of a column of type
+              // date.
+              "TimeZone = 'UTC'"));
 
   private PostgresSession(PostgresUrl url, Connection driver, @Nullable DrainingSocket socket)
       throws SQLException {
