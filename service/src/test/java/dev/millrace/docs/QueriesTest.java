@@ -74,7 +74,10 @@ class QueriesTest {
 
   private static List<Question> questions() {
     List<String> sections = List.of(Repository.read(PAGE).split("(?m)^## "));
-    return sections.subList(1, sections.size()).stream().map(Question::of).toList();
+    return sections.subList(1, sections.size()).stream()
+        .filter(it -> !it.startsWith("Read with "))
+        .map(Question::of)
+        .toList();
   }
 
   @Test
@@ -164,7 +167,7 @@ class QueriesTest {
           sink,
           today,
           order(today, "o1", ADA, "open", "25.50", 0, "Bern", "tags: ['gift', 'express']"),
-          order(today, "o2", GRACE, "open", "40", 0, "Genève", "tags: []"),
+          order(today, "o2", GRACE, "open", "40", 0, "Genève", "tags: [], couponCode: 'TEA10'"),
           today.delete(ORDERS, new BsonString("o5")));
     }
   }

@@ -122,7 +122,13 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   @Override
   public List<Part> left() {
-    renames = database.read("reading tables in", connection -> names(connection).left());
+    renames =
+        database.read(
+            "reading tables in",
+            connection ->
+                Stream.concat(
+                        declarations(connection).left().stream(), names(connection).left().stream())
+                    .toList());
     // With `columns: none`, apply the renames without adding columns for fields.
     boolean onlyRenames =
         !renames.isEmpty()
@@ -133,6 +139,13 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   private NameUpgrade names(Connection connection) throws SQLException {
     return new NameUpgrade(dialect(), connection, config, state, pipeline);
+  }
+
+  private DeclarationUpgrade declarations(Connection connection) throws SQLException {
+    TableNames tables = new TableNames(dialect(), connection, config.name());
+    boolean isTyped = tables.exists() && state.layout(connection).hasColumns();
+    return new DeclarationUpgrade(
+        dialect(), connection, isTyped ? own(connection, tables) : Map.of());
   }
 
   private List<Part> rewrites() {
@@ -268,6 +281,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
           if (state.layout(connection) == Layout.PARTLY_UPGRADED) {
             state.setLayout(connection, Layout.UPGRADED);
           }
+          declarations(connection).apply();
           names(connection).apply();
           return true;
         });

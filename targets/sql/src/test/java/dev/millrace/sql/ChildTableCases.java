@@ -44,9 +44,9 @@ public abstract class ChildTableCases extends ColumnFixture {
   void replacesTheElementsWithTheirDocument() {
     open(options(false, false));
     deliver(
-        order("{_id: 'a', items: [{sku: 'x', price: 5}, {sku: 'y', price: 6.5}], n: 1}"),
-        order("{_id: 'b', items: [{sku: 'z', price: 7}], cart: {tags: ['new', null, 'red']}}"));
-    assertThat(items()).containsExactly("a|0|x|5", "a|1|y|6.5", "b|0|z|7");
+        order("{_id: 'a', items: [{sku: 'x', price: 5.5}, {sku: 'y', price: 6.5}], n: 1}"),
+        order("{_id: 'b', items: [{sku: 'z', price: 7.5}], cart: {tags: ['new', null, 'red']}}"));
+    assertThat(items()).containsExactly("a|0|x|5.5", "a|1|y|6.5", "b|0|z|7.5");
     assertThat(lines("SELECT position, value FROM orders__cart__tags ORDER BY position"))
         .containsExactly("0|new", "1|null", "2|red");
     assertThat(columns("orders")).doesNotContain("items").contains("cart", "n");

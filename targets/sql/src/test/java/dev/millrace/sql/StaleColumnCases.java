@@ -118,7 +118,7 @@ public abstract class StaleColumnCases extends ColumnFixture {
   void namesAColumnThatAPersonGaveAnotherType() {
     begin("{}");
     execute("ALTER TABLE orders DROP COLUMN code");
-    execute("ALTER TABLE orders ADD COLUMN code INTEGER");
+    execute("ALTER TABLE orders ADD COLUMN code SMALLINT");
     restart(settings("{}"));
     deliver(order("{_id: 1, code: 2.5}"));
 

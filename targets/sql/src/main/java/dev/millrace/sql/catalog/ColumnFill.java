@@ -226,6 +226,7 @@ final class ColumnFill {
                     + dialect.columnValues().parameter(it.type()))
             .collect(Collectors.joining(", "));
     for (Map.Entry<String, List<@Nullable Object[]>> each : updates.entrySet()) {
+      dialect.ddl().widenForValues(connection, owner.table(), columns, each.getValue());
       StatementQueue.of(connection)
           .addAll(
               "UPDATE %s SET %s WHERE %s"

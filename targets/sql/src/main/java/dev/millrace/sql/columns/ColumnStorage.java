@@ -12,6 +12,11 @@ public interface ColumnStorage {
    */
   @Nullable Object stored(FieldColumn column, Object value);
 
+  /** Returns one form for the stored values that the target treats as equal. */
+  default Object comparable(Object stored) {
+    return stored;
+  }
+
   /**
    * Returns how many of the first columns fit into a row. The result depends only on the values, so
    * that {@code verify} gets the same one.

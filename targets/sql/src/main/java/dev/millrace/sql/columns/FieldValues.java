@@ -202,7 +202,7 @@ public final class FieldValues {
       Object value = row.stored()[i];
       if (value != null) {
         json.ascii(separator).quoted(columns.get(i).name()).ascii(": ");
-        show(columns.get(i).type(), value, json);
+        show(columns.get(i).type(), database.comparable(value), json);
         separator = ", ";
       }
     }

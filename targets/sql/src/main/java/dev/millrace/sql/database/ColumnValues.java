@@ -17,6 +17,11 @@ public interface ColumnValues extends ColumnStorage {
     return definition(type).split(" ", 2)[0];
   }
 
+  /** Whether Millrace gives a column of this type that SQL type, which has no collation. */
+  default boolean isDeclaredAs(ColumnType type, @Nullable String sqlType) {
+    return typeName(type).equalsIgnoreCase(sqlType);
+  }
+
   /** Whether the name belongs to a system column, or is not allowed for a column. */
   boolean isReserved(String name);
 

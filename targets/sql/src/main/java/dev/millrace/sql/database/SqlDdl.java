@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Column definitions, and the statements that create and alter tables. Methods that end in {@code
@@ -43,6 +44,30 @@ public interface SqlDdl {
   List<String> changeColumnTypesSql(
       Connection connection, String table, Map<FieldColumn, ColumnType> columns)
       throws SQLException;
+
+  /**
+   * Prepares columns for new values, if the database declares a column by the values it holds.
+   *
+   * @param rows each begins with the stored values of the columns
+   */
+  default void widenForValues(
+      Connection connection, String table, List<FieldColumn> columns, List<@Nullable Object[]> rows)
+      throws SQLException {}
+
+  /**
+   * As {@link #widenForValues}, for the values of another table.
+   *
+   * @param columns for each column of {@code from}, the one of {@code to} that gets its values
+   */
+  default void widenForCopy(
+      Connection connection, String from, String to, Map<String, String> columns)
+      throws SQLException {}
+
+  /** Gives columns that an older version has declared today's SQL types, and keeps their values. */
+  default List<String> upgradeDeclarationsSql(
+      Connection connection, String table, Map<String, ColumnType> columns) throws SQLException {
+    return List.of();
+  }
 
   /** Creates one index on these columns, under an unused name. */
   String createIndexSql(Connection connection, String table, List<String> columns)

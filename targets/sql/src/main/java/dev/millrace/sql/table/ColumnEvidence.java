@@ -131,7 +131,12 @@ final class ColumnEvidence {
     private boolean gives(FieldColumn column, Cell cell, @Nullable Object stored) {
       FieldValues values = new FieldValues(dialect.columnValues(), List.of(column.asMap()));
       Object wanted = values.of(List.of(cell)).stored()[0];
-      return wanted != null && stored != null && isSame(column.type(), wanted, stored);
+      return wanted != null
+          && stored != null
+          && isSame(
+              column.type(),
+              dialect.columnValues().comparable(wanted),
+              dialect.columnValues().comparable(stored));
     }
   }
 

@@ -82,7 +82,7 @@ final class ColumnRecovery {
     sqlTypes.forEach((name, sqlType) -> {
       List<ColumnType> types =
           Stream.of(ColumnType.values())
-              .filter(it -> dialect.columnValues().typeName(it).equalsIgnoreCase(sqlType))
+              .filter(it -> dialect.columnValues().isDeclaredAs(it, sqlType))
               .toList();
       if (order.original().contains(name)
           || (order.appended().contains(name) && !types.isEmpty() && !withDefault.contains(name))) {

@@ -118,13 +118,7 @@ public final class ColumnReview {
         table, having(table, it -> rules.type(table.path(it.field()), it.type()) != it.type()));
     warnings.altered(
         table,
-        having(
-            table,
-            it ->
-                !dialect
-                    .columnValues()
-                    .typeName(it.type())
-                    .equalsIgnoreCase(types.get(it.name()))));
+        having(table, it -> !dialect.columnValues().isDeclaredAs(it.type(), types.get(it.name()))));
     return table;
   }
 

@@ -62,6 +62,9 @@ public final class HistoryTable implements RelatedRows {
 
   private final List<String> historyColumns = new ArrayList<>();
 
+  /** For each field's column in the collection's table, its name in the history. */
+  private final Map<String, String> copies;
+
   /** Creates the table if it does not exist. {@link #catchUp} or {@link #replaced} must follow. */
   HistoryTable(
       Connection connection,
@@ -100,7 +103,9 @@ public final class HistoryTable implements RelatedRows {
     this.fields =
         new HistoryColumns(
             dialect, connection, review, source, TableColumns.none(namespace, name, rules));
-    fields.open(isNew).forEach(this::copy);
+    this.copies = fields.open(isNew);
+    copies.forEach(this::copy);
+    widen();
     dialect.ddl().ensureReplicaIdentity(connection, name, isNew);
     // A table that was emptied together with the records does not show that its documents were
     // deleted. The snapshot then ends the states of those that were.
@@ -134,6 +139,10 @@ public final class HistoryTable implements RelatedRows {
     Queries.enqueue(connection, dialect.ddl().createIndexSql(connection, name, List.of("id", TO)));
     catalog.remove(name);
     new PrivateNotes(dialect, connection).copy(source.name(), name);
+  }
+
+  private void widen() throws SQLException {
+    dialect.ddl().widenForCopy(connection, source.name(), name, copies);
   }
 
   private void copy(String from, String to) {
@@ -275,6 +284,7 @@ public final class HistoryTable implements RelatedRows {
   @Override
   public void written(Map<String, Row> rows) throws SQLException {
     fields.written(rows);
+    widen();
     ManyIds.update(
         connection, endChangedStatesSql(changed(), ANY_JOIN) + " AND past.id IN", rows.keySet());
     ManyIds.update(connection, refreshColumnsSql() + " AND past.id IN", rows.keySet());
@@ -305,6 +315,7 @@ public final class HistoryTable implements RelatedRows {
   @Override
   public void replaced(String version) throws SQLException {
     fields.allWritten();
+    widen();
     removed(version);
     // The states begin at the rename, because the rows had another collection's name before.
     String arrival = dialect.dml().laterOf(changed(), dialect.columnValues().time());

@@ -128,6 +128,13 @@ public final class TableRows {
    * Soft-deleted rows are left out if {@code to} has no {@code deleted_at}.
    */
   public void copy(Namespace namespace, TableShape to, RowsOneByOne oneByOne) throws SQLException {
+    Map<String, FieldColumn> stored = byField();
+    Map<String, String> copies = new HashMap<>();
+    for (FieldColumn column : to.fields().orElse(List.of())) {
+      Optional.ofNullable(stored.get(column.field()))
+          .ifPresent(it -> copies.put(it.name(), column.name()));
+    }
+    dialect.ddl().widenForCopy(connection, name, to.name(), copies);
     boolean mayDuplicate =
         !to.columns().hasUniqueId() && hasRowWhere(connection, dialect.quoted(to.name()), ALL);
     if (mayDuplicate

@@ -8,8 +8,10 @@ import dev.millrace.table.ColumnType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.jspecify.annotations.Nullable;
 
 /** SQLite's column definitions and DDL. */
 final class SqliteDdl implements SqlDdl {
@@ -39,7 +41,7 @@ final class SqliteDdl implements SqlDdl {
 
   @Override
   public String timestampType() {
-    return "TEXT";
+    return SqliteValues.DATETIME;
   }
 
   @Override
@@ -54,6 +56,42 @@ final class SqliteDdl implements SqlDdl {
       Connection connection, String table, Map<FieldColumn, ColumnType> columns)
       throws SQLException {
     return SqliteRetyping.statements(connection, table, columns);
+  }
+
+  @Override
+  public void widenForValues(
+      Connection connection, String table, List<FieldColumn> columns, List<@Nullable Object[]> rows)
+      throws SQLException {
+    Map<String, NumberDeclaration> needed = new HashMap<>();
+    for (int i = 0; i < columns.size(); i++) {
+      NumberDeclaration need = NumberDeclaration.INTEGER;
+      for (@Nullable Object[] row : rows) {
+        need = need.with(NumberDeclaration.of(row[i]));
+      }
+      if (need != NumberDeclaration.INTEGER) {
+        needed.put(columns.get(i).name(), need);
+      }
+    }
+    if (!needed.isEmpty()) {
+      new SqliteDeclarations(connection, table).widen(needed);
+    }
+  }
+
+  @Override
+  public void widenForCopy(
+      Connection connection, String from, String to, Map<String, String> columns)
+      throws SQLException {
+    Map<String, String> types = new SqliteMetadata().columnTypes(connection, from);
+    Map<String, NumberDeclaration> needed = new HashMap<>();
+    columns.forEach((column, copy) ->
+        NumberDeclaration.named(types.get(column)).ifPresent(it -> needed.put(copy, it)));
+    new SqliteDeclarations(connection, to).widen(needed);
+  }
+
+  @Override
+  public List<String> upgradeDeclarationsSql(
+      Connection connection, String table, Map<String, ColumnType> columns) throws SQLException {
+    return new SqliteDeclarations(connection, table).upgradeSql(columns);
   }
 
   /** The index gets the prefix {@code millrace_}, which no collection's table can have. */

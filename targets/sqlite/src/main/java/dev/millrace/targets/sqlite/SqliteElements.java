@@ -23,7 +23,7 @@ final class SqliteElements implements ElementWriter {
 
   SqliteElements(Connection connection, String table, List<FieldColumn> columns) {
     this.connection = connection;
-    this.table = SqliteDialect.quote(table);
+    this.table = table;
     this.columns = columns;
     for (FieldColumn column : columns) {
       names.add(SqliteDialect.quote(column.name()));
@@ -37,7 +37,10 @@ final class SqliteElements implements ElementWriter {
   public List<ElementRow> unchanged(List<ElementRow> rows) throws SQLException {
     String sql =
         "SELECT %s FROM %s WHERE parent_id = ?1 AND position = ?2"
-            .formatted(SqliteDialect.INSTANCE.dml().areSame(names, parameters), table);
+            .formatted(
+                SqliteDialect.INSTANCE.dml().areSame(names, parameters),
+                SqliteDialect.quote(table));
+    widen(rows);
     List<ElementRow> unchanged = new ArrayList<>();
     try (PreparedStatement select = connection.prepareStatement(sql)) {
       for (ElementRow row : rows) {
@@ -54,7 +57,11 @@ final class SqliteElements implements ElementWriter {
   public void insert(List<ElementRow> rows) throws SQLException {
     String sql =
         "INSERT INTO %s (%s) VALUES (%s)"
-            .formatted(table, String.join(", ", names), String.join(", ", parameters));
+            .formatted(
+                SqliteDialect.quote(table),
+                String.join(", ", names),
+                String.join(", ", parameters));
+    widen(rows);
     try (PreparedStatement insert = connection.prepareStatement(sql)) {
       for (ElementRow row : rows) {
         bind(insert, row);
@@ -62,6 +69,12 @@ final class SqliteElements implements ElementWriter {
       }
       insert.executeBatch();
     }
+  }
+
+  private void widen(List<ElementRow> rows) throws SQLException {
+    List<@Nullable Object[]> values = new ArrayList<>();
+    rows.forEach(row -> values.add(row.values().stored()));
+    new SqliteDdl().widenForValues(connection, table, columns, values);
   }
 
   private void bind(PreparedStatement statement, ElementRow row) throws SQLException {
@@ -78,7 +91,8 @@ final class SqliteElements implements ElementWriter {
   public void delete(List<ElementRange> ranges) throws SQLException {
     StatementQueue.of(connection)
         .addAll(
-            "DELETE FROM %s WHERE parent_id = ? AND position BETWEEN ? AND ?".formatted(table),
+            "DELETE FROM %s WHERE parent_id = ? AND position BETWEEN ? AND ?"
+                .formatted(SqliteDialect.quote(table)),
             ranges.stream()
                 .<@Nullable Object[]>map(it -> new Object[] {it.parent(), it.first(), it.last()})
                 .toList());

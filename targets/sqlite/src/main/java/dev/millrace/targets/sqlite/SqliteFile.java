@@ -12,6 +12,8 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.UnaryOperator;
@@ -49,6 +51,9 @@ final class SqliteFile implements Database {
 
   /** How many SQLite instructions run between two checks for a close: a few milliseconds. */
   private static final int STEPS_BETWEEN_CHECKS = 100_000;
+
+  /** The files for which this process has enabled the write-ahead log. */
+  private static final Set<Path> LOGGED = ConcurrentHashMap.newKeySet();
 
   static {
     SqliteLibrary.useCached();
@@ -170,12 +175,10 @@ final class SqliteFile implements Database {
     return file.toString();
   }
 
-  /**
-   * Permanently enables the write-ahead log, so that readers and the writer do not block each
-   * other.
-   */
+  /** Enables the write-ahead log, so that readers and the writer do not block each other. */
   @Override
   public void prepare() {
+    LOGGED.add(file.toAbsolutePath());
     if (!exclusively("opening", () -> retryWhileBusy(this::useWriteAheadLog))) {
       LOG.warn(
           "{}: the file system does not support SQLite's write-ahead log, so readers must wait"
@@ -187,8 +190,13 @@ final class SqliteFile implements Database {
   private boolean useWriteAheadLog() throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet mode = statement.executeQuery("PRAGMA journal_mode=WAL")) {
-      return mode.next() && mode.getString(1).equals("wal");
+      if (!mode.next() || !mode.getString(1).equals("wal")) {
+        return false;
+      }
     }
+    // The first read opens the log, after which no other connection can disable it.
+    execute("PRAGMA schema_version");
+    return true;
   }
 
   /** The transaction has the write lock from its beginning. */
@@ -342,12 +350,30 @@ final class SqliteFile implements Database {
   public void close() {
     if (isLost()) {
       emptyLog();
+    } else if (!closed && LOGGED.contains(file.toAbsolutePath()) && inUse.tryLock()) {
+      try {
+        leaveWriteAheadLog();
+      } finally {
+        inUse.unlock();
+      }
     }
     closed = true;
     try {
       connection.close();
     } catch (SQLException e) {
       LOG.debug("closing {}", file, e);
+    }
+  }
+
+  /**
+   * Makes the file an ordinary one, if this is its last connection. A reader would otherwise have
+   * to create the log's files, which it cannot without write access to the folder.
+   */
+  private void leaveWriteAheadLog() {
+    try {
+      execute("PRAGMA journal_mode=DELETE");
+    } catch (SQLException e) {
+      LOG.debug("{} keeps its write-ahead log: {}", file, e.getMessage());
     }
   }
 

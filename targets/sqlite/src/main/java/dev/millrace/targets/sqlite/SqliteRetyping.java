@@ -67,7 +67,7 @@ final class SqliteRetyping {
         Pattern.compile(
             "[(,]\\s*[\"`\\[]?"
                 + Pattern.quote(column.replace("\"", "\"\""))
-                + "[\"`\\]]?\\s+\\w+\\s*[,)]");
+                + "[\"`\\]]?(\\s+\\w+)?\\s*[,)]");
     if (!plain.matcher(definition).find()) {
       throw Failure.fatal(
           "MR-SQLITE-COLUMNS",

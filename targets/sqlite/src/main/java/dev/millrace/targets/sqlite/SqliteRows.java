@@ -16,6 +16,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +24,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes rows with a prepared upsert and a prepared delete, one row at a time. Without a network,
@@ -36,6 +38,7 @@ final class SqliteRows implements RowWriter {
 
   private final ChangeClock clock;
   private final OptionalColumns columns;
+  private final String name;
   private final String table;
   private final boolean softDeletes;
 
@@ -48,9 +51,13 @@ final class SqliteRows implements RowWriter {
   private long lastMicros = -1;
   private String lastChangeTime = "";
 
+  /** The values of the fields in the rows that were bound since the last {@link #widen}. */
+  private final List<@Nullable Object[]> bound = new ArrayList<>();
+
   SqliteRows(Connection connection, TableShape shape, ChangeClock clock) throws SQLException {
     this.clock = clock;
     this.columns = shape.columns();
+    this.name = shape.name();
     this.table = SqliteDialect.quote(shape.name());
     this.softDeletes = shape.softDeletes();
     this.fields = shape.fields();
@@ -142,6 +149,7 @@ final class SqliteRows implements RowWriter {
     }
     try {
       if (puts) {
+        widen();
         upsert.executeBatch();
       }
       if (deletes) {
@@ -178,6 +186,7 @@ final class SqliteRows implements RowWriter {
       statement.setString(next++, deleted ? instant(version) : null);
     }
     if (fields.isPresent()) {
+      bound.add(row.stored());
       for (int i = 0; i < row.stored().length; i++) {
         SqliteValues.INSTANCE.set(statement, next++, fields.get().get(i).type(), row.stored()[i]);
       }
@@ -214,7 +223,17 @@ final class SqliteRows implements RowWriter {
         }
       }
     }
+    // An unchanged 25 can be a double, which `tables upgrade` could not tell from an integer.
+    widen();
     return unchanged;
+  }
+
+  private void widen() throws SQLException {
+    try {
+      new SqliteDdl().widenForValues(upsert.getConnection(), name, fields.orElse(List.of()), bound);
+    } finally {
+      bound.clear();
+    }
   }
 
   /** Whether the query returns exactly one row, with the value true. */

@@ -5,11 +5,13 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Utf8Text;
+import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -20,17 +22,31 @@ import org.jspecify.annotations.Nullable;
 enum SqliteValues implements ColumnValues {
   INSTANCE;
 
+  /** DuckDB and SQLAlchemy read text in a column of this type as times. */
+  static final String DATETIME = "DATETIME";
+
   /** The length of {@code 2026-11-21T12:00:00.000Z}. Times after 9999 or BC are longer. */
   private static final int TIME_LENGTH = 24;
+
+  private static final Pattern DIGITS = Pattern.compile("-?\\d+");
 
   @Override
   public String definition(ColumnType type) {
     return switch (type) {
-      case NUMBER -> "NUMERIC";
+      case NUMBER -> NumberDeclaration.INTEGER.sql();
       case BOOLEAN -> "BOOLEAN";
       case BINARY -> "BLOB";
-      case TEXT, OBJECT_ID, TIMESTAMP, UUID, JSON -> "TEXT";
+      case TIMESTAMP -> DATETIME;
+      case TEXT, OBJECT_ID, UUID, JSON -> "TEXT";
     };
+  }
+
+  /** Older versions declared times as TEXT. */
+  @Override
+  public boolean isDeclaredAs(ColumnType type, @Nullable String sqlType) {
+    return definition(type).equalsIgnoreCase(sqlType)
+        || (type == ColumnType.NUMBER && NumberDeclaration.named(sqlType).isPresent())
+        || (type == ColumnType.TIMESTAMP && "TEXT".equalsIgnoreCase(sqlType));
   }
 
   @Override
@@ -55,36 +71,30 @@ enum SqliteValues implements ColumnValues {
     };
   }
 
-  /** Returns null for NaN, infinities, and decimals beyond the range of a double. */
+  /**
+   * Converts a double or a decimal to a double, or to a long if it is whole and a double would
+   * round it. Returns null for NaN, infinities, and decimals beyond the range of a double.
+   */
   private static @Nullable Object number(String text) {
-    int length = text.length();
-    if (!Character.isDigit(text.charAt(length - 1))) {
+    if (!Character.isDigit(text.charAt(text.length() - 1))) {
       return null;
     }
-    for (int i = 0; i < length; i++) {
-      char c = text.charAt(i);
-      if (c == '.' || c == 'E') {
-        double number = Double.parseDouble(text);
-        return Double.isFinite(number) ? asStored(number) : null;
+    double number = Double.parseDouble(text);
+    if (Math.abs(number) >= NumberDeclaration.EXACT_IN_DOUBLE && DIGITS.matcher(text).matches()) {
+      BigInteger whole = new BigInteger(text);
+      if (whole.bitLength() < Long.SIZE) {
+        return whole.longValue();
       }
     }
-    try {
-      return Long.parseLong(text);
-    } catch (NumberFormatException e) {
-      // A whole decimal beyond the range of a long.
-      return Double.parseDouble(text);
-    }
+    return Double.isFinite(number) ? number : null;
   }
 
-  /**
-   * Converts a whole double to a long if it fits, as a NUMERIC column does, so that it equals the
-   * value that is read back. Above 2^53, the long and the double can print with different digits.
-   */
-  private static Object asStored(double number) {
-    if (number == Math.rint(number) && Math.abs(number) < 0x1p63) {
-      return (long) number;
-    }
-    return number;
+  /** A column returns 25 or 25.0 for either value, depending on its declaration. */
+  @Override
+  public Object comparable(Object stored) {
+    return stored instanceof Double it && it == Math.rint(it) && Math.abs(it) < 0x1p63
+        ? it.longValue()
+        : stored;
   }
 
   @Override
@@ -126,7 +136,11 @@ enum SqliteValues implements ColumnValues {
       case BOOLEAN -> text.equals("1") ? "true" : "false";
       case TIMESTAMP -> text.replace(' ', 'T') + "Z";
       case JSON, BINARY -> text.getBytes(StandardCharsets.UTF_8);
-      case NUMBER, TEXT, OBJECT_ID, UUID -> text;
+      case NUMBER ->
+          stored instanceof Long || stored instanceof Integer
+              ? Long.valueOf(text)
+              : text.replaceFirst("\\.0$", "");
+      case TEXT, OBJECT_ID, UUID -> text;
     };
   }
 
