@@ -1,9 +1,11 @@
 package dev.millrace.table;
 
+import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import java.util.List;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -30,12 +32,31 @@ public interface TableUpgrade extends AutoCloseable {
    */
   default void limitTo(Predicate<Namespace> collections) {}
 
+  /**
+   * Tells the upgrade which collections the next start replicates, given the edits in the
+   * checkpoint. Only these get the snapshot that fills changed columns.
+   */
+  default void limitSnapshotsTo(BiPredicate<Namespace, CopyState.Edits> collections) {}
+
   /** Returns the tables that still differ from the configuration. */
   List<Part> left();
 
   /** Whether the upgrade may clear values in columns, which only a new snapshot restores. */
   default boolean needsSnapshot() {
     return false;
+  }
+
+  /** The tables that keep other types than the configured, because no snapshot would fill them. */
+  default List<String> skippedTables() {
+    return List.of();
+  }
+
+  /**
+   * Describes the rows in which the upgrade may clear values that a snapshot does not restore,
+   * apart from those that {@code operations} or {@code on_drop} keep.
+   */
+  default List<String> unfilledRows() {
+    return List.of();
   }
 
   /**

@@ -264,7 +264,11 @@ public final class Wiring {
       PipelineConfig pipeline, Map<Namespace, Map<String, ColumnType>> types) {
     Optional<TableUpgrade> upgrade =
         MongoFailures.opened("the target", () -> pipeline.target().upgrade(pipeline.name(), types));
-    upgrade.ifPresent(it -> it.limitTo(pipeline.source().scope(Set.of())::includes));
+    Scope scope = pipeline.source().scope(Set.of());
+    upgrade.ifPresent(it -> {
+      it.limitTo(scope::includes);
+      it.limitSnapshotsTo((name, edits) -> scope.edited(edits).includes(name));
+    });
     return upgrade;
   }
 

@@ -86,20 +86,22 @@ final class TablesUpgrade implements Callable<Integer> {
                     "the target of pipeline %s has no tables with columns for fields"
                         .formatted(pipeline.name())))) {
       List<Part> parts = upgrade.left();
+      List<String> skipped = upgrade.skippedTables();
+      skipped.forEach(this::explainSkipped);
       if (parts.isEmpty()) {
         console
             .out()
             .println(
-                types.isEmpty()
-                    ? "The columns of pipeline %s have the configured types."
-                        .formatted(pipeline.name())
-                    : "Nothing has changed: each field has a column of that type already, or no column.");
+                !skipped.isEmpty()
+                    ? "Nothing has changed."
+                    : types.isEmpty()
+                        ? "The columns of pipeline %s have the configured types."
+                            .formatted(pipeline.name())
+                        : "Nothing has changed: each field has a column of that type already, or no column.");
         return ExitCode.OK;
       }
       forecast(parts);
-      if (pipeline.keptRows().any() && upgrade.needsSnapshot()) {
-        confirmLoss(pipeline.keptRows());
-      }
+      confirmLoss(pipeline.keptRows(), upgrade);
       if (dryRun) {
         return ExitCode.OK;
       }
@@ -136,12 +138,27 @@ final class TablesUpgrade implements Callable<Integer> {
     }
   }
 
-  private void confirmLoss(KeptRows kept) {
+  private void explainSkipped(String table) {
     console
         .err()
         .println(
-            "Rows that the settings keep (%s) can LOSE their values in the changed columns, because a snapshot fills only rows whose documents exist. To keep these values, copy the tables first."
-                .formatted(kept.settings()));
+            "Table %s keeps its types and values, because the pipeline does not replicate its collection, so no snapshot would fill new columns. To change it, include the collection, start the pipeline once, and run this command again."
+                .formatted(table));
+  }
+
+  private void confirmLoss(KeptRows kept, TableUpgrade upgrade) {
+    List<String> rows = new ArrayList<>(upgrade.unfilledRows());
+    if (kept.any() && upgrade.needsSnapshot()) {
+      rows.add("rows that the settings keep (%s)".formatted(kept.settings()));
+    }
+    if (rows.isEmpty()) {
+      return;
+    }
+    console
+        .err()
+        .println(
+            "Some rows can LOSE their values in the changed columns, because a snapshot does not write them: %s. To keep these values, copy the tables first."
+                .formatted(String.join("; ", rows)));
     if (!dryRun && Confirmation.isRefused()) {
       throw CommandFailure.usage("the upgrade was not confirmed, so nothing has changed");
     }

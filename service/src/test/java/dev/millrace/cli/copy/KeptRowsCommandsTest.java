@@ -127,6 +127,17 @@ class KeptRowsCommandsTest extends CopyFixture {
   }
 
   @Test
+  void upgradeSkipsACollectionThatWasExcludedSinceTheLastStart() throws Exception {
+    runOnce(configure(ALL, ""));
+    Path file = configure(ALL, "collections: {users: {types: {name: json}}}");
+    Files.writeString(
+        file, Files.readString(file).replace("    sink:", "      exclude: [users]\n    sink:"));
+
+    assertThat(output(0, file, "tables", "upgrade"))
+        .contains("Table users keeps its types", "Nothing has changed");
+  }
+
+  @Test
   void upgradeWarnsThatKeptRowsCanLoseValues() throws Exception {
     runOnce(configure(NO_DELETES, ""));
     String retyped = "collections: {users: {types: {name: json}}}";

@@ -1,9 +1,11 @@
 package dev.millrace.sql;
 
+import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.FieldColumn;
+import dev.millrace.sql.columns.OptionalColumns;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.KeyRanges;
@@ -11,6 +13,7 @@ import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.TableError;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.CommitTable;
+import dev.millrace.sql.state.DeadLetters;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.table.ChildTables;
@@ -86,20 +89,52 @@ final class ChangedTypes {
     }
   }
 
-  List<Part> left(Map<Namespace, String> tables) throws SQLException {
-    List<Part> parts = new ArrayList<>();
+  /** Returns those of the tables in which, or in whose child tables, a type must change. */
+  Map<Namespace, String> differing(Map<Namespace, String> tables) throws SQLException {
+    Map<Namespace, String> differing = new LinkedHashMap<>();
     for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
-      String table = entry.getValue();
-      List<Changed> changed = changed(entry.getKey(), table);
-      if (!changed.isEmpty()) {
-        List<String> statements = new ArrayList<>();
-        for (Changed each : changed) {
-          statements.addAll(statements(each));
-        }
-        parts.add(new Part(entry.getKey(), table, rows(table), 0, statements));
+      if (!changed(entry.getKey(), entry.getValue()).isEmpty()) {
+        differing.put(entry.getKey(), entry.getValue());
       }
     }
+    return differing;
+  }
+
+  List<Part> left(Map<Namespace, String> differing) throws SQLException {
+    List<Part> parts = new ArrayList<>();
+    for (Map.Entry<Namespace, String> entry : differing.entrySet()) {
+      String table = entry.getValue();
+      List<String> statements = new ArrayList<>();
+      for (Changed each : changed(entry.getKey(), table)) {
+        statements.addAll(statements(each));
+      }
+      parts.add(new Part(entry.getKey(), table, rows(table), 0, statements));
+    }
     return parts;
+  }
+
+  /** Describes the rows of these tables that stay, although a snapshot cannot write them. */
+  List<String> unfilledRows(Map<Namespace, String> tables, String pipeline) throws SQLException {
+    DeadLetters deadLetters = new DeadLetters(dialect, pipeline);
+    if (dialect.metadata().exists(connection, DeadLetterTable.NAME)) {
+      deadLetters.load(connection);
+    }
+    List<String> rows = new ArrayList<>();
+    for (Map.Entry<Namespace, String> entry : tables.entrySet()) {
+      String table = entry.getValue();
+      if (dialect
+              .metadata()
+              .optionalColumns(connection, table)
+              .filter(OptionalColumns::marking)
+              .isPresent()
+          && new KeyRanges(connection, dialect, table).hasRowWhere("deleted_at IS NOT NULL")) {
+        rows.add("soft-deleted rows of table " + table);
+      }
+      if (deadLetters.mayHaveAny(entry.getKey())) {
+        rows.add("rows of table %s that have dead letters".formatted(table));
+      }
+    }
+    return rows;
   }
 
   private long rows(String table) throws SQLException {

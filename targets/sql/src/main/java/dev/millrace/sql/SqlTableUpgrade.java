@@ -4,6 +4,8 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -49,6 +51,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonInvalidOperationException;
@@ -96,6 +99,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   private final Map<String, String> lastIds = new HashMap<>();
 
   private Predicate<Namespace> isReplicated = any -> true;
+  private BiPredicate<Namespace, CopyState.Edits> getsSnapshots = (any, edits) -> true;
 
   /**
    * Closing the upgrade closes the database.
@@ -118,6 +122,11 @@ public final class SqlTableUpgrade implements TableUpgrade {
   @Override
   public void limitTo(Predicate<Namespace> collections) {
     isReplicated = collections;
+  }
+
+  @Override
+  public void limitSnapshotsTo(BiPredicate<Namespace, CopyState.Edits> collections) {
+    getsSnapshots = collections;
   }
 
   @Override
@@ -159,7 +168,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
             return parts;
           }
           if (changesOnlyTypes(layout)) {
-            return changedTypes(connection).left(own(connection, tables));
+            return changedTypes(connection).left(toRetype(connection, true));
           }
           for (Map.Entry<Namespace, String> entry : own(connection, tables).entrySet()) {
             if (dialect().metadata().optionalColumns(connection, entry.getValue()).isPresent()) {
@@ -174,6 +183,46 @@ public final class SqlTableUpgrade implements TableUpgrade {
   public boolean needsSnapshot() {
     return changesOnlyTypes(database.read("reading tables in", state::layout))
         && !rewrites().isEmpty();
+  }
+
+  @Override
+  public List<String> skippedTables() {
+    return database.read("reading tables in", it -> List.copyOf(toRetype(it, false).values()));
+  }
+
+  @Override
+  public List<String> unfilledRows() {
+    return database.read(
+        "reading tables in", it -> changedTypes(it).unfilledRows(toRetype(it, true), pipeline));
+  }
+
+  /**
+   * Returns the tables whose columns have other types than the configured.
+   *
+   * @param isFollowed whether to return those that a snapshot would fill again, or the others
+   */
+  private Map<Namespace, String> toRetype(Connection connection, boolean isFollowed)
+      throws SQLException {
+    TableNames tables = new TableNames(dialect(), connection, config.name());
+    if (!changesOnlyTypes(state.layout(connection)) || !tables.exists()) {
+      return Map.of();
+    }
+    CopyState snapshots =
+        state
+            .read(connection)
+            .flatMap(Stored::checkpoint)
+            .map(Checkpoint::copy)
+            .orElse(CopyState.NEW);
+    Map<Namespace, String> own = own(connection, tables);
+    own.keySet().removeIf(it -> isFollowed(it, snapshots) != isFollowed);
+    return changedTypes(connection).differing(own);
+  }
+
+  /** Asks the settings too, because the checkpoint knows only those of the last start. */
+  private boolean isFollowed(Namespace collection, CopyState snapshots) {
+    CollectionCopy copy = snapshots.collections().get(collection);
+    return getsSnapshots.test(collection, snapshots.edits())
+        && (copy == null || copy.isPending() || copy.status() == CollectionCopy.Status.DONE);
   }
 
   private static boolean changesOnlyTypes(Layout layout) {

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.model.Change;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -139,6 +141,48 @@ public abstract class TableUpgradeCases extends ColumnFixture {
         .containsExactly("5|null", "null|many");
     // Only if it is there again.
     execute("DROP INDEX mine");
+  }
+
+  @Test
+  void keepsTheValuesOfATableThatNoSnapshotWouldFill() {
+    Namespace left = new Namespace("shop", "left");
+    open(ColumnOptions.USUAL);
+    var parcel = sink.newParcel();
+    parcel.add(order("{_id: 1, zip: 10115}"));
+    parcel.add(source.insert(left, BsonDocument.parse("{_id: 1, zip: 10115}")));
+    Generation first = source.generation();
+    Map<Namespace, CollectionCopy> copies =
+        Map.of(ORDERS, CollectionCopy.empty(null, first), left, CollectionCopy.left(first));
+    parcel
+        .send(
+            source
+                .checkpoint(TERM)
+                .with(new CopyState(true, 1, true, copies, 0, 0, false, CopyState.Edits.NONE)))
+        .await();
+    close();
+
+    TableOptions options = ColumnSetup.settings("{types: {zip: 'boolean'}}");
+    try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
+      assertThat(upgrade.left()).extracting(Part::table).containsExactly("orders");
+      assertThat(upgrade.skippedTables()).containsExactly("left");
+      assertThat(upgrade.unfilledRows()).isEmpty();
+    }
+    upgradeAll(options);
+    assertThat(lines("SELECT zip FROM \"left\"")).containsExactly("10115");
+  }
+
+  @Test
+  void namesTheRowsThatNoSnapshotWouldFill() {
+    open(ColumnSetup.settings("{soft_deletes: true}"));
+    deliver(order("{_id: 'a', zip: 10115}"), source.malformed(ORDERS));
+    deliver(source.delete(ORDERS, new BsonString("a")));
+    close();
+    TableOptions options = ColumnSetup.settings("{soft_deletes: true, types: {zip: 'boolean'}}");
+    try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
+      assertThat(upgrade.unfilledRows())
+          .containsExactly(
+              "soft-deleted rows of table orders", "rows of table orders that have dead letters");
+    }
   }
 
   private static FieldRules typed(String field, ColumnType type) {
