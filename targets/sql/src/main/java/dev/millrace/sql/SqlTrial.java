@@ -61,12 +61,13 @@ public final class SqlTrial {
                   columns.removeAll(before.getOrDefault(table, List.of()));
                   report(table, columns);
                 });
+            Set<Namespace> collections =
+                trial.documents().stream().map(Change.Read::namespace).collect(Collectors.toSet());
+            // Reading the foreign keys again also warns of those between tables that a user has
+            // prepared.
+            sink.parents(collections);
             findings.addAll(sink.columnWarnings());
-            findings.addAll(
-                sink.rowSecurityFindings(
-                    trial.documents().stream()
-                        .map(Change.Read::namespace)
-                        .collect(Collectors.toSet())));
+            findings.addAll(sink.rowSecurityFindings(collections));
           }
           return true;
         });

@@ -125,6 +125,7 @@ final class Takeover {
     opened.unrecorded().review(inTarget);
     TableInventory.Findings found = opened.inventory().findUnversionedAndDropped();
     warnOfUnversioned(found.unversioned());
+    opened.foreignKeys().review(Set.of());
     if (inTarget.isEmpty()) {
       warnOfExistingRows(opened);
     }

@@ -114,6 +114,11 @@ public final class PostgresCodes implements CodeSection {
             "Change the table or the document. Millrace sends it again by itself; "
                 + "`millrace deadletters replay --all` does so at once."),
         new Code(
+            "MR-POSTGRES-CASCADE",
+            Reaction.CONTINUES,
+            "A foreign key with `CASCADE`, `SET NULL` or `SET DEFAULT` changes or deletes rows although their documents stay the same.",
+            "Create the key again without that action. `millrace snapshot` repairs the rows."),
+        new Code(
             "MR-POSTGRES-CORRUPT",
             Reaction.STOPS,
             "PostgreSQL reports damaged data.",

@@ -8,6 +8,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Parcel;
+import dev.millrace.sql.ColumnSetup;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
@@ -50,6 +51,30 @@ class ForeignKeysTest extends ConstraintFixture {
     deliver(delete("a", 1), delete("b", 1), delete("c", 2));
     assertThat(rows("c")).isEmpty();
     assertThat(letters()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {CASCADE, "ON DELETE SET NULL", "ON DELETE SET DEFAULT"})
+  void aStartWarnsOfAKeyThatChangesRows(String action) {
+    start(RELATED, "a", "b", "c");
+    refer("a", "b", action);
+    refer("b", "c", "ON DELETE RESTRICT ON UPDATE CASCADE");
+    execute("ALTER TABLE b__items ADD FOREIGN KEY (parent_id) REFERENCES b " + CASCADE);
+    execute("CREATE TABLE mine (ref text REFERENCES b %s)".formatted(action));
+    restart(ColumnSetup.settings(RELATED));
+    assertThat(warnings("CASCADE").lines())
+        .singleElement()
+        .asString()
+        .contains("a_ref_fkey", action, "`millrace snapshot shop.a`");
+  }
+
+  @Test
+  void warnsOfAKeyThatPassesOnTheUpdateOfAField() {
+    start("{}", "a", "b");
+    execute("ALTER TABLE b ADD UNIQUE (n)");
+    execute("ALTER TABLE a ADD FOREIGN KEY (n) REFERENCES b (n) ON UPDATE SET NULL " + CASCADE);
+    restart(ColumnSetup.settings("{soft_deletes: true}"));
+    assertThat(warnings("CASCADE")).contains("ON UPDATE SET NULL").doesNotContain("ON DELETE");
   }
 
   @Test

@@ -2,18 +2,29 @@ package dev.millrace.sql.catalog;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.SqlConstraints;
+import dev.millrace.sql.database.SqlConstraints.ForeignKey;
 import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.table.ChildTables;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Reads the foreign keys, which users can add at any time, and remembers the last result. */
+/**
+ * Reads the foreign keys, which users can add at any time, and remembers the last result. Warns of
+ * keys that change replicated rows.
+ */
 public final class ForeignKeyCatalog {
+  /** A new key that cascades causes no error, so only reading the keys again finds it. */
+  private static final Duration MAX_AGE = Duration.ofMinutes(5);
+
   private final CatalogParts parts;
   private Optional<ForeignKeys> last = Optional.empty();
+  private long readAtNanos;
 
   ForeignKeyCatalog(CatalogParts parts) {
     this.parts = parts;
@@ -24,7 +35,9 @@ public final class ForeignKeyCatalog {
    * only causes an error.
    */
   public ForeignKeys known() throws SQLException {
-    return last.isPresent() ? last.get() : read();
+    return last.isPresent() && System.nanoTime() - readAtNanos < MAX_AGE.toNanos()
+        ? last.get()
+        : read();
   }
 
   public ForeignKeys read() throws SQLException {
@@ -35,10 +48,44 @@ public final class ForeignKeyCatalog {
    * @param expected collections that may take over tables which a user has prepared
    */
   public ForeignKeys read(Set<Namespace> expected) throws SQLException {
-    List<SqlConstraints.ForeignKey> keys =
-        parts.dialect().constraints().foreignKeys(parts.connection());
-    last = Optional.of(new ForeignKeys(keys, keys.isEmpty() ? Map.of() : owners(expected)));
+    last = Optional.of(review(expected));
+    readAtNanos = System.nanoTime();
     return last.get();
+  }
+
+  /** Reads the keys and warns, without caching them. */
+  public ForeignKeys review(Set<Namespace> expected) throws SQLException {
+    SqlConstraints constraints = parts.dialect().constraints();
+    List<ForeignKey> keys = constraints.foreignKeys(parts.connection());
+    Map<String, Namespace> owners = keys.isEmpty() ? Map.of() : owners(expected);
+    for (ForeignKey key : keys) {
+      Namespace child = owners.get(key.table());
+      Namespace parent = owners.get(key.referenced());
+      // Millrace itself deletes the rows of a child table together with their parent.
+      if (child != null && parent != null && !(child.equals(parent) && isOfChildTable(key))) {
+        for (String action : effectiveActions(key)) {
+          parts.warnings().add(constraints.cascadeWarning(key, action, child));
+        }
+      }
+    }
+    return new ForeignKeys(keys, owners);
+  }
+
+  private static boolean isOfChildTable(ForeignKey key) {
+    return !key.table().equals(key.referenced())
+        && key.columns().equals(List.of(ChildTables.PARENT));
+  }
+
+  /** Leaves out actions that never run: a soft delete is an update, and an id never changes. */
+  private List<String> effectiveActions(ForeignKey key) {
+    List<String> actions = new ArrayList<>();
+    if (key.cascades() && !parts.config().softDeletes()) {
+      actions.add("ON DELETE " + key.onDelete());
+    }
+    if (!key.onUpdate().isEmpty() && !Set.of("id", "_id").containsAll(key.referencedColumns())) {
+      actions.add("ON UPDATE " + key.onUpdate());
+    }
+    return actions;
   }
 
   private Map<String, Namespace> owners(Set<Namespace> expected) throws SQLException {

@@ -1,5 +1,7 @@
 package dev.millrace.sql.database;
 
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.StatementQueue.Task;
 import java.sql.Connection;
@@ -17,14 +19,22 @@ public interface SqlConstraints {
 
   /**
    * @param table empty if it is in another schema
-   * @param cascades whether a delete in the referenced table deletes or changes the rows here
+   * @param onDelete the action, such as {@code SET NULL}, by which a delete in the referenced table
+   *     deletes or changes the rows here; empty if there is none
+   * @param onUpdate the same for an update
    */
   record ForeignKey(
+      String name,
       String table,
       List<String> columns,
       String referenced,
       List<String> referencedColumns,
-      boolean cascades) {}
+      String onDelete,
+      String onUpdate) {
+    public boolean cascades() {
+      return !onDelete.isEmpty();
+    }
+  }
 
   /** Statements that silently skip the rows which row security hides from them. */
   enum Command {
@@ -43,6 +53,11 @@ public interface SqlConstraints {
   /** The enforced keys that refer to tables of the schema. */
   default List<ForeignKey> foreignKeys(Connection connection) throws SQLException {
     return List.of();
+  }
+
+  /** The warning for a key whose action, such as {@code ON DELETE CASCADE}, changes rows. */
+  default Finding cascadeWarning(ForeignKey key, String action, Namespace collection) {
+    throw new UnsupportedOperationException("the database enforces no foreign keys");
   }
 
   /** The statement that postpones all checks that can be postponed; or empty. */

@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres.dialect;
 
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Queries;
@@ -33,10 +35,14 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
         p.relname,
         ARRAY(SELECT attname::text FROM pg_attribute WHERE attrelid = p.oid AND attnum = ANY (k.confkey)
           ORDER BY array_position(k.confkey, attnum)),
-        k.confdeltype IN ('c', 'n', 'd')
+        k.confdeltype, k.confupdtype, k.conname
       FROM pg_constraint k JOIN pg_class c ON c.oid = k.conrelid JOIN pg_class p ON p.oid = k.confrelid
       WHERE k.contype = 'f' AND p.relnamespace = to_regnamespace(quote_ident(?))
       """;
+
+  /** The actions that change rows, by their letters in {@code pg_constraint}. */
+  private static final Map<String, String> ACTIONS =
+      Map.of("c", "CASCADE", "n", "SET NULL", "d", "SET DEFAULT");
 
   /**
    * Selects the columns of unique indexes, each with an expression for a value that no other row
@@ -78,13 +84,23 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
         row ->
             keys.add(
                 new ForeignKey(
+                    row.getString(7),
                     row.getString(1),
                     List.of((String[]) row.getArray(2).getArray()),
                     row.getString(3),
                     List.of((String[]) row.getArray(4).getArray()),
-                    row.getBoolean(5))),
+                    ACTIONS.getOrDefault(row.getString(5), ""),
+                    ACTIONS.getOrDefault(row.getString(6), ""))),
         dialect.schema());
     return keys;
+  }
+
+  @Override
+  public Finding cascadeWarning(ForeignKey key, String action, Namespace collection) {
+    return Finding.warning(
+        "MR-POSTGRES-CASCADE",
+        "table %s can differ from MongoDB, because its foreign key %s has %s: PostgreSQL changes or deletes its rows although their documents stay the same. They stay wrong even if an import restores the rows of table %s. To prevent that, create the key again without %3$s. To repair the rows, run `millrace snapshot %5$s`"
+            .formatted(key.table(), key.name(), action, key.referenced(), collection));
   }
 
   @Override
