@@ -160,6 +160,11 @@ public interface TargetDefaults {
     return types.isEmpty() ? upgrade(pipeline) : Optional.empty();
   }
 
+  /** Whether the rows of deleted documents stay, and so need their last state. */
+  default boolean softDeletes() {
+    return false;
+  }
+
   /**
    * Whether rows stay when their collection is dropped. The target's sink must give the same
    * answer.

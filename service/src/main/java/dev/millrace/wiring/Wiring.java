@@ -25,10 +25,13 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.FullDocument;
+import dev.millrace.source.LastStates;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.internal.ScanLimiter;
+import dev.millrace.source.mongo.EventRules;
 import dev.millrace.source.mongo.MongoPing;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.ScanningOpener;
@@ -127,13 +130,14 @@ public final class Wiring {
 
   /**
    * Like {@link #sourceOptions(PipelineConfig)}, but prefers post-images to lookups if the target
-   * keeps a history and snapshots are on. Snapshots must be on because Millrace then reads the
-   * documents without a post-image itself, which requires the same privilege.
+   * keeps a history or rows without documents, and snapshots are on. Snapshots must be on because
+   * Millrace then reads the documents without a post-image itself, which requires the same
+   * privilege.
    */
   MongoSourceOptions deliveryOptions(PipelineConfig pipeline) {
     boolean prefersImages =
         pipeline.source().fullDocument() == FullDocument.LOOKUP
-            && pipeline.target().keepsHistory()
+            && (pipeline.target().keepsHistory() || lastStates(pipeline) != LastStates.NONE)
             && pipeline.copy().isOn();
     return prefersImages
         ? sourceOptions(pipeline, FullDocument.POST_IMAGE_WHEN_AVAILABLE)
@@ -157,8 +161,19 @@ public final class Wiring {
             updates,
             source.preImage(),
             0,
-            source.privateFields())
+            source.privateFields(),
+            EventRules.NONE.with(lastStates(pipeline)))
         .with(source.secondaries());
+  }
+
+  private static LastStates lastStates(PipelineConfig pipeline) {
+    KeptRows kept = pipeline.keptRows();
+    if (kept.ofDeletedDocuments() || pipeline.target().softDeletes()) {
+      return LastStates.OF_DELETED;
+    }
+    return kept.keepsOnDrop() || kept.ofReplacedCollections()
+        ? LastStates.OF_DROPPED
+        : LastStates.NONE;
   }
 
   /**

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo;
 
 import dev.millrace.internal.Internal;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.LastStates;
 import dev.millrace.source.Subset;
 import java.util.List;
 import java.util.function.Function;
@@ -26,6 +27,7 @@ import org.bson.BsonValue;
  * @param snapshotOf as {@code snapshot}, for one collection; a document must match both
  * @param laterSnapshotOf a further query that documents must match if the target may already have
  *     records from before the snapshot, for example after a rename
+ * @param lastStates the documents whose updates are read as of the event if they no longer exist
  */
 public record EventRules(
     BsonDocument events,
@@ -33,7 +35,8 @@ public record EventRules(
     boolean keepsUpdates,
     boolean keepsDeletes,
     Function<Namespace, BsonDocument> snapshotOf,
-    Function<Namespace, BsonDocument> laterSnapshotOf) {
+    Function<Namespace, BsonDocument> laterSnapshotOf,
+    LastStates lastStates) {
   /** The query that finds nothing. A snapshot skips a collection for which this is the query. */
   public static final BsonDocument NO_DOCUMENT = new BsonDocument("$expr", BsonBoolean.FALSE);
 
@@ -65,9 +68,28 @@ public record EventRules(
     this(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, ALL_DOCUMENTS);
   }
 
+  /** Creates rules for a target that keeps no document after it has left MongoDB. */
+  public EventRules(
+      BsonDocument events,
+      BsonDocument snapshot,
+      boolean keepsUpdates,
+      boolean keepsDeletes,
+      Function<Namespace, BsonDocument> snapshotOf,
+      Function<Namespace, BsonDocument> laterSnapshotOf) {
+    this(
+        events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, laterSnapshotOf, LastStates.NONE);
+  }
+
+  /** Returns a copy with other {@link #lastStates}. */
+  public EventRules with(LastStates kept) {
+    return new EventRules(
+        events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, laterSnapshotOf, kept);
+  }
+
   /** Returns a copy with another {@link #laterSnapshotOf}. */
   public EventRules withLaterSnapshots(Function<Namespace, BsonDocument> queries) {
-    return new EventRules(events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, queries);
+    return new EventRules(
+        events, snapshot, keepsUpdates, keepsDeletes, snapshotOf, queries, lastStates);
   }
 
   /** Whether the {@code events} query may read an event's {@code fullDocument} or its pre-image. */

@@ -58,6 +58,11 @@ public final class SourceCodes implements CodeSection {
             "MongoDB may have filled a collection without reporting the documents, and the pipeline takes no snapshots.",
             "After `convertToCapped`, `cloneCollectionAsCapped` or a rename, set `snapshot: initial`. After `movePrimary`, or if the collection was created empty, nothing."),
         new Code(
+            "MR-SOURCE-LAST-STATE",
+            Reaction.CONTINUES,
+            "A row that an archive, soft deletes or `on_drop: keep` preserve can lack its last updates: the document was deleted or dropped before Millrace could read it, and MongoDB no longer has that state.",
+            "Enable post-images with the `collMod` of the message. With `snapshot: never`, also set `full_document: post_image_when_available`. Past updates cannot be restored."),
+        new Code(
             "MR-SOURCE-CLUSTER-UNKNOWN",
             Reaction.CONTINUES,
             "The user may not read the database `config` of a sharded cluster. Millrace would accept the resume position of another cluster, and before MongoDB 8.0 miss the changes of a removed shard.",

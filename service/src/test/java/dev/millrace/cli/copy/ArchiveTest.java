@@ -4,13 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.mongodb.MongoNamespace;
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.RenameCollectionOptions;
+import com.mongodb.client.model.Updates;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
@@ -19,7 +22,9 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.bson.Document;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What renames, {@code $out} and short-lived documents do to a target that keeps rows. */
@@ -111,5 +116,51 @@ class ArchiveTest extends CopyFixture {
 
     assertThat(sql("SELECT name FROM users")).containsExactlyInAnyOrder("Edsger", "Linus");
     assertThat(sql("SELECT name FROM sqlite_master WHERE name LIKE 'tmp%'")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "'' | " + WRITES,
+        "soft_deletes: true | ''",
+        "soft_deletes: true | filter: {name: {$ne: Linus}}"
+      })
+  void theRowOfADeletedDocumentHasItsLastState(String sinkSetting, String sourceSetting)
+      throws Exception {
+    configure(sinkSetting, sourceSetting);
+    users.updateOne(Filters.eq(1), Updates.set("name", "Grace"));
+    users.updateOne(Filters.eq(1), Updates.set("name", "Edsger"));
+    users.deleteOne(Filters.eq(1));
+    catchUp();
+
+    assertThat(sql("SELECT name FROM users WHERE _id = 1")).containsExactly("Edsger");
+  }
+
+  @Test
+  void postImagesGiveAStateThatOnlyATransactionHasSeen() throws Exception {
+    source.runCommand(
+        Document.parse("{collMod: 'users', changeStreamPreAndPostImages: {enabled: true}}"));
+    configure("soft_deletes: true");
+    try (ClientSession session = Lab.mongo().client().startSession()) {
+      session.withTransaction(() -> {
+        users.updateOne(session, Filters.eq(1), Updates.set("name", "Edsger"));
+        return users.deleteOne(session, Filters.eq(1));
+      });
+    }
+    catchUp();
+
+    assertThat(sql("SELECT name FROM users WHERE deleted_at IS NOT NULL"))
+        .containsExactly("Edsger");
+  }
+
+  @Test
+  void anUpdateBeforeADropDeletesNoKeptRow() throws Exception {
+    configure("on_drop: keep");
+    users.updateOne(Filters.eq(1), Updates.set("name", "Edsger"));
+    users.drop();
+    catchUp();
+
+    assertThat(sql("SELECT id FROM users")).containsExactlyInAnyOrder("1", "2");
   }
 }

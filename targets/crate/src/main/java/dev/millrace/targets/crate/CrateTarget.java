@@ -146,6 +146,11 @@ public record CrateTarget(
   }
 
   @Override
+  public boolean softDeletes() {
+    return tables.softDeletes();
+  }
+
+  @Override
   public boolean keepsDropped() {
     return tables.keepOnDrop();
   }

@@ -135,6 +135,11 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
   }
 
   @Override
+  public boolean softDeletes() {
+    return tables.softDeletes();
+  }
+
+  @Override
   public boolean keepsDropped() {
     return tables.keepOnDrop();
   }

@@ -168,6 +168,11 @@ public record PostgresTarget(
   }
 
   @Override
+  public boolean softDeletes() {
+    return tables.softDeletes();
+  }
+
+  @Override
   public boolean keepsDropped() {
     return tables.keepOnDrop();
   }

@@ -184,6 +184,11 @@ public record SqliteTarget(Path file, TableOptions tables)
   }
 
   @Override
+  public boolean softDeletes() {
+    return tables.softDeletes();
+  }
+
+  @Override
   public boolean keepsDropped() {
     return tables.keepOnDrop();
   }

@@ -1,8 +1,11 @@
 package dev.millrace.source.mongo.internal.lookup;
 
 import com.mongodb.MongoCommandException;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
+import dev.millrace.source.LastStates;
+import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
@@ -10,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,13 +26,20 @@ final class CollectionLookup {
   final DocumentGroup documents = new DocumentGroup();
 
   private final CollectionReader reader;
+  private final Subset subset;
+
+  /** Tells deleted documents from those that do not match the filter. Has only their sizes. */
+  private final DocumentGroup unfiltered = new DocumentGroup();
+
+  /** The latest second of cluster time at which the server could not read the collection. */
+  private final AtomicLong unreadableSecond = new AtomicLong();
 
   /** The cluster time of the first event, at which the collection had this name and UUID. */
   private final long namedAt;
 
   /**
-   * The documents as they were at the time of a delete event. A value is empty if no document had
-   * the {@code _id} at that time.
+   * The documents as they were at the time of an event. A value is empty if no document had the
+   * {@code _id} at that time.
    */
   private final Map<AsOf, Optional<RawValue>> earlier = new ConcurrentHashMap<>();
 
@@ -43,6 +54,7 @@ final class CollectionLookup {
   CollectionLookup(CollectionReader reader, CollectionId collection, long namedAt) {
     this.reader = reader;
     this.collection = collection;
+    this.subset = reader.subsetOf(collection);
     this.namedAt = namedAt;
   }
 
@@ -54,27 +66,49 @@ final class CollectionLookup {
    *     size. {@link IdQuery#ANY_SIZE} means no limit.
    */
   void read(List<String> ids, long time, int maxBytes) {
+    read(documents, subset, ids, time, maxBytes);
+    if (subset.isFiltering() && reader.lastStates() == LastStates.OF_DELETED) {
+      read(unfiltered, Subset.ALL, ids.stream().filter(documents::isAbsent).toList(), time, 1);
+    }
+  }
+
+  private void read(DocumentGroup into, Subset wanted, List<String> ids, long time, int maxBytes) {
     if (ids.isEmpty() || refusal != null) {
       return;
     }
     RawReply reply;
     try {
-      reply = reader.find(collection, namedAt, documents.values(ids), time, maxBytes);
+      reply = reader.find(collection, wanted, namedAt, documents.values(ids), time, maxBytes);
     } catch (MongoCommandException e) {
       refusal = e;
       return;
     }
-    List<String> doubtful = documents.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
+    List<String> doubtful = into.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
     // A collation can return "a" for the id "A", so ids without an exact match may still exist. Ask
     // for them again in two halves, until it is clear which of them were deleted.
     int half = doubtful.size() / 2;
-    read(doubtful.subList(0, half), time, maxBytes);
-    read(doubtful.subList(half, doubtful.size()), time, maxBytes);
+    read(into, wanted, doubtful.subList(0, half), time, maxBytes);
+    read(into, wanted, doubtful.subList(half, doubtful.size()), time, maxBytes);
   }
 
   /** Whether the lookup of this document has a result or has failed. */
   boolean hasOutcomeFor(String id) {
     return refusal != null || documents.isCertain(id);
+  }
+
+  /** Whether the document has left MongoDB in a way that leaves its row in the target. */
+  boolean survivesInTarget(String id) {
+    return documents.isAbsent(id)
+        && switch (reader.lastStates()) {
+          case NONE -> false;
+          case OF_DROPPED -> reader.isDropped(collection);
+          case OF_DELETED -> !subset.isFiltering() || unfiltered.isAbsent(id);
+        };
+  }
+
+  /** Whether the server is known to have no state of the collection for the time of this event. */
+  boolean isUnreadableAt(EventFields event) {
+    return ClusterTime.seconds(event.clusterTime()) <= unreadableSecond.get();
   }
 
   boolean isRefused() {
@@ -99,39 +133,44 @@ final class CollectionLookup {
   }
 
   /**
-   * Reads the document as it was at the time of the delete, and caches it for {@link #asOf}. A
+   * Reads the document as it was at the time of the event, and caches it for {@link #asOf}. A
    * document larger than {@code maxBytes} is not cached. Thread-safe.
    *
    * @return the bytes that the result holds
    */
-  long readAsOf(EventFields delete, String id, RawValue current, int maxBytes) {
+  long readAsOf(EventFields event, String id, @Nullable RawValue current, int maxBytes) {
     DocumentGroup then = new DocumentGroup();
-    then.add(id, delete.id());
+    then.add(id, event.id());
     List<String> ids = List.of(id);
+    // A backlog that is too old would otherwise cost one failing query for each update.
     RawReply reply =
-        reader.findAsOf(collection, ExactBson.value(delete.id()), delete.clusterTime(), maxBytes);
-    AsOf key = new AsOf(id, delete.clusterTime());
+        current == null && isUnreadableAt(event)
+            ? null
+            : reader.findAsOf(
+                collection, ExactBson.value(event.id()), event.clusterTime(), maxBytes);
+    AsOf key = new AsOf(id, event.clusterTime());
     if (reply == null) {
-      earlier.put(key, Optional.of(current));
+      unreadableSecond.accumulateAndGet(ClusterTime.seconds(event.clusterTime()), Math::max);
+      earlier.put(key, Optional.ofNullable(current));
       return 0;
     }
     then.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
     if (then.isCertain(id)) {
       earlier.put(
-          key, Optional.ofNullable(LookupRules.withIdOf(delete, then.document(id, delete.key()))));
+          key, Optional.ofNullable(LookupRules.withIdOf(event, then.document(id, event.key()))));
     }
     return reply.bytes.length;
   }
 
   /**
-   * Returns the document that still had this {@code _id} at the time of the delete, as on another
-   * shard; null if there was none. Returns {@code current} if the server can no longer read at that
-   * time.
+   * Returns the document that had this {@code _id} right after the event, as on another shard after
+   * a delete; null if there was none. Returns {@code current} if the server can no longer read at
+   * that time.
    */
-  @Nullable RawValue asOf(EventFields delete, String id, RawValue current) {
-    AsOf key = new AsOf(id, delete.clusterTime());
+  @Nullable RawValue asOf(EventFields event, String id, @Nullable RawValue current) {
+    AsOf key = new AsOf(id, event.clusterTime());
     if (!earlier.containsKey(key)) {
-      readAsOf(delete, id, current, IdQuery.ANY_SIZE);
+      readAsOf(event, id, current, IdQuery.ANY_SIZE);
     }
     Optional<RawValue> document = earlier.remove(key);
     return document == null ? current : document.orElse(null);

@@ -4,6 +4,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.LastStates;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
@@ -48,6 +49,7 @@ public final class CollectionReader {
   private final @Nullable CollectionLookahead lookahead;
   private final @Nullable PrivateFieldRewriter privateFields;
   private final Map<CollectionId, Boolean> readsOneByOne = new ConcurrentHashMap<>();
+  private final Set<CollectionId> dropped = ConcurrentHashMap.newKeySet();
 
   /**
    * @param lookahead null unless the source is a sharded cluster
@@ -65,6 +67,20 @@ public final class CollectionReader {
     return lookahead != null;
   }
 
+  LastStates lastStates() {
+    return options.rules().lastStates();
+  }
+
+  /** The filter and projection for the name in the event, which apply even after a rename. */
+  Subset subsetOf(CollectionId collection) {
+    return options.subset().of(collection.namespace());
+  }
+
+  /** Whether {@link #find} has not found the collection by its UUID. */
+  boolean isDropped(CollectionId collection) {
+    return dropped.contains(collection);
+  }
+
   /**
    * Reads the documents with these ids that match the filter, as many as fit into one reply.
    *
@@ -73,9 +89,12 @@ public final class CollectionReader {
    * @param maxBytes for a larger document, the reply has only its size; 0 for no limit
    */
   RawReply find(
-      CollectionId collection, long namedAt, List<BsonValue> ids, long time, int maxBytes) {
-    // The documents are delivered under the name in the event, even after a rename.
-    Subset subset = options.subset().of(collection.namespace());
+      CollectionId collection,
+      Subset subset,
+      long namedAt,
+      List<BsonValue> ids,
+      long time,
+      int maxBytes) {
     CollectionId current = collection;
     CollectionId traced = collection;
     long tracedAt = namedAt;
@@ -86,6 +105,12 @@ public final class CollectionReader {
         // reveal. So read by the previous name, as after a drop. A snapshot delivers the documents
         // under the new name.
         current = new CollectionId(collection.namespace(), null);
+      }
+      if (current.uuid() == null && lastStates() == LastStates.OF_DROPPED) {
+        if (dropped.size() >= MAX_REMEMBERED) {
+          dropped.clear();
+        }
+        dropped.add(collection);
       }
       try {
         return readCurrent(current, subset, ids, time, maxBytes);
@@ -114,7 +139,7 @@ public final class CollectionReader {
     try {
       return read(
           collection,
-          options.subset().of(collection.namespace()),
+          subsetOf(collection),
           List.of(id),
           ReadCommands.concern(time, true),
           maxBytes);

@@ -116,6 +116,10 @@ final class DocumentGroup {
     return found.containsKey(id) || absent.contains(id);
   }
 
+  boolean isAbsent(String id) {
+    return absent.contains(id);
+  }
+
   /** The size of a document that was too large to be read. */
   OptionalInt sizeOf(String id) {
     Integer size = sizes.get(id);

@@ -14,7 +14,9 @@ import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.DoubleSupplier;
 import org.bson.BsonInt32;
@@ -45,6 +47,7 @@ public final class DocumentLookup implements AutoCloseable {
 
   private final LookupQueue windows;
   private final SharedIds sharedIds = new SharedIds();
+  private final Set<Namespace> warnedOfLostUpdates = new HashSet<>();
 
   public DocumentLookup(
       CollectionReader reader,
@@ -80,6 +83,7 @@ public final class DocumentLookup implements AutoCloseable {
       new CollectionReader(client, options, null)
           .find(
               new CollectionId(none, new UUID(0, 0)),
+              options.subset().of(none),
               ClusterTime.NONE,
               List.of(new BsonInt32(0)),
               ClusterTime.NONE,
@@ -134,8 +138,10 @@ public final class DocumentLookup implements AutoCloseable {
   /**
    * Adds the document to an update. Turns a delete into a replace if its {@code _id} still exists.
    * Returns other events unchanged.
+   *
+   * @return null to skip an update whose document cannot be read, but keeps its row in the target
    */
-  public EventFields complete(EventFields event, Namespace namespace) {
+  public @Nullable EventFields complete(EventFields event, Namespace namespace) {
     if (!rules.needsDocument(event)) {
       return event;
     }
@@ -147,6 +153,9 @@ public final class DocumentLookup implements AutoCloseable {
     }
     RawValue document = lookup.documents.document(id, event.key());
     if (event.operation() != Operation.DELETE) {
+      if (lookup.survivesInTarget(id)) {
+        return withLastState(event, lookup, id);
+      }
       return document == null && omitsNull ? event : event.with(document);
     }
     RawValue survivor = LookupRules.survivor(event, document, lookup::hasUniqueIds);
@@ -154,6 +163,29 @@ public final class DocumentLookup implements AutoCloseable {
       survivor = lookup.asOf(event, id, survivor);
     }
     return survivor == null ? event : event.as(Operation.REPLACE).with(survivor);
+  }
+
+  /** Reads a document that no longer exists as of its update. Its delete or drop follows. */
+  private @Nullable EventFields withLastState(
+      EventFields update, CollectionLookup lookup, String id) {
+    RawValue document = lookup.asOf(update, id, null);
+    if (document != null) {
+      return update.with(document);
+    }
+    // In all other cases the document did not match the filter. No read sees into a transaction.
+    Namespace name = lookup.collection.namespace();
+    if ((update.inTransaction || lookup.isUnreadableAt(update)) && warnedOfLostUpdates.add(name)) {
+      LOG.warn(
+          "MR-SOURCE-LAST-STATE: kept rows of {} can lack their last updates, the first at {}: the documents were deleted or dropped before Millrace could read them, and have no post-images. To prevent that, run in mongosh: db.getSiblingDB(\"{}\").runCommand({collMod: \"{}\", changeStreamPreAndPostImages: {enabled: true}}){}",
+          name,
+          ClusterTime.text(update.clusterTime()),
+          name.database(),
+          name.collection(),
+          rules.mode() == FullDocument.LOOKUP
+              ? ", and set `full_document: post_image_when_available`"
+              : "");
+    }
+    return null;
   }
 
   private CollectionLookup lookUp(EventFields event, CollectionId collection, String id) {

@@ -128,7 +128,7 @@ final class WindowReader {
             ? Math.max(plan.wanted.get(answered.size()).place(), from + 1)
             : events.place();
     long bytes = plan.bytes();
-    bytes += examineDeletes(answered, budget - bytes);
+    bytes += readEarlierStates(answered, budget - bytes);
     return new LookupWindow(from, until, plan.collections, bytes, plan.events);
   }
 
@@ -249,26 +249,32 @@ final class WindowReader {
   }
 
   /**
-   * Prepares deletes whose {@code _id} still exists, as after a move between shards: runs the
-   * queries that their delivery would otherwise wait for.
+   * Prepares deletes whose {@code _id} still exists, as after a move between shards, and updates of
+   * documents that only the target still has. Runs the queries that their delivery would otherwise
+   * wait for.
    *
    * @return the bytes of the documents that it read
    */
-  private long examineDeletes(List<Wanted> events, long room) {
+  private long readEarlierStates(List<Wanted> events, long room) {
     Map<CollectionLookup, List<Wanted>> doubtful = new LinkedHashMap<>();
+    List<Survivor> survivors = new ArrayList<>();
     for (Wanted each : events) {
-      if (rules.confirmsDeletes()
+      if (each.event().operation() == Operation.UPDATE
+          && each.lookup().survivesInTarget(each.id())) {
+        survivors.add(new Survivor(each, null));
+      } else if (rules.confirmsDeletes()
           && each.event().operation() == Operation.DELETE
           && !each.lookup().isRefused()
           && found(each) != null) {
         doubtful.computeIfAbsent(each.lookup(), any -> new ArrayList<>()).add(each);
       }
     }
-    List<Survivor> survivors =
-        requests.map(List.copyOf(doubtful.values()), WindowReader::survivors).stream()
-            .flatMap(List::stream)
-            .toList();
-    if (!rules.needsEarlierSurvivor() || survivors.isEmpty() || room <= 0) {
+    List<List<Survivor>> ofDeletes =
+        requests.map(List.copyOf(doubtful.values()), WindowReader::survivors);
+    if (rules.needsEarlierSurvivor()) {
+      ofDeletes.forEach(survivors::addAll);
+    }
+    if (survivors.isEmpty() || room <= 0) {
       return 0;
     }
     int maxBytes = Math.clamp(room / survivors.size(), 1, REPLY_BYTES / 2);
@@ -277,10 +283,13 @@ final class WindowReader {
     return bytes.get();
   }
 
-  private record Survivor(Wanted delete, RawValue current) {
+  /**
+   * @param current null if the document survives only in the target
+   */
+  private record Survivor(Wanted wanted, @Nullable RawValue current) {
     long readAsOf(int maxBytes) {
       try {
-        return delete.lookup().readAsOf(delete.event(), delete.id(), current, maxBytes);
+        return wanted.lookup().readAsOf(wanted.event(), wanted.id(), current, maxBytes);
       } catch (MongoCommandException e) {
         MongoFailures.throwIfWorthRetrying(e);
         // The delivery of this event asks again, and reports the error.

@@ -250,7 +250,11 @@ public final class ChangeDecoder {
 
   private Change.@Nullable Streamed onDocument(
       EventFields f, Operation operation, Namespace namespace) {
-    EventFields full = withoutPrivate(completed(f, namespace), namespace);
+    EventFields completed = completed(f, namespace);
+    if (completed == null) {
+      return null;
+    }
+    EventFields full = withoutPrivate(completed, namespace);
     RawValue id = full.id();
     if (full.fullType == BsonBytes.DOCUMENT) {
       Operation actual = operation == Operation.DELETE ? Operation.REPLACE : operation;
@@ -285,11 +289,11 @@ public final class ChangeDecoder {
   /**
    * Adds the document to an update that needs a lookup. On a sharded cluster, turns a delete into a
    * replace if another document has its {@code _id}. Also removes the field that marks an event as
-   * shrunk by the server.
+   * shrunk by the server. Returns null to skip the event.
    */
-  private EventFields completed(EventFields event, Namespace namespace) {
+  private @Nullable EventFields completed(EventFields event, Namespace namespace) {
     EventFields f = lookup == null ? event : lookup.complete(event, namespace);
-    return f.slimmed ? f.without(StreamCommands.SLIMMED) : f;
+    return f != null && f.slimmed ? f.without(StreamCommands.SLIMMED) : f;
   }
 
   /** Returns the event's namespace; null if it is outside the scope, or stores resume positions. */
