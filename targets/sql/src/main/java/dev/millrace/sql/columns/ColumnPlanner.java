@@ -78,7 +78,8 @@ public final class ColumnPlanner {
     rows.forEach(row -> survey.add(row, 1));
     List<FieldSurvey.Field> arriving = survey.fields();
     addSample(table, survey);
-    return choose(table, isNew ? survey.fields() : arriving, isNew);
+    ColumnPlan plan = choose(table, isNew ? survey.fields() : arriving, isNew);
+    return new ColumnPlan(plan.fields(), plan.maps(), plan.found(), survey.fractions());
   }
 
   /** Discards the sample, because the next collection of this name has other documents. */

@@ -34,6 +34,7 @@ final class FieldSurvey {
       Pattern.compile("\\d[-\\d:./TZ]*|[-\\p{XDigit}]{24,}|[^@]+@[^@]+");
 
   private final Map<String, Field> byPath = new HashMap<>();
+  private final Map<String, Object> fractions = new HashMap<>();
   private final Field top = new Field("");
   private final Predicate<String> isRequired;
 
@@ -61,8 +62,15 @@ final class FieldSurvey {
         before.next = field;
       }
       field.add(cell, weight);
+      if (cell.type() == ColumnType.NUMBER && cell.value() instanceof String fraction) {
+        fractions.putIfAbsent(cell.field(), fraction);
+      }
       before = field;
     }
+  }
+
+  Map<String, Object> fractions() {
+    return fractions;
   }
 
   private @Nullable Field field(String path) {

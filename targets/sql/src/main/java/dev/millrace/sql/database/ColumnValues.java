@@ -12,6 +12,11 @@ public interface ColumnValues extends ColumnStorage {
   /** Returns the SQL type, as in {@code CREATE TABLE}. */
   String definition(ColumnType type);
 
+  /** As {@link #definition(ColumnType)}, for a column that is about to get this number, if any. */
+  default String definition(ColumnType type, @Nullable Object number) {
+    return definition(type);
+  }
+
   /** Returns the SQL type without a collation. */
   default String typeName(ColumnType type) {
     return definition(type).split(" ", 2)[0];

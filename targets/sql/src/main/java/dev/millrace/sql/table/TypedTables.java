@@ -139,7 +139,7 @@ public final class TypedTables {
     ColumnPlan plan = planner.plan(none, rows, true);
     List<FieldColumn> columns =
         plan.isEmpty() ? List.of() : columns(namespace, plan.fields(), List.of());
-    createTable(table, columns);
+    createTable(table, columns, plan);
     indexKey(table, rules(namespace), columns);
     review.added(none, plan, columns);
   }
@@ -156,10 +156,15 @@ public final class TypedTables {
         .columns(fields, declared.of(namespace), taken);
   }
 
-  private void createTable(String table, List<FieldColumn> columns) throws SQLException {
+  private void createTable(String table, List<FieldColumn> columns, ColumnPlan plan)
+      throws SQLException {
     List<String> definitions = new ArrayList<>();
     definitions.add(dialect.ddl().keyColumn());
-    columns.forEach(column -> definitions.add(catalog.definition(column)));
+    for (FieldColumn column : columns) {
+      String type =
+          dialect.columnValues().definition(column.type(), plan.fractions().get(column.field()));
+      definitions.add(dialect.quotedColumn(column.name()) + " " + type);
+    }
     definitions.add(dialect.ddl().documentColumn());
     definitions.add(changeTimeColumn());
     if (softDeletes) {
@@ -276,7 +281,7 @@ public final class TypedTables {
       review.added(table, plan, List.of());
     } else if (isUnused && table.isEmpty() && late.dropUnused(name)) {
       List<FieldColumn> columns = columns(table.namespace(), plan.fields(), List.of());
-      createTable(name, columns);
+      createTable(name, columns, plan);
       indexKey(name, table.rules(), columns);
       review.added(table, plan, columns);
     } else {

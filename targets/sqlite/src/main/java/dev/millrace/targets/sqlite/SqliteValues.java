@@ -41,6 +41,14 @@ enum SqliteValues implements ColumnValues {
     };
   }
 
+  /** To widen the column afterwards, SQLite would read the definitions of all tables again. */
+  @Override
+  public String definition(ColumnType type, @Nullable Object number) {
+    return type == ColumnType.NUMBER && number != null
+        ? NumberDeclaration.of(stored(type, number)).sql()
+        : definition(type);
+  }
+
   /** Older versions declared times as TEXT. */
   @Override
   public boolean isDeclaredAs(ColumnType type, @Nullable String sqlType) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.ColumnFixture;
+import dev.millrace.sql.ColumnSetup;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import java.io.IOException;
@@ -81,6 +82,14 @@ class SqliteReadersTest extends ColumnFixture {
     assertSame(RELATED, "2", BsonDocument.parse(document(2, second)));
     deliver(order(document(3, "1")));
     assertThat(warnings("COLUMN-STALE")).isEmpty();
+  }
+
+  @Test
+  void declaresANewTableByTheSampleToo() {
+    open(settings("{}").with(ColumnSetup.sample("{_id: 2, n: 2.0}")));
+    deliver(order("{_id: 1, n: 25}"));
+
+    assertThat(declared("orders", "n")).isEqualTo("REAL");
   }
 
   @Test
