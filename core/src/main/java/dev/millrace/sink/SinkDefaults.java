@@ -59,6 +59,14 @@ public interface SinkDefaults {
   }
 
   /**
+   * Whether a snapshot without documents ends with {@link Change.Created}, so that the sink can
+   * create a table. Otherwise the sink may never learn of an empty collection.
+   */
+  default boolean needsEmptyCollections() {
+    return false;
+  }
+
+  /**
    * Whether the sink needs a batch even if it is empty, to store the checkpoint again or to report
    * an error. Called at least once a second while no batch is in flight. Must not block.
    */

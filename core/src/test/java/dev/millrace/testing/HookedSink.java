@@ -46,6 +46,11 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink {
   }
 
   @Override
+  public boolean needsEmptyCollections() {
+    return inner.needsEmptyCollections();
+  }
+
+  @Override
   public boolean needsSnapshotMarkers() {
     return inner.needsSnapshotMarkers();
   }

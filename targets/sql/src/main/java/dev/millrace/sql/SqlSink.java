@@ -242,6 +242,11 @@ public final class SqlSink implements TableSink, DeadLetterSink, SuspendingSink,
   }
 
   @Override
+  public boolean needsEmptyCollections() {
+    return true;
+  }
+
+  @Override
   public boolean handlesKeptRows() {
     return true;
   }

@@ -267,7 +267,10 @@ public final class DeliverStage implements Stage {
         failure = e;
         return;
       }
-      if (firstEvent == ClusterTime.NONE && next instanceof Change.Streamed event) {
+      boolean isEmptySnapshot = next instanceof Change.Created && sequencer.isAnnouncing();
+      if (firstEvent == ClusterTime.NONE
+          && !isEmptySnapshot
+          && next instanceof Change.Streamed event) {
         recordFirstEvent(event.event().clusterTime());
       }
       if (!hasTurn && exceedsShare(next)) {
@@ -279,7 +282,10 @@ public final class DeliverStage implements Stage {
         failure = e;
         return;
       }
-      counted += next instanceof Change.Streamed || next instanceof Change.OnDocument ? 1 : 0;
+      if (!isEmptySnapshot
+          && (next instanceof Change.Streamed || next instanceof Change.OnDocument)) {
+        counted++;
+      }
       tally.add(next);
       sequencer.taken();
     }

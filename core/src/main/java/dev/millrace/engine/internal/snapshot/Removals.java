@@ -6,17 +6,10 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Event;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
-import dev.millrace.model.Position;
-import dev.millrace.model.RawValue;
 import dev.millrace.model.Recovery;
 import dev.millrace.sink.internal.KeptRows;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.HexFormat;
 import java.util.Set;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
-import org.bson.BsonTimestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -142,20 +135,7 @@ final class Removals {
       announcements.afterAll(onEmitted);
       return;
     }
-    long time = copy.generation().since() + 1;
-    // Logs recognize a repeated event by its token, so each name gets its own.
-    String ofName = HexFormat.of().formatHex(name.toString().getBytes(StandardCharsets.UTF_8));
-    BsonDocument token = Position.of(Position.ofScan(time).data() + ofName).token();
-    BsonDocument raw =
-        new BsonDocument("_id", token)
-            .append("operationType", new BsonString(Operation.DROP.wireName()))
-            .append("clusterTime", new BsonTimestamp(time))
-            .append(
-                "ns",
-                new BsonDocument("db", new BsonString(name.database()))
-                    .append("coll", new BsonString(name.collection())));
-    Event event =
-        new Event(RawValue.of(raw), Operation.DROP, name, RawValue.of(token), time, false);
+    Event event = Announcements.event(Operation.DROP, name, copy);
     announcements.add(new Change.Dropped(event), onEmitted);
   }
 

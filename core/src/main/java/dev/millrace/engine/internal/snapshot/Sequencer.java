@@ -323,6 +323,8 @@ public final class Sequencer {
     Change change = Objects.requireNonNull(offered);
     offered = null;
     switch (change) {
+      // The batch continues, because a database can have thousands of empty collections.
+      case Change.Created empty when !announcements.isEmpty() -> announcements.taken();
       case Change.Dropped drop when !announcements.isEmpty() -> announced();
       case Change.Streamed event when run instanceof ReplayRun missed ->
           missed.replay().taken(event);
@@ -343,6 +345,11 @@ public final class Sequencer {
       case Change.Swept swept -> announced();
       case Change.Committed point -> announced();
     }
+  }
+
+  /** Whether the change from {@link #next} is a marker, and so not from the stream. */
+  public boolean isAnnouncing() {
+    return !announcements.isEmpty();
   }
 
   private void announced() {

@@ -65,6 +65,10 @@ public final class SinkTraits {
     return sink.needsSnapshotMarkers();
   }
 
+  boolean needsEmptyCollections() {
+    return sink.needsEmptyCollections();
+  }
+
   Map<Namespace, String> suspended() {
     return sink.suspended();
   }

@@ -9,6 +9,7 @@ import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
@@ -231,7 +232,11 @@ final class Snapshotter {
   private void finish(CollectionSnapshot collection) {
     CollectionCopy copy = collection.copy();
     Runnable done = () -> progress.become(collection.namespace, removals.completed(copy));
-    if (!copy.replaces()) {
+    if (!copy.replaces() && copy.copied() == 0 && sink.needsEmptyCollections()) {
+      announcements.add(
+          new Change.Created(Announcements.event(Operation.CREATE, collection.namespace, copy)),
+          done);
+    } else if (!copy.replaces()) {
       done.run();
     } else if (order.maySweep(collection.namespace)) {
       removals.sweep(collection.namespace, copy, done);

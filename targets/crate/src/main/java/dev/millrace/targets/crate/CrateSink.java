@@ -218,6 +218,11 @@ public final class CrateSink implements TableSink, DeadLetterSink, SuspendingSin
   }
 
   @Override
+  public boolean needsEmptyCollections() {
+    return true;
+  }
+
+  @Override
   public boolean handlesKeptRows() {
     return true;
   }
