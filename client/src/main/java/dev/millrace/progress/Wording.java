@@ -19,6 +19,14 @@ public final class Wording {
         .formatted(number(copied), number(estimated), percent(copied, estimated));
   }
 
+  /**
+   * As {@link #rows}, for a snapshot that has ended or not. A collection that was created later
+   * needs none, so its count of 0 says nothing about its table.
+   */
+  public static String snapshotRows(long copied, long estimated, boolean isPending) {
+    return isPending || copied > 0 ? rows(copied, isPending ? estimated : -1) : "-";
+  }
+
   /** Returns at most 100, because the count can exceed the estimate. */
   public static int percent(long copied, long estimated) {
     return estimated <= 0 ? 0 : (int) Math.clamp(copied * 100.0 / estimated, 0, 100);

@@ -1,5 +1,6 @@
 package dev.millrace.table;
 
+import java.util.function.Predicate;
 import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -75,6 +76,11 @@ public interface TableView extends AutoCloseable {
    */
   default Optional<Map<String, Long>> countMissingValues(Namespace namespace) {
     return Optional.empty();
+  }
+
+  /** Returns the {@link UnexpectedNames#lines} for these collections. Reads no rows. */
+  default List<String> unexpectedNames(Predicate<Namespace> collections) {
+    return List.of();
   }
 
   /** Returns the row key for an {@code _id}. */

@@ -1,5 +1,7 @@
 package dev.millrace.http;
 
+import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.engine.CopyView;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -69,5 +71,14 @@ abstract class PageDetailCases extends PageFixture {
     sees("1 found");
     assertThat(column(0)).containsExactly("shop." + EVIL);
     assertThat(browser.run("document.title").asString()).isEqualTo("Millrace");
+  }
+
+  @Test
+  void showsNoCountForACollectionThatNeededNoSnapshot() {
+    CopyView.Collection later = new CopyView.Collection(new Namespace("shop", "later"), Status.DONE, "", 0, 0, 0, 0, 0, false);
+    shop.copy = new CopyView(true, true, List.of(later), CopyView.NONE.commit(), "", CopyView.NONE.edits());
+    browser.open(listener.url());
+    sees("shop.later");
+    assertThat(column(5)).containsExactly("complete");
   }
 }

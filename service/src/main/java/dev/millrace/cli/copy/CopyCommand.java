@@ -1,5 +1,7 @@
 package dev.millrace.cli.copy;
 
+import dev.millrace.cli.common.NameList;
+import java.io.PrintStream;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -113,9 +115,9 @@ public final class CopyCommand implements Callable<Integer> {
         summary =
             new CopySteps(config, pipeline, watch).run(checked, overwrite, console.err()::println);
       }
-      summary.print(
-          Duration.ofNanos(System.nanoTime() - begun),
-          isPipe(config) ? console.err() : console.out());
+      PrintStream out = isPipe(config) ? console.err() : console.out();
+      NameList.print(config.pipelines().getFirst(), out);
+      summary.print(Duration.ofNanos(System.nanoTime() - begun), out);
       int exitCode = report(summary.gaps());
       return follow ? follow(pipeline, checked.scans()) : exitCode;
     } finally {

@@ -1,5 +1,6 @@
 package dev.millrace.cli.status;
 
+import dev.millrace.cli.common.NameList;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -102,6 +103,9 @@ public final class StatusCommand implements Callable<Integer> {
         AuditStatus.print(pipeline, console.out());
         printMessages(pipeline, "missing_values", "queries miss values");
         printMessages(pipeline, "postponed_changes", "changes of tables are postponed");
+        if (pipeline.path("state").asString("").equals("running") && !pipeline.path("target_silent").asBoolean(false)) {
+          selected.stream().filter(it -> it.name().equals(pipeline.path("name").asString(""))).forEach(it -> NameList.print(it, console.out()));
+        }
       }
     }
     return live.stream().allMatch(it -> it.path("state").asString("").equals("running"))
@@ -117,6 +121,7 @@ public final class StatusCommand implements Callable<Integer> {
       printJson(null, List.of(stored.json()));
     } else {
       stored.printCopy(console.out());
+      printNames(stored, pipeline);
     }
     return stored.hasAllSnapshots() ? ExitCode.OK : ExitCode.FAILED;
   }
@@ -162,15 +167,22 @@ public final class StatusCommand implements Callable<Integer> {
   private void printStored(MillraceConfig config, List<PipelineConfig> pipelines) {
     Wiring wiring = new Wiring(config);
     PipelineOwners owners = new PipelineOwners(config.http());
-    Stream<StoredStatus> stored =
-        pipelines.stream().map(it -> StoredStatus.read(it, wiring, owners));
+    List<StoredStatus> stored =
+        pipelines.stream().map(it -> StoredStatus.read(it, wiring, owners)).toList();
     if (json) {
-      printJson(null, stored.map(StoredStatus::json).toList());
+      printJson(null, stored.stream().map(StoredStatus::json).toList());
     } else {
       Table.print(
-          Stream.concat(Stream.of(StoredStatus.HEADINGS), stored.map(StoredStatus::row)).toList(),
+          Stream.concat(Stream.of(StoredStatus.HEADINGS), stored.stream().map(StoredStatus::row)).toList(),
           console.out());
+      for (int i = 0; i < pipelines.size(); i++) {
+        printNames(stored.get(i), pipelines.get(i));
+      }
     }
+  }
+
+  private void printNames(StoredStatus stored, PipelineConfig pipeline) {
+    stored.checkpoint().ifPresent(any -> NameList.print(pipeline, console.out()));
   }
 
   private void printJson(@Nullable String address, List<JsonNode> pipelines) {

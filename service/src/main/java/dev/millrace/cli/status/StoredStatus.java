@@ -76,7 +76,7 @@ record StoredStatus(
                 List.of(
                     collection.toString(),
                     it.status().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                    Wording.rows(it.copied(), it.isPending() ? it.estimated() : -1),
+                    Wording.snapshotRows(it.copied(), it.estimated(), it.isPending()),
                     it.reason())));
     Table.print(rows, out);
     out.println(

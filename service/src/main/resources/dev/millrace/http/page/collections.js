@@ -10,7 +10,8 @@ const STATUS = { none: "none", pending: "not complete", unreadable: "cannot be r
 const snapshotText = (c, speed) => {
   const reason = c.reason ? ": " + c.reason : "";
   if (c.suspended) return "the table rejects writes" + reason;
-  if (c.status === "done") return "complete, " + counted(c.copied, "document") + reason;
+  // A collection that was created later needs no snapshot, so a count of 0 says nothing about its table.
+  if (c.status === "done") return "complete" + (c.copied ? ", " + counted(c.copied, "document") : "") + reason;
   if (c.status !== "pending") return STATUS[c.status] + reason;
   const done = count(c.copied) + (c.estimated ? " of about " + count(c.estimated) : " documents");
   const left = speed >= 1 && c.estimated > c.copied ? duration((c.estimated - c.copied) / speed) + " left" : "";

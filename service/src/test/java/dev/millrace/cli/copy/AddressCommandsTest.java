@@ -116,11 +116,12 @@ class AddressCommandsTest extends CopyFixture {
 
   @Test
   void commandsFindARunningCopyAndNeverFenceIt() throws Exception {
+    source.getCollection("carts").insertOne(new Document("id", 1));
     try (RunningProgram running = following()) {
       Supervisor pipeline = running.supervisors().getFirst();
       PipelineState before = pipeline.state();
 
-      assertThat(succeeded("status")).containsPattern(database + " +running");
+      assertThat(succeeded("status")).containsPattern(database + " +running").contains("field id is in column id_ of table carts");
       assertThat(succeeded("verify --repair")).contains("\"repaired\":0");
       assertThat(succeeded("snapshot users")).contains("applied and saved");
       succeeded("pause");

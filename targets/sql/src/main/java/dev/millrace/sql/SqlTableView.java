@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import java.util.function.Predicate;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
@@ -207,6 +208,11 @@ public final class SqlTableView implements TableView {
           }
           return Optional.of(counts);
         });
+  }
+
+  @Override
+  public List<String> unexpectedNames(Predicate<Namespace> collections) {
+return RecordedNames.unexpected(database, config, collections).lines();
   }
 
   @Override

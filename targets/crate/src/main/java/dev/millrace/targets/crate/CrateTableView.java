@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate;
 
+import java.util.function.Predicate;
 import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.BsonJson;
@@ -122,6 +123,11 @@ final class CrateTableView implements TableView {
   @Override
   public void forgetColumns(Namespace namespace) {
     known.remove(namespace);
+  }
+
+  @Override
+  public List<String> unexpectedNames(Predicate<Namespace> collections) {
+return CrateCheck.names(client, config, collections().stream().filter(collections).toList(), entries).lines();
   }
 
   @Override

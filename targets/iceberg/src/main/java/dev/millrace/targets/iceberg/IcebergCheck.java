@@ -1,5 +1,8 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.table.UnexpectedNames;
+import java.util.function.Predicate;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
@@ -123,6 +126,21 @@ final class IcebergCheck {
                     .formatted(reader, version, version == 2 ? 3 : 2)));
   }
 
+  /** Compares the names of these collections' tables and columns with the expected ones. */
+  static UnexpectedNames names(IcebergSettings settings, Lake lake, Contents contents, Predicate<Namespace> collections) {
+    UnexpectedNames names = new UnexpectedNames(settings.tables());
+    for (Contents.Entry each : contents.tables()) {
+      Contents.Entry entry = Objects.requireNonNullElse(each.replaces(), each);
+      if (collections.test(each.collection()) && !contents.suspendedCollections().contains(each.collection())) {
+        names.table(each.collection(), entry.name());
+        lake.find(entry.name(), entry.id()).map(RowFormat::new).ifPresent(format ->
+            format.columns().stream().filter(format::exists).map(format::describe).forEach(it ->
+                names.column(each.collection(), entry.name(), "", it.field(), it.name())));
+      }
+    }
+    return names;
+  }
+
   private static List<Finding> newTables(
       IcebergSettings settings, Lake lake, List<Change.Read> documents) {
     Contents contents = LakeState.in(lake).read().contents();
@@ -147,6 +165,7 @@ final class IcebergCheck {
                 .flatMap(it ->
                     new UpgradePlanner(settings, entry.collection(), it, Map.of()).keptNames())
                 .ifPresent(findings::add));
+    UnexpectedNames names = names(settings, lake, contents, any -> true);
     for (Change.Read document : documents) {
       Namespace collection = document.namespace();
       if (contents.table(collection).isPresent()) {
@@ -159,7 +178,7 @@ final class IcebergCheck {
         continue;
       }
       StringJoiner columns = new StringJoiner(", ").add("id (string)");
-      schemas
+      SchemaEvolution.Plan plan = schemas
           .plan(
               collection,
               name,
@@ -167,11 +186,14 @@ final class IcebergCheck {
               Set.of(),
               Map.of(
                   CanonicalKey.of(document.id()), schemas.cells(collection, document.document())),
-              true)
-          .types()
+              true);
+      names.table(collection, name);
+      plan.choice().added().forEach(it -> names.column(collection, name, "", it.field(), it.name()));
+      plan.types()
           .forEach((column, type) -> columns.add("%s (%s)".formatted(column, type)));
       findings.add(Finding.ok("table %s will get columns: %s".formatted(name, columns)));
     }
+    findings.addAll(names.findings());
     return findings;
   }
 }

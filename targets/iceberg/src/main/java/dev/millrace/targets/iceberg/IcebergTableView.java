@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import java.util.function.Predicate;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
@@ -204,6 +205,11 @@ final class IcebergTableView implements TableView {
   @Override
   public Duration commitDelay() {
     return settings.lake().commitInterval();
+  }
+
+  @Override
+  public List<String> unexpectedNames(Predicate<Namespace> collections) {
+return lake.call(() -> IcebergCheck.names(settings, lake, contents(), collections)).lines();
   }
 
   @Override

@@ -73,7 +73,7 @@ public final class RelatedTables {
   }
 
   public List<Related> all() throws SQLException {
-    return read("SELECT * FROM %s ORDER BY 1, 2");
+    return exists() ? read("SELECT * FROM %s ORDER BY 1, 2") : List.of();
   }
 
   /** The child tables of one table. */

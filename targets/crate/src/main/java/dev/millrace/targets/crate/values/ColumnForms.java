@@ -50,6 +50,11 @@ public final class ColumnForms {
         .replaceAll(it -> "%%%02X".formatted((int) it.group().charAt(0)));
   }
 
+  /** Reverses {@link #columnName}. */
+  public static String fieldName(String column) {
+    return column.replace("%2E", ".").replace("%5B", "[").replace("%09", "\t").replace("%0A", "\n").replace("%0D", "\r");
+  }
+
   /**
    * Maps each column name to the field of one object that is stored in it. If an object has both
    * {@code a.b} and {@code a%2Eb}, the second gets the column, and the first is in {@code
