@@ -1,6 +1,5 @@
 package dev.millrace.table;
 
-import java.util.function.Predicate;
 import dev.millrace.json.BsonJson;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**

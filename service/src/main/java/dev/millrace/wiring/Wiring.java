@@ -243,7 +243,7 @@ public final class Wiring {
             });
   }
 
-  SchemaTypes schemaTypes(PipelineConfig pipeline) {
+  public SchemaTypes schemaTypes(PipelineConfig pipeline) {
     return new SchemaTypes(deliveryOptions(pipeline), pipeline.source().operations());
   }
 

@@ -1,10 +1,10 @@
 package dev.millrace.http;
 
-import dev.millrace.model.CollectionCopy.Status;
-import dev.millrace.engine.CopyView;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import dev.millrace.engine.CopyView;
+import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
@@ -75,8 +75,11 @@ abstract class PageDetailCases extends PageFixture {
 
   @Test
   void showsNoCountForACollectionThatNeededNoSnapshot() {
-    CopyView.Collection later = new CopyView.Collection(new Namespace("shop", "later"), Status.DONE, "", 0, 0, 0, 0, 0, false);
-    shop.copy = new CopyView(true, true, List.of(later), CopyView.NONE.commit(), "", CopyView.NONE.edits());
+    CopyView.Collection later =
+        new CopyView.Collection(
+            new Namespace("shop", "later"), Status.DONE, "", 0, 0, 0, 0, 0, false);
+    shop.copy =
+        new CopyView(true, true, List.of(later), CopyView.NONE.commit(), "", CopyView.NONE.edits());
     browser.open(listener.url());
     sees("shop.later");
     assertThat(column(5)).containsExactly("complete");

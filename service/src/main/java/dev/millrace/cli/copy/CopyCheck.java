@@ -18,6 +18,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.wiring.Checks;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
@@ -46,6 +47,7 @@ final class CopyCheck {
           "MR-SOURCE-DIRECT",
           "MR-SOURCE-OPLOG-UNKNOWN");
 
+  private static final int SAMPLED_COLLECTIONS = 5;
   private static final String FOREIGN = "MR-POSITION-FOREIGN";
 
   private final MillraceConfig config;
@@ -93,6 +95,7 @@ final class CopyCheck {
     }
     List<Finding> findings = new ArrayList<>(config.warnings());
     findings.addAll(source.findings());
+    secretFields(source, collections).ifPresent(findings::add);
     return new Passed(
         before,
         foreign.keySet(),
@@ -101,6 +104,18 @@ final class CopyCheck {
             .map(CopyCheck::line)
             .toList(),
         findings.stream().anyMatch(it -> it.code().equals("MR-SCAN")));
+  }
+
+  private Optional<Finding> secretFields(Checks.SourceCheck source, Set<Namespace> collections) {
+    SecretFields secrets = new SecretFields();
+    source.documents().forEach(it -> secrets.add(it.namespace(), it.document()));
+    try (DeclaredTypes samples = wiring.schemaTypes(pipeline)) {
+      collections.stream()
+          .filter(it -> SecretFields.ACCOUNTS.matcher(it.collection()).find())
+          .limit(SAMPLED_COLLECTIONS)
+          .forEach(name -> samples.sample(name).forEach(it -> secrets.add(name, it)));
+    }
+    return secrets.warning().map(text -> Finding.warning(CopyCodes.SECRETS, text));
   }
 
   /** Whether an interrupted run has stored its {@code --overwrite}, but not begun the snapshot. */

@@ -10,6 +10,7 @@ public final class CopyCodes implements CodeSection {
   static final String NOTHING = "MR-COPY-NOTHING";
   static final String OCCUPIED = "MR-COPY-OCCUPIED";
   static final String INCOMPLETE = "MR-COPY-INCOMPLETE";
+  static final String SECRETS = "MR-COPY-SECRETS";
 
   @Override
   public String title() {
@@ -33,6 +34,11 @@ public final class CopyCodes implements CodeSection {
             INCOMPLETE,
             Reaction.REPORTS,
             "Some documents or collections have not arrived. The summary names them, with the reasons.",
-            "Remove the cause, and run the same command again."));
+            "Remove the cause, and run the same command again."),
+        new Code(
+            SECRETS,
+            Reaction.REPORTS,
+            "Fields of sampled documents look like passwords or tokens, and the target gets their values.",
+            "Mask them with `source.private` as the message shows, or leave out their collections with `--exclude`."));
   }
 }

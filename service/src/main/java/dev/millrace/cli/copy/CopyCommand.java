@@ -1,10 +1,9 @@
 package dev.millrace.cli.copy;
 
-import dev.millrace.cli.common.NameList;
-import java.io.PrintStream;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.NameList;
 import dev.millrace.cli.common.OutOfMemoryExit;
 import dev.millrace.cli.common.PipelineArguments;
 import dev.millrace.cli.common.PositionFolders;
@@ -20,6 +19,7 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.settings.Values;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

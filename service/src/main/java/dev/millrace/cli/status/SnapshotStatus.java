@@ -73,7 +73,8 @@ final class SnapshotStatus {
   /** Formats the row count, with the estimated total while the snapshot is pending. */
   private static String copied(JsonNode one) {
     boolean pending = one.path("status").asString("").equals("pending");
-    return Wording.snapshotRows(one.path("copied").asLong(0), one.path("estimated").asLong(-1), pending);
+    return Wording.snapshotRows(
+        one.path("copied").asLong(0), one.path("estimated").asLong(-1), pending);
   }
 
   private static List<String> commitPointLines(JsonNode copy) {

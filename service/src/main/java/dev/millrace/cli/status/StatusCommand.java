@@ -1,10 +1,10 @@
 package dev.millrace.cli.status;
 
-import dev.millrace.cli.common.NameList;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.Instances;
+import dev.millrace.cli.common.NameList;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.cli.common.Table;
@@ -103,8 +103,11 @@ public final class StatusCommand implements Callable<Integer> {
         AuditStatus.print(pipeline, console.out());
         printMessages(pipeline, "missing_values", "queries miss values");
         printMessages(pipeline, "postponed_changes", "changes of tables are postponed");
-        if (pipeline.path("state").asString("").equals("running") && !pipeline.path("target_silent").asBoolean(false)) {
-          selected.stream().filter(it -> it.name().equals(pipeline.path("name").asString(""))).forEach(it -> NameList.print(it, console.out()));
+        if (pipeline.path("state").asString("").equals("running")
+            && !pipeline.path("target_silent").asBoolean(false)) {
+          selected.stream()
+              .filter(it -> it.name().equals(pipeline.path("name").asString("")))
+              .forEach(it -> NameList.print(it, console.out()));
         }
       }
     }
@@ -173,7 +176,8 @@ public final class StatusCommand implements Callable<Integer> {
       printJson(null, stored.stream().map(StoredStatus::json).toList());
     } else {
       Table.print(
-          Stream.concat(Stream.of(StoredStatus.HEADINGS), stored.stream().map(StoredStatus::row)).toList(),
+          Stream.concat(Stream.of(StoredStatus.HEADINGS), stored.stream().map(StoredStatus::row))
+              .toList(),
           console.out());
       for (int i = 0; i < pipelines.size(); i++) {
         printNames(stored.get(i), pipelines.get(i));

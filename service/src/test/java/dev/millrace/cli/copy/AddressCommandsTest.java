@@ -121,7 +121,9 @@ class AddressCommandsTest extends CopyFixture {
       Supervisor pipeline = running.supervisors().getFirst();
       PipelineState before = pipeline.state();
 
-      assertThat(succeeded("status")).containsPattern(database + " +running").contains("field id is in column id_ of table carts");
+      assertThat(succeeded("status"))
+          .containsPattern(database + " +running")
+          .contains("field id is in column id_ of table carts");
       assertThat(succeeded("verify --repair")).contains("\"repaired\":0");
       assertThat(succeeded("snapshot users")).contains("applied and saved");
       succeeded("pause");

@@ -1,17 +1,22 @@
 package dev.millrace.cli.copy;
 
-import java.net.http.HttpResponse;
-import java.net.http.HttpRequest;
-import java.net.http.HttpClient;
-import java.net.URI;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.client.model.Updates;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,10 +70,27 @@ class NamesInOutputTest extends CopyFixture {
     assertThat(copied(schema))
         .contains(table, "field meta.a.b is in column data['meta']['a%2Eb'] of table fs_files")
         .doesNotContain("c%");
-    for (String each : List.of("fs_files", "users", "orders", "carts", "millrace_collections", "millrace_commits", "millrace_state", "millrace_suspended", "millrace_dead_letters")) {
+    for (String each :
+        List.of(
+            "fs_files",
+            "users",
+            "orders",
+            "carts",
+            "millrace_collections",
+            "millrace_commits",
+            "millrace_state",
+            "millrace_suspended",
+            "millrace_dead_letters")) {
       try (HttpClient http = HttpClient.newHttpClient()) {
-        String drop = new Document("stmt", "DROP TABLE IF EXISTS \"%s\".%s".formatted(database, each)).toJson();
-        http.send(HttpRequest.newBuilder(URI.create(System.getenv("CRATEDB_URL")).resolve("/_sql")).header("Content-Type", "application/json").POST(HttpRequest.BodyPublishers.ofString(drop)).build(), HttpResponse.BodyHandlers.discarding());
+        String drop =
+            new Document("stmt", "DROP TABLE IF EXISTS \"%s\".%s".formatted(database, each))
+                .toJson();
+        http.send(
+            HttpRequest.newBuilder(URI.create(System.getenv("CRATEDB_URL")).resolve("/_sql"))
+                .header("Content-Type", "application/json")
+                .POST(HttpRequest.BodyPublishers.ofString(drop))
+                .build(),
+            HttpResponse.BodyHandlers.discarding());
       }
     }
   }
@@ -87,7 +109,9 @@ class NamesInOutputTest extends CopyFixture {
   void omitsTheNamesThatTheSettingsAskFor() {
     insert("visits", "{createdAt: 1, address: {zipCode: 2}}");
 
-    assertThat(copied("--set", "snake_case=true", "--set", "flatten=1", "--set", "table=m_{collection}"))
+    assertThat(
+            copied(
+                "--set", "snake_case=true", "--set", "flatten=1", "--set", "table=m_{collection}"))
         .doesNotContain("Names that differ");
   }
 
@@ -97,6 +121,36 @@ class NamesInOutputTest extends CopyFixture {
     insert("later", "{n: 1}");
     copied();
 
-    assertThat(run("status").out()).containsPattern("later +done +-").containsPattern("users +done +2");
+    assertThat(run("status").out())
+        .containsPattern("later +done +-")
+        .containsPattern("users +done +2");
+  }
+
+  @Test
+  void thePrintedSettingsMaskTheFieldsThatLookLikeSecrets() throws Exception {
+    insert("users", "{_id: 9, services: {password: {bcrypt: 'hunter2'}}}");
+    insert("web hooks", "{secret: 'hunter2'}");
+    String printed = run("copy").err();
+    assertThat(printed)
+        .contains("MR-COPY-SECRETS", "users: {mask: [services.password.bcrypt]}")
+        .doesNotContain("hunter2");
+
+    String settings = printed.replaceFirst("(?s).*(  private:.*]}\\R).*", "$1");
+    Path file = init();
+    String text = Files.readString(file);
+    String indent = text.replaceFirst("(?s).*?\n( *)source:.*", "$1");
+    Files.writeString(
+        file, text.replaceFirst("source:\n", "source:\n" + settings.indent(indent.length())));
+    assertThat(
+            ConfigResult.Valid.class
+                .cast(new ConfigReader(Map.of()).file(file))
+                .config()
+                .pipelines()
+                .getFirst()
+                .source()
+                .privateFields()
+                .fields())
+        .extracting(it -> it.collections() + ":" + it.path())
+        .containsExactlyInAnyOrder("users:services.password.bcrypt", "web hooks:secret");
   }
 }

@@ -1,6 +1,5 @@
 package dev.millrace.sql;
 
-import java.util.function.Predicate;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
@@ -39,6 +38,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -212,7 +212,7 @@ public final class SqlTableView implements TableView {
 
   @Override
   public List<String> unexpectedNames(Predicate<Namespace> collections) {
-return RecordedNames.unexpected(database, config, collections).lines();
+    return RecordedNames.unexpected(database, config, collections).lines();
   }
 
   @Override

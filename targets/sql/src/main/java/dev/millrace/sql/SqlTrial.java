@@ -68,7 +68,8 @@ public final class SqlTrial {
             sink.parents(collections);
             findings.addAll(sink.columnWarnings());
             findings.addAll(sink.rowSecurityFindings(collections));
-            findings.addAll(RecordedNames.unexpected(within, config, collections::contains).findings());
+            findings.addAll(
+                RecordedNames.unexpected(within, config, collections::contains).findings());
           }
           return true;
         });

@@ -1,30 +1,30 @@
 package dev.millrace.targets.crate;
 
-import dev.millrace.targets.crate.values.ColumnForms;
-import dev.millrace.targets.crate.client.CrateSettings;
-import java.util.stream.Collectors;
-import java.util.HashSet;
-import java.util.Collection;
-import java.util.ArrayList;
-import dev.millrace.table.UnexpectedNames;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
+import dev.millrace.table.UnexpectedNames;
 import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.CrateSettings;
 import dev.millrace.targets.crate.client.ServerVersion;
 import dev.millrace.targets.crate.state.CatalogEntries;
 import dev.millrace.targets.crate.state.CatalogEntry;
 import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.tables.TableNames;
+import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.values.Names;
 import dev.millrace.targets.crate.writing.ForeignTables;
 import dev.millrace.targets.crate.writing.NameReview;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
 /** Checks a CrateDB target for {@code millrace check}. It creates and changes nothing. */
@@ -66,7 +66,9 @@ public final class CrateCheck {
     try (CrateClient client = new CrateClient(config.settings())) {
       CatalogEntries entries = new CatalogEntries(client, config.schema());
       entries.readIfExists();
-      List<Finding> findings = new ArrayList<>(new NameReview(config.settings(), entries).warnings(collections::contains));
+      List<Finding> findings =
+          new ArrayList<>(
+              new NameReview(config.settings(), entries).warnings(collections::contains));
       findings.addAll(names(client, config.settings(), collections, entries).findings());
       return findings;
     } catch (MillraceException e) {
@@ -74,18 +76,34 @@ public final class CrateCheck {
     }
   }
 
-  /** Compares the names that these collections' tables have, or will get, with the expected ones. */
-  static UnexpectedNames names(CrateClient client, CrateSettings config, Collection<Namespace> collections, CatalogEntries entries) {
+  /**
+   * Compares the names that these collections' tables have, or will get, with the expected ones.
+   */
+  static UnexpectedNames names(
+      CrateClient client,
+      CrateSettings config,
+      Collection<Namespace> collections,
+      CatalogEntries entries) {
     UnexpectedNames names = new UnexpectedNames(config.tables());
     Set<String> tables = new HashSet<>();
     for (Namespace each : collections) {
-      String table = entries.of(each).map(CatalogEntry::table).orElseGet(() -> entries.freeName(config.tables().name(), each));
+      String table =
+          entries
+              .of(each)
+              .map(CatalogEntry::table)
+              .orElseGet(() -> entries.freeName(config.tables().name(), each));
       names.table(each, table);
       tables.add(table);
     }
-    String sql = "SELECT table_name, column_name, column_details['path'] FROM information_schema.columns WHERE table_schema = ? AND strpos(column_name, '%') > 0 LIMIT 10000";
-    for (JsonNode row : client.run("reading the columns in", config.schema(), sql, config.schema()).rows().values()) {
-      String path = row.get(2).valueStream().map(JsonNode::asString).collect(Collectors.joining("."));
+    String sql =
+        "SELECT table_name, column_name, column_details['path'] FROM information_schema.columns WHERE table_schema = ? AND strpos(column_name, '%') > 0 LIMIT 10000";
+    for (JsonNode row :
+        client
+            .run("reading the columns in", config.schema(), sql, config.schema())
+            .rows()
+            .values()) {
+      String path =
+          row.get(2).valueStream().map(JsonNode::asString).collect(Collectors.joining("."));
       String field = ColumnForms.fieldName(path);
       if (tables.contains(row.get(0).asString()) && !field.equals(path)) {
         names.column(row.get(0).asString(), field, row.get(1).asString());

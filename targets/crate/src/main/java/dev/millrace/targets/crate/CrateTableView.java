@@ -1,6 +1,5 @@
 package dev.millrace.targets.crate;
 
-import java.util.function.Predicate;
 import dev.millrace.deadletters.internal.DeadLetterTable;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.BsonJson;
@@ -35,6 +34,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -127,7 +127,9 @@ final class CrateTableView implements TableView {
 
   @Override
   public List<String> unexpectedNames(Predicate<Namespace> collections) {
-return CrateCheck.names(client, config, collections().stream().filter(collections).toList(), entries).lines();
+    return CrateCheck.names(
+            client, config, collections().stream().filter(collections).toList(), entries)
+        .lines();
   }
 
   @Override

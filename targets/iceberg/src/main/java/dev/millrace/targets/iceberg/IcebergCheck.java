@@ -1,19 +1,18 @@
 package dev.millrace.targets.iceberg;
 
-import dev.millrace.targets.iceberg.table.RowFormat;
-import dev.millrace.table.UnexpectedNames;
-import java.util.function.Predicate;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.UnexpectedNames;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.UpgradePlanner;
@@ -28,6 +27,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -127,15 +127,22 @@ final class IcebergCheck {
   }
 
   /** Compares the names of these collections' tables and columns with the expected ones. */
-  static UnexpectedNames names(IcebergSettings settings, Lake lake, Contents contents, Predicate<Namespace> collections) {
+  static UnexpectedNames names(
+      IcebergSettings settings, Lake lake, Contents contents, Predicate<Namespace> collections) {
     UnexpectedNames names = new UnexpectedNames(settings.tables());
     for (Contents.Entry each : contents.tables()) {
       Contents.Entry entry = Objects.requireNonNullElse(each.replaces(), each);
-      if (collections.test(each.collection()) && !contents.suspendedCollections().contains(each.collection())) {
+      if (collections.test(each.collection())
+          && !contents.suspendedCollections().contains(each.collection())) {
         names.table(each.collection(), entry.name());
-        lake.find(entry.name(), entry.id()).map(RowFormat::new).ifPresent(format ->
-            format.columns().stream().filter(format::exists).map(format::describe).forEach(it ->
-                names.column(each.collection(), entry.name(), "", it.field(), it.name())));
+        lake.find(entry.name(), entry.id())
+            .map(RowFormat::new)
+            .ifPresent(format ->
+                format.columns().stream()
+                    .filter(format::exists)
+                    .map(format::describe)
+                    .forEach(it ->
+                        names.column(each.collection(), entry.name(), "", it.field(), it.name())));
       }
     }
     return names;
@@ -178,8 +185,8 @@ final class IcebergCheck {
         continue;
       }
       StringJoiner columns = new StringJoiner(", ").add("id (string)");
-      SchemaEvolution.Plan plan = schemas
-          .plan(
+      SchemaEvolution.Plan plan =
+          schemas.plan(
               collection,
               name,
               List.of(),
@@ -188,9 +195,10 @@ final class IcebergCheck {
                   CanonicalKey.of(document.id()), schemas.cells(collection, document.document())),
               true);
       names.table(collection, name);
-      plan.choice().added().forEach(it -> names.column(collection, name, "", it.field(), it.name()));
-      plan.types()
-          .forEach((column, type) -> columns.add("%s (%s)".formatted(column, type)));
+      plan.choice()
+          .added()
+          .forEach(it -> names.column(collection, name, "", it.field(), it.name()));
+      plan.types().forEach((column, type) -> columns.add("%s (%s)".formatted(column, type)));
       findings.add(Finding.ok("table %s will get columns: %s".formatted(name, columns)));
     }
     findings.addAll(names.findings());

@@ -1,6 +1,5 @@
 package dev.millrace.targets.iceberg;
 
-import java.util.function.Predicate;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
@@ -41,6 +40,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.iceberg.DeleteFile;
@@ -209,7 +209,7 @@ final class IcebergTableView implements TableView {
 
   @Override
   public List<String> unexpectedNames(Predicate<Namespace> collections) {
-return lake.call(() -> IcebergCheck.names(settings, lake, contents(), collections)).lines();
+    return lake.call(() -> IcebergCheck.names(settings, lake, contents(), collections)).lines();
   }
 
   @Override

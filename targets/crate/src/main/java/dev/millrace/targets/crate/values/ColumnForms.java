@@ -52,7 +52,12 @@ public final class ColumnForms {
 
   /** Reverses {@link #columnName}. */
   public static String fieldName(String column) {
-    return column.replace("%2E", ".").replace("%5B", "[").replace("%09", "\t").replace("%0A", "\n").replace("%0D", "\r");
+    return column
+        .replace("%2E", ".")
+        .replace("%5B", "[")
+        .replace("%09", "\t")
+        .replace("%0A", "\n")
+        .replace("%0D", "\r");
   }
 
   /**
