@@ -153,7 +153,7 @@ final class IcebergTableView implements TableView {
     form.json().write(document.bytes(), document.offset(), json);
     Row.Put row =
         new Row.Put(RowVersion.afterAll(0), json.toByteArray(), fields(collection, document));
-    return format(collection).map(it -> it.show(it.record("", row))).orElse(row.json());
+    return format(collection).map(it -> it.show(it.record("", row, 0))).orElse(row.json());
   }
 
   private RowFields fields(Namespace collection, RawValue document) {

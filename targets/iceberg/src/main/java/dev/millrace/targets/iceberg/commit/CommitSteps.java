@@ -33,6 +33,7 @@ final class CommitSteps {
   private final Optional<Checkpoint> previous;
   private final Checkpoint checkpoint;
   private final TableMoves moves;
+  private final long changedAt;
   private final Set<String> failedTables = new HashSet<>();
   private Contents result;
 
@@ -51,6 +52,7 @@ final class CommitSteps {
     this.commit = commit;
     this.previous = previous;
     this.checkpoint = checkpoint;
+    this.changedAt = commit.changedAt();
     this.moves = committer.moves(lake, commit, requireFence);
     this.result = commit.contents();
   }
@@ -148,7 +150,7 @@ final class CommitSteps {
           "table %s got its rows from a table that rejected the last changes, so it needs a new snapshot"
               .formatted(entry.name()));
     }
-    committer.apply(table, change, commit.contents().rejectedIds(entry.collection()));
+    committer.apply(table, change, commit.contents().rejectedIds(entry.collection()), changedAt);
   }
 
   private void rejected(PendingCommit.TableChange change, RuntimeException e) {

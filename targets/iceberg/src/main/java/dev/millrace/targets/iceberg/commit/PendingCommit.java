@@ -1,7 +1,9 @@
 package dev.millrace.targets.iceberg.commit;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.internal.ChangeClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -59,6 +61,11 @@ public record PendingCommit(
                   JsonUtil.parse(json, node -> ContentFileParser.fromJson(node, loaded.specs())))
           .toList();
     }
+  }
+
+  /** The {@code changed_at} of the rows that the commit rewrites, in microseconds. */
+  long changedAt() {
+    return ChangeClock.latestOf(Checkpoint.ofJson(checkpoint));
   }
 
   boolean touchesTables() {

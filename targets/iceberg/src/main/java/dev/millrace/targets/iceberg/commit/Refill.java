@@ -50,8 +50,12 @@ final class Refill {
     this.warnings = warnings;
   }
 
-  /** Fails if the table has got another snapshot since it was loaded. */
-  void run(PendingCommit.Rename step, Table source, Table table) {
+  /**
+   * Fails if the table has got another snapshot since it was loaded.
+   *
+   * @param changedAt the least {@code changed_at} of the rows, in microseconds
+   */
+  void run(PendingCommit.Rename step, Table source, Table table, long changedAt) {
     long base = Snapshots.currentId(table);
     FieldRules rules = settings.tables().columns().rules().of(step.collection());
     Collection<FileScanTask> tasks = Snapshots.files(source).values();
@@ -67,7 +71,8 @@ final class Refill {
             .validateWith(Snapshots.directlyAfter(base));
     try (DataFileSequence files = new DataFileSequence()) {
       Copy copy = new Copy(source.schema(), transaction.table(), copied, rules, files);
-      tasks.forEach(task -> ParquetFiles.readLive(source, task, source.schema(), copy::add));
+      tasks.forEach(task ->
+          ParquetFiles.readLive(source, task, source.schema(), row -> copy.add(row, changedAt)));
       copy.flush();
       files.finish().forEach(overwrite::addFile);
     }
@@ -132,10 +137,13 @@ final class Refill {
               .toList();
     }
 
-    void add(Record old) {
+    void add(Record old, long changedAt) {
       Record row = empty.copy();
       for (int i = 0; i < places.length; i++) {
         row.set(i, places[i] < 0 ? null : old.get(places[i]));
+      }
+      if (row.getField(TableShape.CHANGED_AT) instanceof Long own && own < changedAt) {
+        row.setField(TableShape.CHANGED_AT, changedAt);
       }
       if (!derived.isEmpty()) {
         derive(row);

@@ -40,23 +40,27 @@ final class TableCommit {
   private final Table table;
   private final RowIndex index;
   private final PendingCommit.TableChange change;
+  private final long changedAt;
   private final JsonMode documents;
   private final Object rewriting;
   private final Map<String, DataFile> added = new LinkedHashMap<>();
   private @Nullable Map<String, FileScanTask> existing;
 
   /**
+   * @param changedAt for the rows that are marked as deleted, in microseconds
    * @param rewriting the lock for reading and writing whole rows, which takes much memory
    */
   TableCommit(
       Table table,
       RowIndex index,
       PendingCommit.TableChange change,
+      long changedAt,
       JsonMode documents,
       Object rewriting) {
     this.table = table;
     this.index = index;
     this.change = change;
+    this.changedAt = changedAt;
     this.documents = documents;
     this.rewriting = rewriting;
   }
@@ -154,7 +158,8 @@ final class TableCommit {
                     row,
                     change
                         .deletes()
-                        .getOrDefault(row.getField(RowFormat.ID).toString(), change.sweep()));
+                        .getOrDefault(row.getField(RowFormat.ID).toString(), change.sweep()),
+                    changedAt);
                 waiting.add(row);
                 bytes[0] +=
                     TableStep.ROW_BYTES

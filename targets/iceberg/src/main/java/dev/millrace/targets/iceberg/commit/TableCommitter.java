@@ -39,14 +39,20 @@ public final class TableCommitter {
    *
    * @param spared the ids whose rows a sweep keeps, because their documents were rejected
    */
-  void apply(Table table, PendingCommit.TableChange change, Set<String> spared) {
+  void apply(Table table, PendingCommit.TableChange change, Set<String> spared, long changedAt) {
     long added = change.dataFiles(table).stream().mapToLong(DataFile::recordCount).sum();
     indexes.use(
-        change.table().id(), rows(table) + added, file -> apply(table, change, spared, file));
+        change.table().id(),
+        rows(table) + added,
+        file -> apply(table, change, spared, changedAt, file));
   }
 
   private void apply(
-      Table table, PendingCommit.TableChange change, Set<String> spared, IndexFile file) {
+      Table table,
+      PendingCommit.TableChange change,
+      Set<String> spared,
+      long changedAt,
+      IndexFile file) {
     for (int attempt = 1; !TableLabel.COMMIT.of(table).equals(change.table().commit()); attempt++) {
       long base = Snapshots.currentId(table);
       long sequence = lastSequence(table);
@@ -57,7 +63,7 @@ public final class TableCommitter {
           checkRows(table, index);
         }
         file.inTransaction(() ->
-            new TableCommit(table, index, change, settings.json(), rewriting)
+            new TableCommit(table, index, change, changedAt, settings.json(), rewriting)
                 .commitAfter(base, spared));
         return;
       } catch (RuntimeException e) {

@@ -141,7 +141,9 @@ final class TableMoves {
                   to,
                   IcebergNames.randomId(),
                   RowFormat.OWN_COLUMNS,
-                  TableUtil.formatVersion(source))));
+                  TableUtil.formatVersion(source))),
+          // To the readers of a table that stays, all of these rows are new.
+          existing.isPresent() ? commit.changedAt() : 0);
     }
     places.put(step.tableId(), to);
   }

@@ -4,13 +4,13 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.millrace.json.JsonBuffer;
-import dev.millrace.model.ClusterTime;
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.FieldValues;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
+import dev.millrace.table.internal.ChangeClock;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
@@ -176,7 +176,7 @@ public final class RowFormat {
     return values;
   }
 
-  public Record record(String id, Row.Put put) {
+  public Record record(String id, Row.Put put, long changedAtMicros) {
     Record row = emptyRow.copy();
     FieldValues.Fitted fitted = values.of(put.fields().cells());
     for (int i = 0; i < places.length; i++) {
@@ -185,18 +185,19 @@ public final class RowFormat {
     row.setField(ID, id);
     row.setField(DOCUMENT, new Utf8(put.json()));
     row.setField(TableShape.MISMATCHES, fitted.mismatches());
-    setVersion(row, put.version());
+    row.setField(VERSION, put.version());
+    row.setField(TableShape.CHANGED_AT, changedAtMicros);
     return row;
   }
 
-  public void markDeleted(Record row, String version) {
-    setVersion(row, version);
-    row.setField(DELETED_AT, row.getField(TableShape.CHANGED_AT));
-  }
-
-  private static void setVersion(Record row, String version) {
+  /** A row that is already marked keeps its times. */
+  public void markDeleted(Record row, String version, long commitMicros) {
     row.setField(VERSION, version);
-    row.setField(TableShape.CHANGED_AT, ClusterTime.seconds(RowVersion.time(version)) * 1_000_000);
+    if (row.getField(DELETED_AT) == null) {
+      long deletedAt = ChangeClock.microsOf(RowVersion.time(version));
+      row.setField(DELETED_AT, deletedAt);
+      row.setField(TableShape.CHANGED_AT, Math.max(deletedAt, commitMicros));
+    }
   }
 
   PartitionKey partitionOf(Record row) {

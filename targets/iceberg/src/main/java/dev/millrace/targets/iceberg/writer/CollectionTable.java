@@ -4,6 +4,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
+import dev.millrace.table.internal.ChangeClock;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.Contents;
@@ -47,6 +48,7 @@ final class CollectionTable {
       SchemaEvolution schemas,
       Warnings warnings,
       LongAdder mismatches,
+      ChangeClock clock,
       VacantTables vacant,
       Predicate<String> isOccupied,
       BiConsumer<Namespace, String> needsSnapshot) {}
@@ -305,7 +307,11 @@ final class CollectionTable {
     files.write(
         table,
         format,
-        rows.entrySet().stream().map(it -> format.record(it.getKey(), it.getValue())).toList());
+        rows.entrySet().stream()
+            .map(it ->
+                format.record(
+                    it.getKey(), it.getValue(), context.clock().of(it.getValue().version())))
+            .toList());
     reportEmptyColumns(format);
   }
 

@@ -11,6 +11,7 @@ import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableStep;
+import dev.millrace.table.internal.ChangeClock;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.catalog.TableErrors;
@@ -32,6 +33,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -71,6 +73,7 @@ public final class LakeWriter implements AutoCloseable {
   private final Suspensions suspensions = new Suspensions();
   private final DeadLetters letters = new DeadLetters();
   private final LongAdder mismatches = new LongAdder();
+  private final ChangeClock times = new ChangeClock();
   private DataMark mark = DataMark.of(Optional.empty());
   private @Nullable CommitPoint commitPoint;
 
@@ -93,7 +96,7 @@ public final class LakeWriter implements AutoCloseable {
     this.index = new WriterIndex(settings.indexFolder(lake.pipeline()));
     this.committer = new TableCommitter(settings, index, warnings);
     this.protocol = new CommitProtocol(lake, committer);
-    this.tables = new TableSet(settings, lake, warnings, mismatches, this::requestSnapshot);
+    this.tables = new TableSet(settings, lake, warnings, mismatches, times, this::requestSnapshot);
     this.memory = new WriteMemory(settings, lake, this::failed);
     this.maintenance = new Maintenance(settings.lake(), lake, warnings, clock);
     this.erasure =
@@ -119,6 +122,11 @@ public final class LakeWriter implements AutoCloseable {
     checkpoint = resumed.orElse(null);
     resumed.ifPresent(it -> suspensions.continuesFrom(it, Set.of()));
     continueFrom(state.contents());
+    times.continueAfter(own);
+    if (mark.written() == 0 && commitPoint != null) {
+      // `position set` has removed the mark, and may have moved the position back.
+      times.skipPast(ChangeClock.microsOf(commitPoint.time()) + TimeUnit.SECONDS.toMicros(1));
+    }
     if (hasPendingCommit) {
       return resumed;
     }
@@ -207,6 +215,7 @@ public final class LakeWriter implements AutoCloseable {
     if (suspensions.resume()) {
       needsCommit = true;
     }
+    times.include(steps, through);
     steps.forEach(this::apply);
     List<CollectionTable> all = tables.all();
     memory.limit(all);
@@ -310,7 +319,7 @@ public final class LakeWriter implements AutoCloseable {
     tables.adaptToSnapshots(checkpoint().copy(), suspensions::contains);
     List<PendingCommit.TableChange> changes = prepare(id);
     requireRepairable();
-    mark = mark.next();
+    mark = mark.next(times.latest());
     Checkpoint through = checkpoint().marked(mark.text());
     List<Contents.Suspended> suspended =
         suspensions.all().entrySet().stream()
@@ -329,6 +338,7 @@ public final class LakeWriter implements AutoCloseable {
             new PendingCommit(
                 id, through.toJson(), contents, tables.drops(), tables.renames(), changes)));
     index.retain(tables.entries());
+    times.continueAfter(Optional.of(through));
     suspensions.continuesFrom(through, Set.of());
     tables.all().stream()
         .filter(it -> !suspensions.contains(it.collection()))

@@ -6,6 +6,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
+import dev.millrace.table.internal.ChangeClock;
 import dev.millrace.table.internal.DropAction;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.Contents;
@@ -58,6 +59,7 @@ final class TableSet {
       Lake lake,
       Warnings warnings,
       LongAdder mismatches,
+      ChangeClock clock,
       BiConsumer<Namespace, String> needsSnapshot) {
     this.options = settings.tables();
     this.context =
@@ -67,6 +69,7 @@ final class TableSet {
             new SchemaEvolution(settings, warnings),
             warnings,
             mismatches,
+            clock,
             new VacantTables(lake),
             this::isOccupied,
             needsSnapshot);
