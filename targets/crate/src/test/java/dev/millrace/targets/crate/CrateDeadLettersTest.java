@@ -85,6 +85,22 @@ class CrateDeadLettersTest extends CrateFixture {
   }
 
   @Test
+  void addsTheirNumberToTheCommitPointsOfAnOlderRelease() {
+    String commits = crate.quoted("millrace_commits");
+    crate.run("DROP TABLE " + commits);
+    crate.run(
+        "CREATE TABLE %s (pipeline TEXT PRIMARY KEY, committed_at TIMESTAMP WITH TIME ZONE, cluster_time TEXT, consistent BOOLEAN, reason TEXT, excluded ARRAY(TEXT)) CLUSTERED INTO 1 SHARDS"
+            .formatted(commits));
+    sink = reopened();
+    String query = "SELECT dead_letters::TEXT FROM %s WHERE consistent".formatted(commits);
+    deliver(sink, new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
+    assertThat(crate.query(query)).containsExactly(List.of("0"));
+    deliver(
+        sink, bad(1), new Change.Committed(new CommitPoint(source.time(), true, "", List.of())));
+    assertThat(crate.query(query)).containsExactly(List.of("1"));
+  }
+
+  @Test
   void keepsANewerDeadLetterWhenAnOlderChangeIsRepeated() {
     Change older = source.insert(ORDERS, json("{_id: 1, n: 2}"));
     Change newer = source.update(ORDERS, json("{_id: 1, n: 'x'}"));

@@ -18,6 +18,7 @@ import dev.millrace.targets.crate.client.CrateFailures;
 import dev.millrace.targets.crate.client.CratePing;
 import dev.millrace.targets.crate.state.DeadLetters;
 import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.testing.Changes;
 import dev.millrace.testing.Patience;
 import java.net.URI;
 import java.time.Duration;
@@ -217,6 +218,16 @@ class CrateTablesTest extends CrateFixture {
     deliver(sink, source.drop(ORDERS));
     assertHolds(ORDERS);
     assertThat(count("deleted_at IS NOT NULL")).isEqualTo("3");
+  }
+
+  @Test
+  void keepsTheTimeOfTheFirstSoftDelete() {
+    Sink sink = started(false, true);
+    deliver(sink, source.insert(ORDERS, doc(1, "a")));
+    deliver(sink, source.delete(ORDERS, id(1)));
+    deliver(sink, new Changes(2_000_000_000L << 32).delete(ORDERS, id(1)));
+    assertHolds(ORDERS);
+    assertThat(count("deleted_at < '2030-01-01'")).isEqualTo("1");
   }
 
   @Test

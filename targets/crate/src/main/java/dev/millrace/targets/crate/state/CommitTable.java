@@ -11,6 +11,7 @@ import dev.millrace.targets.crate.client.CrateFailures;
 import dev.millrace.targets.crate.client.Reply;
 import dev.millrace.targets.crate.client.Request;
 import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.targets.crate.tables.TableColumns;
 import java.util.Optional;
 
 /**
@@ -21,6 +22,7 @@ public final class CommitTable {
   private static final String NAME = "millrace_commits";
 
   private final CrateClient client;
+  private final String schema;
   private final String table;
   private final String pipeline;
   private final StateTable state;
@@ -30,9 +32,12 @@ public final class CommitTable {
    */
   private Optional<CommitPoint> refreshed = Optional.empty();
 
+  private long refreshedDeadLetters;
+
   public CommitTable(CrateClient client, String schema, String pipeline, StateTable state) {
     this.state = state;
     this.client = client;
+    this.schema = schema;
     this.table = CrateTable.quoted(schema, NAME);
     this.pipeline = pipeline;
   }
@@ -44,25 +49,32 @@ public final class CommitTable {
         """
         CREATE TABLE IF NOT EXISTS %s (
           pipeline TEXT PRIMARY KEY, committed_at TIMESTAMP WITH TIME ZONE, cluster_time TEXT,
-          consistent BOOLEAN, reason TEXT, excluded ARRAY(TEXT))
+          consistent BOOLEAN, reason TEXT, excluded ARRAY(TEXT), dead_letters BIGINT)
         CLUSTERED INTO 1 SHARDS
         """
             .formatted(table));
+    if (TableColumns.of(client, schema, NAME).filter(it -> !it.has("dead_letters")).isPresent()) {
+      client.run(
+          "adding a column to",
+          NAME,
+          "ALTER TABLE %s ADD COLUMN dead_letters BIGINT".formatted(table));
+    }
   }
 
   /** Writes the commit point, or throws if another instance has taken over. */
-  public void write(CommitPoint point, Term term) {
+  public void write(CommitPoint point, long deadLetters, Term term) {
     boolean hasTime = point.time() != ClusterTime.NONE;
     Reply reply =
         client.run(
             "writing to",
             NAME,
             """
-            INSERT INTO %s (pipeline, committed_at, cluster_time, consistent, reason, excluded)
-            (SELECT ?::TEXT, ?::TIMESTAMPTZ, ?::TEXT, ?::BOOLEAN, ?::TEXT, ?::ARRAY(TEXT) %s)
+            INSERT INTO %s (pipeline, committed_at, cluster_time, consistent, reason, excluded, dead_letters)
+            (SELECT ?::TEXT, ?::TIMESTAMPTZ, ?::TEXT, ?::BOOLEAN, ?::TEXT, ?::ARRAY(TEXT), ?::BIGINT %s)
             ON CONFLICT (pipeline) DO UPDATE SET
               committed_at = excluded.committed_at, cluster_time = excluded.cluster_time,
-              consistent = excluded.consistent, reason = excluded.reason, excluded = excluded.excluded
+              consistent = excluded.consistent, reason = excluded.reason, excluded = excluded.excluded,
+              dead_letters = excluded.dead_letters
             """
                 .formatted(table, state.ifNewest()),
             pipeline,
@@ -71,6 +83,7 @@ public final class CommitTable {
             point.consistent(),
             point.reason(),
             excluded(point),
+            deadLetters,
             pipeline,
             term.number());
     if (reply.rowCount() != 1) {
@@ -80,9 +93,11 @@ public final class CommitTable {
       throw Failure.transientFailure(
           CrateFailures.UNKNOWN, "CrateDB did not store a row in " + table, null);
     }
-    if (refreshed.filter(it -> staysTrue(it, point)).isEmpty()) {
+    if (deadLetters != refreshedDeadLetters
+        || refreshed.filter(it -> staysTrue(it, point)).isEmpty()) {
       client.run("refreshing", NAME, "REFRESH TABLE " + table);
       refreshed = Optional.of(point);
+      refreshedDeadLetters = deadLetters;
     }
   }
 

@@ -180,10 +180,11 @@ public final class CrateTable {
   }
 
   /**
-   * Returns a soft delete, which keeps the row's data. Parameters: id, version, time of deletion.
+   * Returns a soft delete, which keeps the row's data and an earlier time of deletion. Parameters:
+   * id, version, time of deletion.
    */
   public String softDelete() {
-    return "INSERT INTO %s (oid, version, deleted_at) VALUES (?, ?, ?) ON CONFLICT (oid) DO UPDATE SET deleted_at = CASE WHEN excluded.version >= coalesce(version, '') THEN excluded.deleted_at ELSE deleted_at END, version = greatest(version, excluded.version)"
+    return "INSERT INTO %s (oid, version, deleted_at) VALUES (?, ?, ?) ON CONFLICT (oid) DO UPDATE SET deleted_at = CASE WHEN excluded.version >= coalesce(version, '') THEN coalesce(deleted_at, excluded.deleted_at) ELSE deleted_at END, version = greatest(version, excluded.version)"
         .formatted(quoted());
   }
 

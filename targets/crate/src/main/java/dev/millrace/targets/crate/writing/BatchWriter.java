@@ -115,7 +115,7 @@ public final class BatchWriter {
         tables.refresh();
         deadLetters.forgetDiscarded();
         if (!point.consistent() || !suspended.preventCommitPoint(through)) {
-          commits.write(point, through.term());
+          commits.write(point, deadLetters.recount(client), through.term());
         }
       }
     }

@@ -136,7 +136,9 @@ final class PartitionedRows {
    * Like {@link #remove}, for soft deletes. It cannot mark a missing row, which has no partition.
    */
   void softDelete(Map<String, String> deletes) {
-    String update = "UPDATE %s SET version = ?, deleted_at = ?".formatted(table.quoted());
+    String update =
+        "UPDATE %s SET version = ?, deleted_at = coalesce(deleted_at, ?::TIMESTAMPTZ)"
+            .formatted(table.quoted());
     Function<Stored, Stream<String>> mark =
         row -> {
           String version = Objects.requireNonNull(deletes.get(row.oid()));
