@@ -44,7 +44,10 @@ class PostgresPostponedTest extends ColumnFixture {
       n: {$numberDecimal: '1234567890123456789.50'}, nan: {$numberDouble: 'NaN'}, big: 1e300, yes: true,
       at: {$date: 86400001}, old: {$date: -99999999999999}, ref: {$oid: '0123456789abcdef01234567'},
       u: {$uuid: '00112233-4455-6677-8899-aabbccddeeff'}, bin: {$binary: {base64: 'AAEC', subType: '00'}},
-      text: 'é"\\\\', o: {a: [1.5, null], b: {c: 'x\\u0000'}}, "a'b?%s": 1
+      text: 'é"\\\\', o: {a: [1.5, null], b: {c: 'x\\u0000'}}, "a'b?%s": 1,
+      seen: {$timestamp: {t: 4000000000, i: 1}}, like: {$regularExpression: {pattern: 'a', options: 'i'}},
+      f: {$code: 'x', $scope: {x: 1}}, to: {$dbPointer: {'$ref': 'c', '$id': {'$oid': '0123456789abcdef01234567'}}},
+      alike: {t: 1, i: 2}
       """;
 
   private final PostgresSchema schema = new PostgresSchema();
@@ -105,7 +108,12 @@ class PostgresPostponedTest extends ColumnFixture {
     open(options);
     deliver(order("{_id: 'a', total: 5, items: [{sku: 1}]}"));
     read("orders, orders__items");
-    String fitting = "{_id: 'b', " + VALUES + ", items: [{sku: 2}, {" + VALUES + "}]}";
+    String fitting =
+        "{_id: 'b', "
+            + VALUES
+            + ", items: [{sku: 2}, {"
+            + VALUES
+            + "}, {$timestamp: {t: 1, i: 2}}]}";
     String alike =
         "{_id: 'c', at: '1970-01-02T00:00:00.001Z', nan: 'NaN', bin: 'AAEC', text: 1e-5, items: [{at: '1970-01-02T00:00:00.001Z'}]}";
 

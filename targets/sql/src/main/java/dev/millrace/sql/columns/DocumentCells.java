@@ -9,13 +9,17 @@ import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.Item;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.internal.FlattenedObject;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import org.bson.BSONException;
@@ -47,16 +51,56 @@ public final class DocumentCells {
   /** Returns no fields if another program has stored a value that is not a document. */
   public RowFields read(Namespace namespace, String id, String json) {
     try {
-      RawValue bson =
-          RawValue.of(isPlain ? StoredDocuments.plain(json) : StoredDocuments.extended(json));
-      RowFields fields = reader.read(namespace, bson.bytes(), bson.offset());
-      return isPlain && id.startsWith("{") ? withId(fields) : fields;
+      if (!isPlain) {
+        return read(namespace, StoredDocuments.extended(json));
+      }
+      BsonDocument document = StoredDocuments.plain(json);
+      RowFields fields = read(namespace, document);
+      if (StoredDocuments.withSpecialTypes(document) instanceof BsonDocument special
+          && !special.equals(document)) {
+        fields = withWholeValues(fields, read(namespace, special));
+      }
+      return id.startsWith("{") ? withId(fields) : fields;
     } catch (JsonParseException
         | BSONException
         | NumberFormatException
         | MalformedBsonException e) {
       return RowFields.NONE;
     }
+  }
+
+  private RowFields read(Namespace namespace, BsonDocument document) {
+    RawValue bson = RawValue.of(document);
+    return reader.read(namespace, bson.bytes(), bson.offset());
+  }
+
+  /**
+   * Adds the cells of values such as BSON timestamps, which are never flattened. Plain JSON does
+   * not tell them from objects, so the cells of both readings are offered to the table's columns.
+   */
+  private static RowFields withWholeValues(RowFields asObjects, RowFields asSpecial) {
+    List<Item> items = new ArrayList<>(asObjects.items());
+    for (int i = 0; i < items.size() && items.size() == asSpecial.items().size(); i++) {
+      Item item = items.get(i);
+      items.set(
+          i,
+          new Item(
+              item.array(),
+              item.position(),
+              union(item.cells(), asSpecial.items().get(i).cells())));
+    }
+    return new RowFields(union(asObjects.cells(), asSpecial.cells()), items);
+  }
+
+  private static List<Cell> union(List<Cell> cells, List<Cell> more) {
+    Map<String, Cell> byField = new LinkedHashMap<>();
+    cells.forEach(it -> byField.put(it.field(), it));
+    more.forEach(it ->
+        byField.merge(
+            it.field(),
+            it,
+            (first, second) -> first.value() instanceof FlattenedObject ? second : first));
+    return List.copyOf(byField.values());
   }
 
   /**

@@ -6,17 +6,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
+import org.bson.BsonDbPointer;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
+import org.bson.BsonJavaScriptWithScope;
 import org.bson.BsonNull;
+import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.bson.json.JsonParseException;
 import org.bson.json.JsonReader;
 import org.bson.types.Decimal128;
+import org.bson.types.ObjectId;
 
 /** Reads the column {@code document} back as BSON. */
 public final class StoredDocuments {
@@ -55,6 +60,32 @@ public final class StoredDocuments {
   public static BsonDocument plain(String json) {
     Matcher tokens = TOKEN.matcher(json);
     return value(next(tokens), tokens).asDocument();
+  }
+
+  /** Restores each type that plain JSON writes as an object, if the value has that form. */
+  static BsonValue withSpecialTypes(BsonValue value) {
+    if (value instanceof BsonArray array) {
+      return new BsonArray(array.stream().map(StoredDocuments::withSpecialTypes).toList());
+    }
+    if (!(value instanceof BsonDocument it)) {
+      return value;
+    }
+    if (it.size() == 2 && it.isInt64("t") && it.isInt64("i")) {
+      return new BsonTimestamp(it.getInt64("t").intValue(), it.getInt64("i").intValue());
+    } else if (it.size() == 2 && it.isString("pattern") && it.isString("options")) {
+      return new BsonRegularExpression(
+          it.getString("pattern").getValue(), it.getString("options").getValue());
+    } else if (it.size() == 2 && it.isString("code") && it.isDocument("scope")) {
+      return new BsonJavaScriptWithScope(it.getString("code").getValue(), it.getDocument("scope"));
+    } else if (it.size() == 2
+        && it.isString("ref")
+        && it.get("id") instanceof BsonString id
+        && ObjectId.isValid(id.getValue())) {
+      return new BsonDbPointer(it.getString("ref").getValue(), new ObjectId(id.getValue()));
+    }
+    BsonDocument object = new BsonDocument();
+    it.forEach((name, field) -> object.put(name, withSpecialTypes(field)));
+    return object;
   }
 
   private static String next(Matcher tokens) {
