@@ -14,6 +14,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import org.bson.types.Decimal128;
 
@@ -290,15 +291,16 @@ public final class CellReader {
   private static String timeOfRareYear(long millis) {
     OffsetDateTime time = Instant.ofEpochMilli(millis).atOffset(ZoneOffset.UTC);
     int year = time.getYear();
-    return "%04d-%02d-%02dT%02d:%02d:%02d.%03dZ%s"
-        .formatted(
-            year > 0 ? year : 1 - year,
-            time.getMonthValue(),
-            time.getDayOfMonth(),
-            time.getHour(),
-            time.getMinute(),
-            time.getSecond(),
-            time.getNano() / 1_000_000,
-            year > 0 ? "" : " BC");
+    return String.format(
+        Locale.ROOT,
+        "%04d-%02d-%02dT%02d:%02d:%02d.%03dZ%s",
+        year > 0 ? year : 1 - year,
+        time.getMonthValue(),
+        time.getDayOfMonth(),
+        time.getHour(),
+        time.getMinute(),
+        time.getSecond(),
+        time.getNano() / 1_000_000,
+        year > 0 ? "" : " BC");
   }
 }

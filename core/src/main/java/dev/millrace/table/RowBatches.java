@@ -71,7 +71,7 @@ public final class RowBatches {
       if (size > Runtime.getRuntime().maxMemory() / COPIES) {
         throw Failure.fatal(
             "MR-VERIFY-ROW-SIZE",
-            "row %.100s of table %s has %d MiB, which is too large to compare with this heap. Start Millrace with JAVA_OPTS=-Xmx%dm"
+            "row %.100s of table %s has %s MiB, which is too large to compare with this heap. Start Millrace with JAVA_OPTS=-Xmx%sm"
                 .formatted(row.getKey(), table, size >> 20, (2 * COPIES * size) >> 20));
       }
       if (size > room) {

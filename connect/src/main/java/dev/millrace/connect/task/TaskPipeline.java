@@ -77,7 +77,7 @@ final class TaskPipeline implements AutoCloseable {
         new Supervisor(
             new PipelinePlan(
                 scope instanceof PipelineScope.OfRange it
-                    ? "%s-%d (%s)".formatted(connector, task, it.range())
+                    ? "%s-%s (%s)".formatted(connector, task, it.range())
                     : connector + "-" + task,
                 limiter.ofSnapshots(new ResumedOpener(source, positions::resumption)),
                 () -> new RecordSink(plan.format(), queue, positions::resumption),

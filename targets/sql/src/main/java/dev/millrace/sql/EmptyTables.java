@@ -100,7 +100,7 @@ final class EmptyTables {
   private void run(List<Test> tests, Map<Namespace, Boolean> results) {
     StringJoiner query = new StringJoiner(" UNION ALL ");
     for (int i = 0; i < tests.size(); i++) {
-      query.add("SELECT '%d' WHERE %s".formatted(i, tests.get(i).condition()));
+      query.add("SELECT '%s' WHERE %s".formatted(i, tests.get(i).condition()));
     }
     try {
       List<String> found =

@@ -390,7 +390,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
     long bytes = 0;
     try (PreparedStatement select =
         connection.prepareStatement(
-            "SELECT id, CAST(document AS TEXT), %s, %s FROM %s WHERE %s AND id > ? ORDER BY id LIMIT %d"
+            "SELECT id, CAST(document AS TEXT), %s, %s FROM %s WHERE %s AND id > ? ORDER BY id LIMIT %s"
                 .formatted(
                     columns.versioned() ? "version" : "NULL",
                     columns.marking() ? "deleted_at" : "NULL",

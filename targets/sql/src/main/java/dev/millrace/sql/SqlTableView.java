@@ -275,7 +275,7 @@ public final class SqlTableView implements TableView {
 
   private static String page(
       String table, String key, String condition, @Nullable String after, int most) {
-    return "SELECT * FROM (SELECT DISTINCT %s FROM %s WHERE %s%s ORDER BY 1 LIMIT %d) AS page"
+    return "SELECT * FROM (SELECT DISTINCT %s FROM %s WHERE %s%s ORDER BY 1 LIMIT %s) AS page"
         .formatted(key, table, condition, after == null ? "" : " AND " + key + " > ?", most);
   }
 

@@ -348,7 +348,7 @@ final class SnapshotCatalog {
     // Date the snapshot one increment of the cluster time before its earliest read. Otherwise the
     // sweep would remove the rows that were read at exactly that time as stale.
     return new Generation(
-        "%016X.%d.%d".formatted(since, progress.revision(), generationCount++),
+        "%016X.%s.%s".formatted(since, progress.revision(), generationCount++),
         ClusterTime.before(since));
   }
 

@@ -165,7 +165,7 @@ final class CrateTableView implements TableView {
         client.run(
             "reading keys from",
             it.name(),
-            "SELECT oid FROM %s WHERE oid > ?%s ORDER BY oid LIMIT %d"
+            "SELECT oid FROM %s WHERE oid > ?%s ORDER BY oid LIMIT %s"
                 .formatted(it.quoted(), it.hasDeletedAt() ? " AND deleted_at IS NULL" : "", limit),
             after == null ? "" : after);
     List<String> keys = new ArrayList<>();

@@ -386,7 +386,7 @@ public final class DropsAndRenames {
     return dialect.locks().ddlBlocksReaders()
         && Queries.any(
             connection,
-            "SELECT 1 FROM %s LIMIT 1 OFFSET %d".formatted(dialect.quoted(table), MANY_ROWS));
+            "SELECT 1 FROM %s LIMIT 1 OFFSET %s".formatted(dialect.quoted(table), MANY_ROWS));
   }
 
   /**

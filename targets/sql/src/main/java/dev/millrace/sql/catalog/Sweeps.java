@@ -174,7 +174,7 @@ public final class Sweeps {
           .adopted()
           .save(
               table.shape(),
-              "length(coalesce(version, '')) <> %d AND %s".formatted(version.length(), unseen));
+              "length(coalesce(version, '')) <> %s AND %s".formatted(version.length(), unseen));
       remove(table, unseen, namespace, version, oneByOne);
     }
     String rejected = noted.map(it -> "%s LIKE '%%%s'".formatted(it, REJECTED)).orElse("1 = 0");

@@ -173,7 +173,7 @@ public final class KeyRanges {
           keys.addAll(
               Queries.texts(
                   connection,
-                  "SELECT %1$s FROM %2$s WHERE %1$s IS NOT NULL AND %3$s AND %4$s ORDER BY 1 LIMIT %5$d"
+                  "SELECT %1$s FROM %2$s WHERE %1$s IS NOT NULL AND %3$s AND %4$s ORDER BY 1 LIMIT %5$s"
                       .formatted(key, table, range, condition, rows - keys.size()))));
     }
     return keys.isEmpty()
@@ -257,7 +257,7 @@ public final class KeyRanges {
 
     private Bounds nextBounds() throws SQLException {
       String sql =
-          "SELECT min(%1$s), max(%1$s), count(*) FROM (SELECT %1$s FROM %2$s WHERE %3$s AND %1$s %4$s ORDER BY 1 LIMIT %5$d) AS page"
+          "SELECT min(%1$s), max(%1$s), count(*) FROM (SELECT %1$s FROM %2$s WHERE %3$s AND %1$s %4$s ORDER BY 1 LIMIT %5$s) AS page"
               .formatted(
                   key, table, scope, after == null ? "IS NOT NULL" : "> " + literal(after), size);
       return Queries.rows(

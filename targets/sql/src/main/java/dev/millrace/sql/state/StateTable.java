@@ -251,14 +251,14 @@ public final class StateTable {
   boolean isFormatRaised(Connection connection) throws SQLException {
     return Queries.any(
         connection,
-        "SELECT 1 FROM %s WHERE pipeline = ? AND format = %d".formatted(table(), FORMAT_WITH_NOTES),
+        "SELECT 1 FROM %s WHERE pipeline = ? AND format = %s".formatted(table(), FORMAT_WITH_NOTES),
         pipeline);
   }
 
   private void setFormat(Connection connection, int format, String condition) throws SQLException {
     Queries.enqueue(
         connection,
-        "UPDATE %1$s SET format = %2$d WHERE pipeline = ? AND format <> %2$d AND %3$s"
+        "UPDATE %1$s SET format = %2$s WHERE pipeline = ? AND format <> %2$s AND %3$s"
             .formatted(table(), format, condition),
         pipeline);
   }

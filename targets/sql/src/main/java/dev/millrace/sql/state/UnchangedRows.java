@@ -135,7 +135,7 @@ public final class UnchangedRows {
     ManyIds.insert(
         connection,
         values ->
-            "INSERT INTO %s SELECT DISTINCT %d, column1, ? FROM (%s) AS ids WHERE TRUE%s"
+            "INSERT INTO %s SELECT DISTINCT %s, column1, ? FROM (%s) AS ids WHERE TRUE%s"
                 .formatted(notes, key(collection), values, REPLACING),
         ids,
         version);

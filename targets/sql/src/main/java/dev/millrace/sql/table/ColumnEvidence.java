@@ -80,7 +80,7 @@ final class ColumnEvidence {
     Tally tally = new Tally(table, read, types);
     Queries.select(
         connection,
-        "SELECT %s, %s, %s FROM %s AS millrace_row WHERE %s AND %s LIMIT %d"
+        "SELECT %s, %s, %s FROM %s AS millrace_row WHERE %s AND %s LIMIT %s"
             .formatted(
                 key, document, dialect.columnValues().selected(read), held, hasValue, page, ROWS),
         tally::add);

@@ -311,7 +311,7 @@ public final class TableRows {
     boolean cells = !document.equals(NO_DOCUMENT);
     try (PreparedStatement select =
         connection.prepareStatement(
-            "SELECT id, %s, %s, %s%s FROM %s WHERE %s%s ORDER BY id LIMIT %d"
+            "SELECT id, %s, %s, %s%s FROM %s WHERE %s%s ORDER BY id LIMIT %s"
                 .formatted(
                     document,
                     columns.versioned() ? "coalesce(version, '')" : "''",

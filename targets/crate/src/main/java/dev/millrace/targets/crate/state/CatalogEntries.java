@@ -180,7 +180,7 @@ public final class CatalogEntries {
         client.run(
             "reading from",
             NAME,
-            "SELECT database_name, collection_name, table_name, arrived, pending, %s FROM %s ORDER BY 1, 2 LIMIT %d"
+            "SELECT database_name, collection_name, table_name, arrived, pending, %s FROM %s ORDER BY 1, 2 LIMIT %s"
                 .formatted(pipeline.isEmpty() ? "NULL" : "pipeline", table, MAX_COLLECTIONS));
     client.rememberExistingTable(NAME);
     Map<Namespace, CatalogEntry> rows = new LinkedHashMap<>();

@@ -57,7 +57,7 @@ public final class SuspendedTables extends Suspensions {
             .formatted(table));
     client.run("refreshing", NAME, "REFRESH TABLE " + table);
     String select =
-        "SELECT database_name, collection_name, reason, cluster_time FROM %s WHERE pipeline = ? LIMIT %d"
+        "SELECT database_name, collection_name, reason, cluster_time FROM %s WHERE pipeline = ? LIMIT %s"
             .formatted(table, CatalogEntries.MAX_COLLECTIONS);
     Map<Namespace, Suspension> stored = new HashMap<>();
     for (JsonNode row : client.run("reading from", NAME, select, pipeline).rows()) {

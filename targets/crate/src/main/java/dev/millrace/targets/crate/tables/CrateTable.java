@@ -265,7 +265,7 @@ public final class CrateTable {
   public SequencedMap<String, StoredRow> page(
       String condition, String version, Optional<String> after) {
     String select =
-        "SELECT oid, version, _seq_no, _primary_term FROM %s WHERE (%s OR version IS NULL) AND oid %s ?%s ORDER BY oid LIMIT %d"
+        "SELECT oid, version, _seq_no, _primary_term FROM %s WHERE (%s OR version IS NULL) AND oid %s ?%s ORDER BY oid LIMIT %s"
             .formatted(
                 quoted(),
                 condition,

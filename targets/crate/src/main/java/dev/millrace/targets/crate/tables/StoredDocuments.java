@@ -60,7 +60,7 @@ public final class StoredDocuments {
       table.refresh();
     }
     String select =
-        "SELECT oid, octet_length(CAST(data AS TEXT)), octet_length(data_misfit) FROM %s WHERE %s AND oid %s ? ORDER BY oid LIMIT %d"
+        "SELECT oid, octet_length(CAST(data AS TEXT)), octet_length(data_misfit) FROM %s WHERE %s AND oid %s ? ORDER BY oid LIMIT %s"
             .formatted(table.quoted(), condition, lastKey == null ? ">=" : ">", KEYS);
     Map<String, Long> bytes = new LinkedHashMap<>();
     for (JsonNode row :

@@ -297,7 +297,7 @@ public final class CrateCatalog {
         client.run(
             "listing the tables in",
             config.schema(),
-            "SELECT table_name FROM information_schema.tables WHERE table_schema = ? LIMIT %d"
+            "SELECT table_name FROM information_schema.tables WHERE table_schema = ? LIMIT %s"
                 .formatted(CatalogEntries.MAX_COLLECTIONS),
             config.schema());
     Set<String> existing = new HashSet<>();

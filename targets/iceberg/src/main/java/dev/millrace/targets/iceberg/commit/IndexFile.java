@@ -66,7 +66,7 @@ public final class IndexFile implements AutoCloseable {
   }
 
   private Path file(String suffix) {
-    return folder.resolve("%s-v1-%d.db%s".formatted(purpose, slot, suffix));
+    return folder.resolve("%s-v1-%s.db%s".formatted(purpose, slot, suffix));
   }
 
   private Connection open() throws SQLException {

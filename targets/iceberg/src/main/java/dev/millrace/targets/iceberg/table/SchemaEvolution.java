@@ -245,7 +245,7 @@ public final class SchemaEvolution {
           // With the column's id, the name stays free for a column that replaces this one.
           int columnId = term.bind(table.schema().asStruct(), true).ref().fieldId();
           update.addField(
-              "%s_%s_%d".formatted(it.column(), it.transform().replaceAll("\\W", ""), columnId),
+              "%s_%s_%s".formatted(it.column(), it.transform().replaceAll("\\W", ""), columnId),
               term);
         }
       }

@@ -145,7 +145,7 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
     for (Task write : writes) {
       for (PipelinedStatements.Queued each : PipelinedStatements.record(connection, write)) {
         if (Stream.of("INSERT", "UPDATE", "DELETE").anyMatch(each.sql()::startsWith)) {
-          queries.add("write%d AS (%s)".formatted(queries.size(), each.sql()));
+          queries.add("write%s AS (%s)".formatted(queries.size(), each.sql()));
           parameters.addAll(Arrays.asList(each.parameters()));
         } else {
           // Send any other statement separately. One that has its own writing WITH query, as for a
