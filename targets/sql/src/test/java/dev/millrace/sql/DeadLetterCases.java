@@ -149,6 +149,13 @@ public abstract class DeadLetterCases extends DeadLetterContractTest {
   }
 
   @Test
+  void storesADeadLetterWithoutTheTableOfSweeps() {
+    reading().execute("DROP TABLE IF EXISTS millrace_sweeps");
+    deliver(source.insert(ORDERS, doc(1, "bad")));
+    assertLetters("orders 1 " + code());
+  }
+
+  @Test
   void keepsTheRowOfADocumentThatIsRejectedWhenItIsSentAgain() {
     deliver(source.insert(ORDERS, doc(1, "good")));
     deliver(source.update(ORDERS, doc(1, "bad")));

@@ -240,7 +240,9 @@ public abstract class StaleColumnCases extends ColumnFixture {
     deliver(order("{_id: 1, card: '4000', items: [{n: 1}]}"), order("{_id: 2, card: '5000'}"));
     execute("CREATE UNIQUE INDEX one_card ON orders (card)");
     restart(settings(related).with(hiding("card")));
-    snapshot("{_id: 2, card: '5000'}", "{_id: 1, card: '5000'}");
+    Generation next = source.generation();
+    deliver(new Change.Reset(ORDERS, next), order("{_id: 2, card: '5000'}"));
+    deliver(order("{_id: 1, card: '5000'}"), new Change.Swept(ORDERS, next));
 
     assertThat(lines("SELECT parent_id FROM orders__items")).containsExactly("1");
     assertThat(lines("SELECT card FROM orders_history WHERE id = '1' AND valid_to IS NULL"))

@@ -82,7 +82,9 @@ public final class Sweeps {
    */
   public void spare(Namespace namespace, Map<String, List<String>> idsByVersion)
       throws SQLException {
-    if (unchanged.isSweepDue(namespace)) {
+    // A user may have dropped the table, which must not keep a dead letter from being stored.
+    if (dialect.metadata().exists(connection, "millrace_sweeps")
+        && unchanged.isSweepDue(namespace)) {
       for (Map.Entry<String, List<String>> each : idsByVersion.entrySet()) {
         unchanged.add(namespace, each.getKey() + REJECTED, each.getValue());
       }
