@@ -32,10 +32,16 @@ public final class StoredDocuments {
   /** Matches JSON tokens except commas and colons, which the parser of valid JSON does not need. */
   private static final Pattern TOKEN = Pattern.compile(TEXT + "|[{}\\[\\]]|[-+.\\w]++");
 
+  /** {@code jsonb} puts {@code $id} first, and the driver's parser then ends the document early. */
+  private static final Pattern REORDERED_POINTER =
+      Pattern.compile(
+          "(\"\\$dbPointer\": \\{)(\"\\$id\": \\{[^}]*+\\}), (\"\\$ref\": " + TEXT + ")");
+
   private StoredDocuments() {}
 
   /** Parses Extended JSON. */
-  public static RawBsonDocument extended(String json) {
+  public static RawBsonDocument extended(String stored) {
+    String json = REORDERED_POINTER.matcher(stored).replaceAll("$1$3, $2");
     try {
       return RawBsonDocument.parse(json);
     } catch (NumberFormatException e) {
