@@ -29,6 +29,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import org.slf4j.Logger;
@@ -350,6 +351,9 @@ public final class DropsAndRenames {
         source.review().copied(source.columns(), target.columns());
       }
       new TableRows(connection, dialect, arrived).copy(to, target.shape(), oneByOne);
+      if (keepsChildRows(from, to)) {
+        copyChildRows(from, arrived, to, target.shape());
+      }
       afterCopy.run();
       remove(from, version, oneByOne, false);
     }
@@ -366,6 +370,28 @@ public final class DropsAndRenames {
       if (typed.get().rules(to).hasRelatedTables()) {
         tables.table(to).replaced(version);
       }
+    }
+  }
+
+  /** Whether child rows must be copied, because no snapshot can restore those of kept rows. */
+  private boolean keepsChildRows(Namespace from, Namespace to) {
+    return config.keepsRows()
+        && typed.isPresent()
+        && !Collections.disjoint(
+            typed.get().rules(from).childTables(), typed.get().rules(to).childTables());
+  }
+
+  private void copyChildRows(Namespace from, TableShape source, Namespace to, TableShape target)
+      throws SQLException {
+    tables.close(to);
+    for (RelatedRows arrived : typed.orElseThrow().related(from, source)) {
+      for (RelatedRows each : typed.orElseThrow().related(to, target)) {
+        if (each instanceof ChildTables children && arrived instanceof ChildTables others) {
+          children.copyFrom(others);
+        }
+        each.close();
+      }
+      arrived.close();
     }
   }
 
@@ -407,6 +433,7 @@ public final class DropsAndRenames {
     if (!dialect.metadata().exists(connection, next)
         && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
         && definitions.attachments(name).isEmpty()
+        && !keepsChildRows(from, to)
         && tryRenameTable(name, next, from, version)) {
       if (typed.isPresent()) {
         typed.get().rename(name, next);

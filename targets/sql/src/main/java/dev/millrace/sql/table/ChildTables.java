@@ -165,6 +165,17 @@ public final class ChildTables implements RelatedRows {
     }
   }
 
+  /** Replaces the child rows of each document that has a row in the other's parent table. */
+  public void copyFrom(ChildTables other) throws SQLException {
+    for (Child child : children) {
+      for (Child source : other.children) {
+        if (source.path.equals(child.path)) {
+          child.copyFrom(source, other.parent.name());
+        }
+      }
+    }
+  }
+
   @Override
   public Optional<String> snapshotReason() {
     return Optional.ofNullable(snapshotReason);
@@ -346,7 +357,38 @@ public final class ChildTables implements RelatedRows {
               .map(Item::cells)
               .filter(it -> !it.isEmpty())
               .toList();
-      ColumnPlan plan = planner.plan(table, cells, table.isEmpty());
+      addColumns(planner.plan(table, cells, table.isEmpty()));
+    }
+
+    void copyFrom(Child source, String sourceParent) throws SQLException {
+      addColumns(planner.planLike(table, source.table));
+      Map<String, String> copies = new LinkedHashMap<>();
+      for (FieldColumn column : columns) {
+        for (FieldColumn same : source.columns) {
+          if (same.field().equals(column.field()) && same.type() == column.type()) {
+            copies.put(same.name(), column.name());
+          }
+        }
+      }
+      dialect.ddl().widenForCopy(connection, source.name, name, copies);
+      OWN.forEach(it -> copies.put(it, it));
+      ranges()
+          .execute(
+              "DELETE FROM %s AS millrace_child WHERE EXISTS (SELECT 1 FROM %s WHERE id = millrace_child.%s %s)"
+                  .formatted(
+                      dialect.quoted(name), dialect.quoted(sourceParent), PARENT, KeyRanges.ROW_BY_ROW));
+      source
+          .ranges()
+          .execute(
+              "INSERT INTO %s (%s) SELECT %s FROM %s WHERE TRUE"
+                  .formatted(
+                      dialect.quoted(name),
+                      String.join(", ", copies.values().stream().map(dialect::quotedColumn).toList()),
+                      String.join(", ", copies.keySet().stream().map(dialect::quotedColumn).toList()),
+                      dialect.quoted(source.name)));
+    }
+
+    private void addColumns(ColumnPlan plan) throws SQLException {
       if (!plan.isEmpty()) {
         review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan.fields()));
         reloadColumns();
