@@ -204,9 +204,13 @@ final class Takeover {
     ownTables.keySet().removeIf(it -> !tables.isReplicated(it, inTarget.get()));
     if (before.isPresent()) {
       // A suspended table may need new columns under the changed settings. Only a snapshot fills
-      // these, not a replay of its missed changes.
+      // these, not a replay of its missed changes. The other tables catch up, because a snapshot
+      // misses the documents that came and went.
       ownTables.keySet().stream()
           .filter(suspended::contains)
+          .filter(it ->
+              !ColumnSettings.write(before.get().of(it))
+                  .equals(ColumnSettings.write(config.columns().rules().of(it))))
           .forEach(
               it -> suspended.requestSnapshot(it, "the settings have changed", inTarget.get()));
       suspended.saveIn(connection);
