@@ -376,15 +376,20 @@ public final class ChildTables implements RelatedRows {
           .execute(
               "DELETE FROM %s AS millrace_child WHERE EXISTS (SELECT 1 FROM %s WHERE id = millrace_child.%s %s)"
                   .formatted(
-                      dialect.quoted(name), dialect.quoted(sourceParent), PARENT, KeyRanges.ROW_BY_ROW));
+                      dialect.quoted(name),
+                      dialect.quoted(sourceParent),
+                      PARENT,
+                      KeyRanges.ROW_BY_ROW));
       source
           .ranges()
           .execute(
               "INSERT INTO %s (%s) SELECT %s FROM %s WHERE TRUE"
                   .formatted(
                       dialect.quoted(name),
-                      String.join(", ", copies.values().stream().map(dialect::quotedColumn).toList()),
-                      String.join(", ", copies.keySet().stream().map(dialect::quotedColumn).toList()),
+                      String.join(
+                          ", ", copies.values().stream().map(dialect::quotedColumn).toList()),
+                      String.join(
+                          ", ", copies.keySet().stream().map(dialect::quotedColumn).toList()),
                       dialect.quoted(source.name)));
     }
 
