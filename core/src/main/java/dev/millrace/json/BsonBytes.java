@@ -1,9 +1,12 @@
 package dev.millrace.json;
 
+import dev.millrace.model.RawValue;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Navigates raw BSON without creating objects.
@@ -167,6 +170,22 @@ public final class BsonBytes {
       at = skipValue(bson[at], bson, nameEnd + 1, last);
     }
     return -1;
+  }
+
+  /** Returns the value at a dotted path; null if it is missing, or the path crosses an array. */
+  public static @Nullable RawValue valueAt(RawValue document, String path) {
+    RawValue value = document;
+    for (String name : path.split("\\.", -1)) {
+      byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
+      int field = value.type() == DOCUMENT ? findField(value.bytes(), value.offset(), utf8) : -1;
+      if (field < 0) {
+        return null;
+      }
+      int from = field + utf8.length + 2;
+      byte type = value.bytes()[field];
+      value = new RawValue(type, value.bytes(), from, skipValue(type, value.bytes(), from) - from);
+    }
+    return value;
   }
 
   /**

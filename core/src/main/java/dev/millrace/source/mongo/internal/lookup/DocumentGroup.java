@@ -183,21 +183,7 @@ final class DocumentGroup {
   }
 
   private static boolean hasValueAt(RawValue document, String path, RawValue expected) {
-    RawValue value = document;
-    for (String name : path.split("\\.")) {
-      byte[] utf8 = name.getBytes(StandardCharsets.UTF_8);
-      int field =
-          value.type() == BsonBytes.DOCUMENT
-              ? BsonBytes.findField(value.bytes(), value.offset(), utf8)
-              : -1;
-      if (field < 0) {
-        return false;
-      }
-      int from = field + utf8.length + 2;
-      byte type = value.bytes()[field];
-      int end = BsonBytes.skipValue(type, value.bytes(), from);
-      value = new RawValue(type, value.bytes(), from, end - from);
-    }
-    return CanonicalKey.of(value).equals(CanonicalKey.of(expected));
+    RawValue value = BsonBytes.valueAt(document, path);
+    return value != null && CanonicalKey.of(value).equals(CanonicalKey.of(expected));
   }
 }

@@ -148,16 +148,14 @@ public final class ReadCommands {
       @Nullable BsonValue from,
       boolean allTypes,
       Subset subset) {
-    BsonDocument filter;
-    if (from == null) {
-      filter = new BsonDocument();
-    } else if (allTypes) {
-      BsonDocument value =
-          new BsonDocument("$getField", new BsonDocument("$literal", new BsonString(field)));
-      BsonArray both = new BsonArray(List.of(value, new BsonDocument("$literal", from)));
-      filter = new BsonDocument("$expr", new BsonDocument("$gte", both));
-    } else {
-      filter = new BsonDocument(field, new BsonDocument("$gte", from));
+    BsonDocument filter =
+        from == null ? new BsonDocument() : new BsonDocument(field, new BsonDocument("$gte", from));
+    if (from != null && allTypes) {
+      // An expression compares across types, but only the plain filter looks into arrays.
+      BsonArray both =
+          new BsonArray(List.of(new BsonString("$" + field), new BsonDocument("$literal", from)));
+      BsonDocument anyType = new BsonDocument("$expr", new BsonDocument("$gte", both));
+      filter = new BsonDocument("$or", new BsonArray(List.of(filter, anyType)));
     }
     return new BsonDocument("find", new BsonString(namespace.collection()))
         .append("filter", SubsetStages.requiringBoth(subset.filter(), filter))
