@@ -74,7 +74,7 @@ class TapColumnsTest extends TapFixture {
     assertThat(records.subList(records.size() - 3, records.size()))
         .hasToString(
             "[{\"_id\":1,\"n\":\"1\"}, {\"_id\":2,\"n\":\"2\"}, {\"_id\":3,\"n\":\"2.5\"}]");
-    assertThat(second.bookmark(a).has("columns_changed")).isFalse();
+    assertThat(second.bookmark(a).hasNonNull("columns_changed")).isFalse();
     Told third = run(second.state(), a);
     assertThat(type(third, "a", "n")).isEqualTo("string");
     assertThat(third.records("a")).hasSize(method == FULL_TABLE ? 3 : method == LOG_BASED ? 0 : 1);
@@ -90,7 +90,7 @@ class TapColumnsTest extends TapFixture {
     state.outdated(a);
     Told next = run(MAPPER.readTree(state.toString()), a);
     assertThat(next.ids("a")).containsExactly("1", "2");
-    assertThat(next.bookmark(a).has("columns_changed")).isFalse();
+    assertThat(next.bookmark(a).hasNonNull("columns_changed")).isFalse();
   }
 
   @Test

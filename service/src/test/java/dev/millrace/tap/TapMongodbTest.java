@@ -269,10 +269,16 @@ class TapMongodbTest {
         });
   }
 
-  /** But for the version, which is when a run began. */
+  /** But for the version, which is when a run began, and for what makes our state mergeable. */
   private void assertSameState(Written theirs, Written ours) {
     ObjectNode their = (ObjectNode) theirs.state();
     ObjectNode our = (ObjectNode) ours.state();
+    ObjectNode bookmark = (ObjectNode) our.path("bookmarks").path(database + "-kinds");
+    bookmark.removeIf(JsonNode::isNull).remove("valid_keys");
+    if (bookmark.has("replication_key_name")) {
+      // tap-mongodb does not record the end of an INCREMENTAL stream's first read.
+      assertThat(bookmark.remove("initial_full_table_complete").asBoolean()).isTrue();
+    }
     for (ObjectNode state : List.of(their, our)) {
       ((ObjectNode) state.path("bookmarks").path(database + "-kinds")).remove("version");
     }

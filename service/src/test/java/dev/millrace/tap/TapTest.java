@@ -74,9 +74,9 @@ class TapTest extends TapFixture {
     Told first = run(null, a);
     assertThat(first.ids("a")).hasSize(2_500).doesNotHaveDuplicates();
     assertThat(first.types().getFirst()).isEqualTo("SCHEMA");
-    assertThat(first.of("ACTIVATE_VERSION", "a")).hasSize(2);
+    assertThat(first.of("ACTIVATE_VERSION", "a")).hasSize(1);
     assertThat(first.bookmark(a).path("initial_full_table_complete").asBoolean()).isTrue();
-    assertThat(first.bookmark(a).has("last_id_fetched")).isFalse();
+    assertThat(first.bookmark(a).hasNonNull("last_id_fetched")).isFalse();
 
     collection("a").deleteMany(new BsonDocument("_id", new BsonInt32(7)));
     Told second = run(first.state(), a);

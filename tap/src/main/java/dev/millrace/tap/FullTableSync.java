@@ -60,10 +60,6 @@ final class FullTableSync {
     state.version(stream, version);
     context.messages().schema(stream);
     context.messages().state(state);
-    if (before.isEmpty()) {
-      // The target has no older version, so it may show rows as they arrive.
-      context.messages().activate(stream, version);
-    }
     try (CopySource source = context.opener(stream).copying(CopyState.Edits.NONE)) {
       TapRetries retries = context.retries();
       boolean over = false;

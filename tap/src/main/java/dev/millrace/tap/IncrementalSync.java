@@ -7,12 +7,9 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.Tables;
-import java.nio.charset.StandardCharsets;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonValue;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +27,6 @@ final class IncrementalSync {
   private final TapContext context;
   private final TapStream stream;
   private final String field;
-  private final byte[] fieldName;
 
   /** The ids of the emitted documents that have the newest key value. */
   private final Set<String> emitted = new HashSet<>();
@@ -43,7 +39,6 @@ final class IncrementalSync {
     this.context = context;
     this.stream = stream;
     this.field = stream.replicationKey().orElseThrow();
-    this.fieldName = field.getBytes(StandardCharsets.UTF_8);
   }
 
   /**
@@ -53,18 +48,15 @@ final class IncrementalSync {
    */
   void run() throws InterruptedException {
     TapState state = context.state();
-    Optional<Long> before = state.version(stream);
-    version = before.orElseGet(() -> context.newVersion(stream));
+    version = state.version(stream).orElseGet(() -> context.newVersion(stream));
     state.version(stream, version);
     context.messages().schema(stream);
-    if (before.isEmpty()) {
-      context.messages().activate(stream, version);
-    }
     context.messages().state(state);
     do {
       state.startAgainIfOutdated(stream);
       readRemaining(state);
     } while (state.isOutdated(stream));
+    state.complete(stream);
     context.messages().activate(stream, version);
     LOG.info("{}: {} documents read", stream.id(), rows);
     if (rows > 0 && state.keyValue(stream).isEmpty()) {
@@ -79,8 +71,11 @@ final class IncrementalSync {
     newest = "";
     emitted.clear();
     TapRetries retries = context.retries();
-    // Without a bookmark, keys of all BSON types must be read, also after a lost cursor.
-    boolean allTypes = state.keyValue(stream).isEmpty();
+    if (state.keyValue(stream).isEmpty()) {
+      state.incomplete(stream);
+    }
+    // The first read covers keys of all BSON types, also after a lost cursor or an interruption.
+    boolean allTypes = state.isMarkedIncomplete(stream);
     boolean over = false;
     while (!over) {
       BsonValue from = state.keyValue(stream).orElse(null);
@@ -124,7 +119,7 @@ final class IncrementalSync {
   }
 
   private boolean isNew(Row row) {
-    RawValue key = key(row);
+    RawValue key = BsonBytes.valueAt(row.document(), field);
     // MongoDB sorts a missing key and null as equal.
     String value = key == null || key.isNull() ? "" : CanonicalKey.of(key);
     if (!value.equals(newest)) {
@@ -135,22 +130,10 @@ final class IncrementalSync {
   }
 
   private void reached(Row row) {
-    RawValue key = key(row);
+    RawValue key = BsonBytes.valueAt(row.document(), field);
     if (key != null && !key.isNull()) {
       context.state().keyValue(stream, ExactBson.value(key));
     }
     context.messages().state(context.state());
-  }
-
-  private @Nullable RawValue key(Row row) {
-    RawValue document = row.document();
-    int at = BsonBytes.findField(document.bytes(), document.offset(), fieldName);
-    if (at < 0) {
-      return null;
-    }
-    int value = at + fieldName.length + 2;
-    byte type = document.bytes()[at];
-    int end = BsonBytes.skipValue(type, document.bytes(), value);
-    return new RawValue(type, document.bytes(), value, end - value);
   }
 }

@@ -88,7 +88,8 @@ final class LogSync implements AutoCloseable {
       begunUntil = ClusterTime.later(begunUntil, place.time());
       context.messages().schema(stream);
       if (context.state().version(stream).isEmpty()) {
-        context.state().version(stream, context.newVersion(stream));
+        // The target's version is unknown, and a higher one would delete its rows.
+        context.state().version(stream, 0);
       }
       context.messages().activate(stream, version(stream));
     }

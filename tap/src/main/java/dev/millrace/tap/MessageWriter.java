@@ -71,7 +71,10 @@ final class MessageWriter {
     changed.add(stream);
   }
 
-  /** Writes ACTIVATE_VERSION, which makes the target discard rows of older versions. */
+  /**
+   * Writes ACTIVATE_VERSION, which makes the target discard rows of older versions. It must follow
+   * all records of the version, also in a run without a state: that may be a full refresh.
+   */
   void activate(TapStream stream, long version) {
     out.ascii("{\"type\": \"ACTIVATE_VERSION\", \"stream\": ").quoted(stream.name());
     out.ascii(", \"version\": ").number(version).ascii("}\n");

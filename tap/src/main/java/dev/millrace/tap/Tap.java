@@ -119,10 +119,10 @@ public final class Tap {
         case FULL_TABLE -> new FullTableSync(context, stream).run();
         case INCREMENTAL -> new IncrementalSync(context, stream).run();
         case LOG_BASED -> {
-          if (context.state().isOutdated(stream)) {
+          if (!canResume(stream)) {
             context.state().incomplete(stream);
           }
-          if (!context.state().isComplete(stream) || context.state().place(stream).isEmpty()) {
+          if (!context.state().isComplete(stream)) {
             snapshot(stream);
           }
           logged.add(stream);
@@ -138,6 +138,16 @@ public final class Tap {
       }
       needingSnapshot = follow ? follow(logged, end) : Set.of();
     }
+  }
+
+  /**
+   * Whether a LOG_BASED stream can continue its snapshot or its changes. A bookmark that is both
+   * complete and within a snapshot is a merge of two that left out keys, and cannot be trusted.
+   */
+  private boolean canResume(TapStream stream) {
+    TapState state = context.state();
+    boolean isMixed = state.isComplete(stream) && state.lastId(stream).isPresent();
+    return !isMixed && !state.isOutdated(stream) && state.place(stream).isPresent();
   }
 
   /** With {@code describe_all_fields}, determines the column types before the first schema. */

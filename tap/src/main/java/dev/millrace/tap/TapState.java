@@ -8,10 +8,13 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Format;
 import dev.millrace.model.Position;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.bson.BSONException;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -51,6 +54,17 @@ public final class TapState {
   private static final String NAMES = "column_names";
   private static final String OUTDATED = "columns_changed";
 
+  /** Has every key above, so that no value of an older bookmark survives a merge. */
+  private static final MergeableBookmark MERGEABLE =
+      new MergeableBookmark(
+          Stream.of(
+                  List.of(METHOD, VERSION, COMPLETE, KEY_NAME, KEY_VALUE, KEY_TYPE),
+                  List.of(MAX_ID, MAX_ID_TYPE, LAST_ID, LAST_ID_TYPE),
+                  List.of(TIME, INCREMENT, SCOPE, DEPLOYMENT, STREAM_NAME, OUTDATED))
+              .flatMap(List::stream)
+              .toList(),
+          List.of(TOKEN, TYPES, NAMES));
+
   /** Keys under which orchestrators and targets nest the state. */
   private static final List<String> WRAPPERS = List.of("singer_state", "value", "state");
 
@@ -60,6 +74,9 @@ public final class TapState {
 
   private final ObjectNode root;
   private final ObjectNode bookmarks;
+
+  /** The ids of the streams whose bookmarks this run has changed. */
+  private final Set<String> begun = new HashSet<>();
 
   /** The resume position of a LOG_BASED stream. */
   record LogPosition(long time, @Nullable Position token, String scope, String deployment) {}
@@ -75,6 +92,10 @@ public final class TapState {
     Format.demand("the tap's state", root.path("format").asInt(Format.FIRST), Format.FIRST);
     this.bookmarks =
         root.path("bookmarks") instanceof ObjectNode there ? there : root.putObject("bookmarks");
+    bookmarks
+        .valueStream()
+        .filter(JsonNode::isObject)
+        .forEach(it -> MERGEABLE.restore((ObjectNode) it));
   }
 
   /** The state itself, however it is wrapped. */
@@ -191,6 +212,7 @@ public final class TapState {
    * @return the reason for the reset, if there was one
    */
   Optional<String> begin(TapStream stream) {
+    begun.add(stream.id());
     ObjectNode bookmark = of(stream);
     String method = stream.method().name();
     String before = bookmark.path(METHOD).asString("");
@@ -228,13 +250,15 @@ public final class TapState {
     return of(stream).path(COMPLETE).asBoolean(false);
   }
 
+  /** Whether {@link #incomplete} was called last. tap-mongodb marks no INCREMENTAL stream. */
+  boolean isMarkedIncomplete(TapStream stream) {
+    return !of(stream).path(COMPLETE).asBoolean(true);
+  }
+
   /** Marks the stream for a new snapshot. The target keeps its rows until that completes. */
   void incomplete(TapStream stream) {
-    ObjectNode bookmark = of(stream);
-    for (String key : List.of(COMPLETE, TIME, INCREMENT, TOKEN, SCOPE, DEPLOYMENT)) {
-      bookmark.remove(key);
-    }
-    forgetIds(bookmark);
+    of(stream).put(COMPLETE, false).remove(List.of(TIME, INCREMENT, TOKEN, SCOPE, DEPLOYMENT));
+    forgetIds(stream);
   }
 
   Optional<BsonValue> maxId(TapStream stream) {
@@ -260,13 +284,7 @@ public final class TapState {
 
   /** Makes the next read start at the first document. */
   void forgetIds(TapStream stream) {
-    forgetIds(of(stream));
-  }
-
-  private static void forgetIds(ObjectNode bookmark) {
-    for (String key : List.of(MAX_ID, MAX_ID_TYPE, LAST_ID, LAST_ID_TYPE)) {
-      bookmark.remove(key);
-    }
+    of(stream).remove(List.of(MAX_ID, MAX_ID_TYPE, LAST_ID, LAST_ID_TYPE));
   }
 
   Optional<BsonValue> keyValue(TapStream stream) {
@@ -444,15 +462,17 @@ public final class TapState {
     if (!isOutdated(stream)) {
       return false;
     }
-    ObjectNode bookmark = of(stream);
-    bookmark.remove(List.of(OUTDATED, KEY_VALUE, KEY_TYPE));
-    forgetIds(bookmark);
+    of(stream).remove(List.of(OUTDATED, KEY_VALUE, KEY_TYPE));
+    forgetIds(stream);
     return true;
   }
 
   /** Appends the state as one JSON object. */
   void write(JsonBuffer out) {
-    out.raw(JsonMapper.shared().writeValueAsBytes(root));
+    ObjectNode written = root.objectNode().setAll(root);
+    ObjectNode all = written.putObject("bookmarks").setAll(bookmarks);
+    begun.forEach(id -> all.set(id, MERGEABLE.written(bookmarks.withObjectProperty(id))));
+    out.raw(JsonMapper.shared().writeValueAsBytes(written));
   }
 
   @Override
