@@ -68,12 +68,12 @@ class SchemaCommandTest {
         .file(Files.writeString(folder.resolve("m.yaml"), file.toString()));
   }
 
-  /** All YAML of the manual, except that for Kubernetes. */
+  /** All YAML of the manual, except that for Kubernetes and Meltano. */
   static Stream<String> manual() {
     return Repository.manual().stream()
         .flatMap(page -> BLOCK.matcher(Repository.read(page)).results())
         .map(block -> block.group(1))
-        .filter(yaml -> !yaml.startsWith("spec:"));
+        .filter(yaml -> !yaml.startsWith("spec:") && !yaml.startsWith("default_environment:"));
   }
 
   @ParameterizedTest

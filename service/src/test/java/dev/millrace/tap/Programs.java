@@ -25,6 +25,14 @@ final class Programs {
   static final PythonProgram PIPELINEWISE_POSTGRES =
       new PythonProgram("pipelinewise-target-postgres", "2.1.2", List.of(), "target-postgres");
 
+  /** Runs a tap and a target, and stores their state. */
+  static final PythonProgram MELTANO =
+      new PythonProgram(
+          "meltano",
+          "4.4.1",
+          List.of("alembic==1.20.1", "click==8.5.1", "SQLAlchemy==2.0.59", "structlog==26.1.0"),
+          "meltano");
+
   private Programs() {}
 
   /** Its command; the test is skipped where it cannot be installed, with the reason. */
