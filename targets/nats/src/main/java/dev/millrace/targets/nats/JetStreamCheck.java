@@ -50,7 +50,7 @@ public final class JetStreamCheck {
           .or(() -> forbidden(config, session, trial))
           .map(error -> Finding.fault(error.failure()))
           .ifPresentOrElse(findings::add, () -> findings.add(summary(config, session, stream)));
-      stream.flatMap(it -> ignoredReplicas(config, it)).ifPresent(findings::add);
+      stream.ifPresent(it -> findings.addAll(warnings(config, it)));
       if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE)) {
         findings.add(notAtomic(session, stream));
       } else if (stream.isPresent() && !stream.get().isAtomic() && !admin.mayChange()) {
@@ -101,6 +101,20 @@ public final class JetStreamCheck {
         .put("Nats-Trace-Only", "true")
         .put("Nats-Trace-Dest", reportTo)
         .put("Nats-Expected-Stream", "none");
+  }
+
+  /** Lists the settings of an existing stream that do not work as the user may expect. */
+  static List<Finding> warnings(NatsTarget config, StreamView stream) {
+    List<Finding> warnings = new ArrayList<>(ignoredReplicas(config, stream).stream().toList());
+    // nats-server removes these headers for sources and mirrors, but not for republish (stream.go).
+    if (stream.config().containsKey("republish")) {
+      warnings.add(
+          Finding.warning(
+              "MR-NATS-REPUBLISH",
+              "a stream that stores what stream %1$s republishes can LOSE almost all messages, because `republish` keeps the headers Nats-Batch-… and Nats-Expected-…, which that stream rejects. Subscribers are not affected. Let that stream source from this one instead: `nats stream add NAME --source %1$s`"
+                  .formatted(config.stream())));
+    }
+    return warnings;
   }
 
   /** Warns if {@code sink.replicas} is set, but the existing stream has a different number. */

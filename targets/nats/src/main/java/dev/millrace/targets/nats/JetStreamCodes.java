@@ -127,6 +127,11 @@ public final class JetStreamCodes implements CodeSection {
             "A change cannot be written as a message.",
             "Report it. To continue without this change, run `millrace position skip`."),
         new Code(
+            "MR-NATS-REPUBLISH",
+            Reaction.REPORTS,
+            "The stream has `republish`. NATS keeps the headers that order Millrace's messages, so a second stream that stores them can reject almost all, without an error.",
+            "Fill the second stream with `sources` or `mirror`. If only subscribers listen, nothing."),
+        new Code(
             "MR-NATS-NOT-ATOMIC",
             Reaction.REPORTS,
             "nats-server is older than 2.12.1, or the stream does not allow atomic batches: Millrace "

@@ -132,8 +132,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     StreamView stream = admin.prepare(config.replicas());
-    JetStreamCheck.ignoredReplicas(config, stream)
-        .ifPresent(it -> LOG.warn("{}: {}", it.code(), it.message()));
+    JetStreamCheck.warnings(config, stream)
+        .forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
     StreamTail tail = new LastMessageReader(admin, stream, stored).read();
     Optional<Checkpoint> start = prepareWriters(stream, tail.last(), term, stored);
     if (stream.allowsFastIngest()
