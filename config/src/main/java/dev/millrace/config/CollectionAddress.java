@@ -27,6 +27,18 @@ public record CollectionAddress(Secret url, Namespace namespace) {
     } else {
       MongoUri.check(url.get(), EXAMPLE, (found, expected) -> problems.add(URL, found, expected));
     }
+    // The address's database may be only for the login. A guess could empty a table of the target.
+    if (text(variables, DATABASE).isEmpty() && text(variables, COLLECTION).isPresent()) {
+      url.filter(it -> MongoUri.fault(it).isEmpty())
+          .flatMap(MongoUri::database)
+          .filter(it -> !it.equals("admin") && !it.equals(DEFAULT_DATABASE))
+          .ifPresent(it ->
+              problems.add(
+                  DATABASE,
+                  "nothing",
+                  "the collection's database: %s as in %s, or the default %s"
+                      .formatted(it, URL, DEFAULT_DATABASE)));
+    }
     Namespace namespace = namespace(variables);
     try {
       MongoNamespace.checkDatabaseNameValidity(namespace.database());
