@@ -199,33 +199,16 @@ final class Section implements Settings {
       }
       return values;
     }
-    scalar(path(key), child, secret, Optional::of, expected)
-        .map(Values::list)
-        .ifPresent(parts -> {
-          if (parts.isEmpty()) {
-            fault(key, "an empty value", expected);
-          }
-          if (secret && isSplitWithinLogin(parts)) {
-            fault(
-                key,
-                "an address with a comma in its password",
-                "the comma as %2C; or a scheme before each address");
-            return;
-          }
-          for (String part : parts) {
-            Optional<T> value = parser.apply(part);
-            value.ifPresentOrElse(
-                values::add,
-                () ->
-                    fault(
-                        key,
-                        secret || namesFile(child)
-                            ? AddressMistakes.describe(part, parser)
-                            : quoted(part),
-                        expected));
-          }
-        });
-    return values;
+    return scalar(path(key), child, secret, Optional::of, expected)
+        .map(text ->
+            ValueList.parse(
+                text,
+                secret,
+                namesFile(child),
+                parser,
+                expected,
+                (found, wanted) -> fault(key, found, wanted)))
+        .orElse(values);
   }
 
   /** Returns a mapping as Extended JSON, without resolving references to variables. */
@@ -397,18 +380,5 @@ final class Section implements Settings {
   static String quoted(String value) {
     String text = Passwords.hidden(value);
     return '"' + (text.length() > 60 ? text.substring(0, 60) + "…" : text) + '"';
-  }
-
-  /**
-   * Whether splitting a list of addresses at commas has cut a password in two. The sign is a later
-   * part that has an at sign but no scheme, unless it repeats the login of the first address.
-   */
-  private static boolean isSplitWithinLogin(List<String> parts) {
-    return parts.size() > 1
-        && parts.getFirst().contains("://")
-        && parts.stream()
-            .filter(part -> part.contains("@") && !part.contains("://"))
-            .anyMatch(part ->
-                !parts.getFirst().contains("://" + part.substring(0, part.lastIndexOf('@') + 1)));
   }
 }

@@ -77,6 +77,15 @@ public final class Variables {
     return value;
   }
 
+  /** Reads addresses that are separated by commas, as {@link #secret}; empty if none is set. */
+  public <T> List<T> addresses(String key, Function<String, Optional<T>> parser, String expected) {
+    return secret(key)
+        .map(it ->
+            ValueList.parse(
+                it, true, false, parser, expected, (found, fix) -> fault(key, found, fix)))
+        .orElse(List.of());
+  }
+
   public void fault(String key, String found, String expected) {
     problems.add(key, found, expected);
   }

@@ -14,14 +14,18 @@ import java.util.Optional;
  */
 public final class AddressParts {
   private final String login;
+  private final String place;
   private final String path;
   private final Map<String, String> options = new LinkedHashMap<>();
 
   public AddressParts(String address) {
-    String[] query = address.replaceFirst("^[a-z+:]+://", "").split("\\?", 2);
-    String[] place = query[0].split("/", 2);
-    login = place[0].substring(0, Math.max(0, place[0].lastIndexOf('@')));
-    path = place.length == 1 ? "" : decoded(place[1]);
+    String rest = address.replaceFirst("^[a-z+:]+://", "");
+    String[] query = rest.split("\\?", 2);
+    String[] parts = query[0].split("/", 2);
+    int at = parts[0].lastIndexOf('@');
+    login = parts[0].substring(0, Math.max(0, at));
+    place = address.substring(0, address.length() - rest.length()) + query[0].substring(at + 1);
+    path = parts.length == 1 ? "" : decoded(parts[1]);
     for (String option : query.length == 1 ? new String[0] : query[1].split("&", -1)) {
       String[] pair = option.split("=", 2);
       if (!option.isEmpty()) {
@@ -38,6 +42,11 @@ public final class AddressParts {
   Optional<String> user() {
     return Optional.of(options.getOrDefault("user", decoded(login.split(":", 2)[0])))
         .filter(name -> !name.isEmpty());
+  }
+
+  /** Scheme, hosts and path of a valid address. Quote others with {@link Passwords#hidden}. */
+  public String place() {
+    return place;
   }
 
   /** The path, without its leading slash. */

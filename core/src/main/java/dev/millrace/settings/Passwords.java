@@ -21,7 +21,7 @@ public final class Passwords {
   private static final Pattern TOKEN = Pattern.compile("(:/{1,2})[^:/@]++(@)");
 
   /** A token in an address without a scheme. The port tells it from an e-mail address. */
-  private static final Pattern BARE_TOKEN = Pattern.compile("(^|,)[^:/@,]++(@)[^:/@,]++:\\d");
+  private static final Pattern BARE_TOKEN = Pattern.compile("(^|,)[^:/@]++(@)[^:/@,]++:\\d");
 
   private static final String SECRET_NAME =
       "(?:password|passwd|pwd|pass|secret|token|credentials?|[_.-]key|apikey)";

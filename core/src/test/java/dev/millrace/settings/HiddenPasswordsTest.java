@@ -16,6 +16,7 @@ class HiddenPasswordsTest {
     "jdbc:x://a@b.org:pw@h, jdbc:x://***@b.org:***@h",
     "app:pw@h, app:***@h",
     "pw@h:4222, ***@h:4222",
+    "'p,w@h:4222', ***@h:4222",
     "x://pw@h:1, x://***@h:1",
     "x://h/d?sslpassword=a&b, x://h/d?sslpassword=***",
     "host=h password = pw, host=h password =***",

@@ -17,6 +17,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ConfigVariablesTest {
   private static final String URI = "mongodb://root:hunter2@h1:27017/shop?authSource=admin";
@@ -208,5 +210,27 @@ class ConfigVariablesTest {
     both.put("MONGO_URI", "mongodb://h/shop");
     assertThat(valid(both).pipelines().getFirst().target()).isInstanceOf(NatsTarget.class);
     assertThat(faults(Map.of("MONGODB_URL", "mongodb://h")).toString()).contains("MONGO_URI");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "nats://hunter1,hunter2@h:4222",
+        "hunter1,hunter2@h:4222",
+        "nats://a:1,nats://hunter1,hunter2@b:2",
+        "ann:pw@a:1,hunter1,hunter2@b:2"
+      })
+  void refusesALoginWithACommaWithoutShowingIt(String url) {
+    List<ConfigProblem> faults = faults(Map.of("MONGO_URI", URI, "NATS_SERVER_URL", url));
+
+    assertThat(faults).singleElement().asString().contains("%2C").doesNotContain("hunter");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"nats://t@a:1,t@b:2", "t@a:1,u@b:2", "nats://t%2Cu@a:1,nats://v@b:2"})
+  void acceptsALoginForEachServer(String url) {
+    MillraceConfig config = valid(Map.of("MONGO_URI", URI, "NATS_SERVER_URL", url));
+
+    assertThat(((NatsTarget) config.pipelines().getFirst().target()).servers()).hasSize(2);
   }
 }

@@ -10,7 +10,6 @@ import dev.millrace.config.LimitsConfig;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.config.Problems;
 import dev.millrace.config.SourceConfig;
 import dev.millrace.config.Variables;
 import dev.millrace.engine.CopyPlan;
@@ -22,7 +21,6 @@ import dev.millrace.model.Operation;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Secret;
-import dev.millrace.settings.Values;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
@@ -31,7 +29,6 @@ import dev.millrace.source.mongo.IgnoredUriParts;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -164,17 +161,7 @@ final class CdcRelayReader {
       variables.fault(String.join(" or ", CdcRelay.CRATE_URLS), "nothing", CrateUrl.EXPECTED);
       return List.of();
     }
-    List<CrateUrl> nodes = new ArrayList<>();
-    List<String> urls = Values.list(variables.secret(key.get()).orElse(""));
-    if (urls.isEmpty()) {
-      variables.fault(key.get(), Problems.NOT_SHOWN, CrateUrl.EXPECTED);
-    }
-    for (String url : urls) {
-      CrateUrl.parse(url)
-          .ifPresentOrElse(
-              nodes::add, () -> variables.fault(key.get(), Problems.NOT_SHOWN, CrateUrl.EXPECTED));
-    }
-    return nodes;
+    return variables.addresses(key.get(), CrateUrl::parse, CrateUrl.EXPECTED);
   }
 
   private static Optional<DatabaseLogin> login(List<CrateUrl> nodes) {

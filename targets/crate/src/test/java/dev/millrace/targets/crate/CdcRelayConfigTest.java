@@ -219,4 +219,33 @@ class CdcRelayConfigTest {
         .contains("percent-encoded")
         .doesNotContain("hunter2");
   }
+
+  @Test
+  void refusesAPasswordWithACommaWithoutShowingIt() {
+    assertThat(faults(with("CRATEDB_SQLALCHEMY_URL", "crate://ann:4711,hunter2@h:4200")))
+        .singleElement()
+        .asString()
+        .contains("%2C")
+        .doesNotContain("4711", "hunter2");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mongodb://h/shop", "mongodb://ann:pw@h/shop?replicaSet=rs0"})
+  void asksForTheDatabaseOfANamedCollectionIfTheAddressHasOne(String url) {
+    Map<String, String> variables = with("MONGODB_URL", url, "MONGODB_COLLECTION", "orders");
+    assertThat(faults(variables))
+        .singleElement()
+        .asString()
+        .contains("MONGODB_DATABASE", "shop", "testdrive");
+
+    variables.put("MONGODB_DATABASE", "testdrive");
+    assertThat(pipeline(variables).source().database()).contains("testdrive");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"mongodb://h", "mongodb://ann:pw@h/admin", "mongodb://h/testdrive"})
+  void takesTheDefaultDatabaseIfTheAddressSuggestsNoOther(String url) {
+    assertThat(pipeline(with("MONGODB_URL", url, "MONGODB_COLLECTION", "o")).source().database())
+        .contains("testdrive");
+  }
 }

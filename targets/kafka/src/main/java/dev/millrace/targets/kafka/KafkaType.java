@@ -29,7 +29,7 @@ public final class KafkaType implements TargetType {
   static final String NAME = "kafka";
   private static final String DEFAULT_SERVER = "127.0.0.1:9092";
   private static final String TOPIC_NAME = "letters, digits, dots, _ and -, at most 249 characters";
-  private static final Pattern SERVER = Pattern.compile("[^\\s,/:]+|\\[[0-9a-fA-F:.]+]");
+  private static final Pattern SERVER = Pattern.compile("[^\\s,/:@]+|\\[[0-9a-fA-F:.]+]");
 
   private static final Setting<List<String>> SERVERS =
       Setting.list(
@@ -145,7 +145,7 @@ public final class KafkaType implements TargetType {
               "Remove it, or set `value: event`"));
     }
     return new KafkaTarget(
-        servers(settings),
+        settings.find(SERVERS).orElse(List.of(DEFAULT_SERVER)),
         new TopicNames(settings.get(TOPIC), pipeline.severalDatabases()),
         settings.find(STATE_TOPIC).orElse(TopicNames.legal("millrace." + pipeline.pipeline())),
         settings.get(VALUE),
@@ -157,16 +157,6 @@ public final class KafkaType implements TargetType {
         settings.find(REPLICAS).orElse(0),
         settings.get(MisfitPolicy.SETTING),
         settings.find(PROPERTIES).orElse(Map.of()));
-  }
-
-  private static List<String> servers(Settings settings) {
-    List<String> servers = settings.find(SERVERS).orElse(List.of(DEFAULT_SERVER));
-    // Reject token@host:port here, because an error of the setting's parser would quote the token.
-    if (servers.stream().anyMatch(it -> it.contains("@"))) {
-      settings.fault(
-          SERVERS, "an address with a login", "host:port, and the login in `sink.kafka`");
-    }
-    return servers;
   }
 
   /** Parses {@code host:port}; returns empty if it is invalid. */

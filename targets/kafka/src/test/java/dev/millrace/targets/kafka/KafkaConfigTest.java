@@ -67,7 +67,9 @@ class KafkaConfigTest {
 
   @Test
   void rejectsALoginInABrokerAddressWithoutShowingIt() throws IOException {
-    for (String servers : List.of("ann:s3cret@a:1", "s3cret@a:1", "a:1, s3cret@b:2")) {
+    for (String servers :
+        List.of(
+            "ann:s3cret@a:1", "s3cret@a:1", "a:1, s3cret@b:2", "s3cret,x@a:1", "s3cret,s3cret@a")) {
       assertThat(problems(", servers: '%s'".formatted(servers)))
           .singleElement()
           .asString()

@@ -6,7 +6,6 @@ import dev.millrace.config.LimitsConfig;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.config.Problems;
 import dev.millrace.config.SourceConfig;
 import dev.millrace.config.Variables;
 import dev.millrace.config.VariablesProfile;
@@ -24,7 +23,6 @@ import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.IgnoredUriParts;
 import dev.millrace.source.mongo.MongoUri;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -152,18 +150,12 @@ public final class ConnectorVariables implements VariablesProfile {
   }
 
   private static List<Secret> servers(Variables variables) {
-    List<Secret> servers = new ArrayList<>();
-    for (String url :
-        Values.list(variables.secret("NATS_SERVER_URL").orElse(NatsType.DEFAULT_SERVER))) {
-      NatsType.server(url)
-          .ifPresentOrElse(
-              servers::add,
-              () -> variables.fault("NATS_SERVER_URL", Problems.NOT_SHOWN, NatsType.SERVER));
-    }
+    List<Secret> servers =
+        variables.addresses("NATS_SERVER_URL", NatsType::server, NatsType.SERVER);
     servers.stream()
         .flatMap(it -> NatsType.ignoredParts(it).stream())
         .forEach(it -> variables.ignored("NATS_SERVER_URL", it));
-    return servers;
+    return servers.isEmpty() ? List.of(new Secret(NatsType.DEFAULT_SERVER)) : servers;
   }
 
   /**

@@ -1,12 +1,13 @@
 package dev.millrace.targets.nats.connection;
 
 import dev.millrace.model.Failure;
+import dev.millrace.settings.AddressParts;
+import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Secret;
 import io.nats.client.ErrorListener;
 import io.nats.client.Options;
 import java.time.Duration;
 import java.util.List;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /** Builds the options of the NATS client: servers, timeouts, and no automatic reconnect. */
@@ -15,12 +16,6 @@ final class NatsOptions {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
   private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
-
-  /** Matches a user and password, or a token. An address need not have a scheme before it. */
-  private static final Pattern USER_INFO = Pattern.compile("[^@/\\s]*@");
-
-  /** Matches the options of a URL, which may contain a token for a WebSocket gateway. */
-  private static final Pattern QUERY = Pattern.compile("\\?\\S+");
 
   private NatsOptions() {}
 
@@ -52,18 +47,15 @@ final class NatsOptions {
       throw Failure.fatal(
           "MR-NATS-URL",
           "invalid NATS URL %s: expected nats://host:4222 or tls://host:4222"
-              .formatted(where(order.servers())));
+              .formatted(
+                  order.servers().stream().map(it -> Passwords.hidden(it.reveal())).toList()));
     }
   }
 
   /** Returns the server URLs without logins and options, for messages. */
   static String where(List<Secret> servers) {
     return servers.stream()
-        .map(server -> redact(server.reveal()))
+        .map(server -> new AddressParts(server.reveal()).place())
         .collect(Collectors.joining(", "));
-  }
-
-  static String redact(String text) {
-    return USER_INFO.matcher(QUERY.matcher(text).replaceAll("")).replaceAll("");
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.targets.nats.connection;
 import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.sink.internal.Escalation;
@@ -542,7 +543,7 @@ public final class NatsSession implements AutoCloseable {
 
     @Override
     public void errorOccurred(Connection connection, String error) {
-      last = " (" + NatsOptions.redact(error) + ")";
+      last = " (" + Passwords.hidden(error) + ")";
       attempt.serverReported(error);
     }
 
@@ -554,7 +555,7 @@ public final class NatsSession implements AutoCloseable {
         last =
             " (%s)%s"
                 .formatted(
-                    NatsOptions.redact(e.getMessage()),
+                    Passwords.hidden(e.getMessage()),
                     TlsProblem.of(e).map(it -> ": " + it.explain(TLS_SETTINGS)).orElse(""));
       }
     }

@@ -20,7 +20,5 @@ class NatsOptionsTest {
   void showsAddressesWithoutSecrets(String address, String shown) {
     assertThat(NatsOptions.where(List.of(new Secret(address), new Secret(address))))
         .isEqualTo(shown + ", " + shown);
-    assertThat(NatsOptions.redact("tried %s and %s".formatted(address, address)))
-        .isEqualTo("tried %s and %s".formatted(shown, shown));
   }
 }
