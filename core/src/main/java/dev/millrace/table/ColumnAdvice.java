@@ -20,6 +20,9 @@ public final class ColumnAdvice {
    * @param field its path, as in {@link FieldRules}
    */
   public static String retyping(Namespace namespace, String field) {
+    if (MissingValues.hasRightType(field)) {
+      return "The type is right, but the database cannot store values such as NaN in the column. Read them from the row's whole document";
+    }
     return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type"
         .formatted(command(namespace, field));
   }

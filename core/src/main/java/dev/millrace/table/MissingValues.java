@@ -1,5 +1,8 @@
 package dev.millrace.table;
 
+import java.util.Optional;
+import java.util.List;
+import java.util.HashMap;
 import dev.millrace.model.Namespace;
 import java.util.Collections;
 import java.util.Map;
@@ -19,6 +22,10 @@ public final class MissingValues {
   private static final int MAX_FIELDS_OF_COLLECTION = 20;
   private static final int MAX_FIELDS = 500;
   private static final int LONGEST_NAME = 100;
+  private static final int MAX_ROWS = 50_000;
+
+  /** The suffix of {@link #ofRightType}. No real path ends with it. */
+  private static final String RIGHT_TYPE = ".\\!";
 
   /**
    * Matches field names that look like data: a number, a date, a phone number, an ObjectId, a UUID,
@@ -30,6 +37,11 @@ public final class MissingValues {
   private final Map<Namespace, Map<String, Long>> counts = new TreeMap<>();
   private int fields;
 
+  /** The names under which the values of each row are counted, for {@link #replace}. */
+  private final Map<Namespace, Map<String, List<String>>> rows = new HashMap<>();
+
+  private int rowCount;
+
   /**
    * @param field its path, as in {@link FieldRules}
    * @return whether these are the first values under this name, so that a target warns once
@@ -39,16 +51,77 @@ public final class MissingValues {
       return false;
     }
     Map<String, Long> its = counts.computeIfAbsent(namespace, any -> new TreeMap<>());
-    String name = its.containsKey(field) ? field : shown(field);
-    if (!its.containsKey(name)
-        && (its.size() >= MAX_FIELDS_OF_COLLECTION || fields >= MAX_FIELDS)) {
-      name = UNNAMED;
-    }
-    boolean isFirst = its.merge(name, count, Long::sum) == count;
+    boolean isFirst = its.merge(nameIn(its, field), count, Long::sum) == count;
     if (isFirst) {
       fields++;
     }
     return isFirst;
+  }
+
+  private String nameIn(Map<String, Long> its, String field) {
+    String name = its.containsKey(field) ? field : shown(field) + (hasRightType(field) ? RIGHT_TYPE : "");
+    return its.containsKey(name) || (its.size() < MAX_FIELDS_OF_COLLECTION && fields < MAX_FIELDS) ? name : UNNAMED;
+  }
+
+  /**
+   * Counts the values that a written row lacks, in place of those of its last write. Beyond 50,000
+   * such rows, each write of a further row counts.
+   *
+   * @param paths empty for a row that was deleted or lacks nothing
+   */
+  public synchronized void replace(Namespace namespace, String row, List<String> paths) {
+    if (paths.isEmpty() && !hasRow(namespace, row)) {
+      return;
+    }
+    Map<String, Long> its = counts.computeIfAbsent(namespace, any -> new TreeMap<>());
+    Map<String, List<String>> itsRows = rows.computeIfAbsent(namespace, any -> new HashMap<>());
+    List<String> before = itsRows.remove(row);
+    if (before != null) {
+      rowCount--;
+      for (String name : before) {
+        fields -= its.merge(name, -1L, (a, b) -> a + b == 0 ? null : a + b) == null ? 1 : 0;
+      }
+    }
+    paths.forEach(path -> add(namespace, path, 1));
+    if (!paths.isEmpty() && rowCount < MAX_ROWS) {
+      rowCount++;
+      itsRows.put(row, paths.stream().map(path -> nameIn(its, path).intern()).toList());
+    }
+    counts.remove(namespace, Map.of());
+  }
+
+  /** Whether {@link #replace} has counted values of this row. */
+  public synchronized boolean hasRow(Namespace namespace, String row) {
+    return rows.getOrDefault(namespace, Map.of()).containsKey(row);
+  }
+
+  public synchronized void rename(Namespace from, Namespace to) {
+    forget(to);
+    Optional.ofNullable(counts.remove(from)).ifPresent(it -> counts.put(to, it));
+    Optional.ofNullable(rows.remove(from)).ifPresent(it -> rows.put(to, it));
+  }
+
+  /**
+   * Marks the path of a value that has its column's type, such as NaN. Such values are counted
+   * apart, because a new type for the column does not help.
+   */
+  public static String ofRightType(String path) {
+    return path + RIGHT_TYPE;
+  }
+
+  public static boolean hasRightType(String path) {
+    return path.endsWith(RIGHT_TYPE);
+  }
+
+  private static String unmarked(String path) {
+    return hasRightType(path) ? path.substring(0, path.length() - RIGHT_TYPE.length()) : path;
+  }
+
+  /** Returns one sum for each field, without the marks of {@link #ofRightType}. */
+  public static Map<String, Long> byField(Map<String, Long> counts) {
+    Map<String, Long> sums = new TreeMap<>();
+    counts.forEach((path, count) -> sums.merge(unmarked(path), count, Long::sum));
+    return sums;
   }
 
   public synchronized void addAll(Namespace namespace, Map<String, Long> byField) {
@@ -65,6 +138,8 @@ public final class MissingValues {
   public synchronized void forget(Namespace namespace) {
     fields -= counts.getOrDefault(namespace, Map.of()).size();
     counts.remove(namespace);
+    rowCount -= rows.getOrDefault(namespace, Map.of()).size();
+    rows.remove(namespace);
   }
 
   /** Returns a sorted copy, without the collections that lack nothing. */
@@ -87,7 +162,7 @@ public final class MissingValues {
     if (field.equals(FieldRules.ID_AS_TEXT)) {
       return FieldRules.ID;
     }
-    return FieldRules.steps(field).stream()
+    return FieldRules.steps(unmarked(field)).stream()
         .map(it ->
             it.length() > LONGEST_NAME || DATA.matcher(it).matches()
                 ? UNNAMED

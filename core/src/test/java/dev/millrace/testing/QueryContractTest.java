@@ -1,5 +1,6 @@
 package dev.millrace.testing;
 
+import dev.millrace.table.MissingValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoCollection;
@@ -62,7 +63,7 @@ public abstract class QueryContractTest {
     source.insertMany(documents);
     try (Sink sink = openSink()) {
       deliver(sink, orders, documents, new Random(seed));
-      Map<String, Long> named = sink.missingValues().getOrDefault(orders, Map.of());
+      Map<String, Long> named = MissingValues.byField(sink.missingValues().getOrDefault(orders, Map.of()));
       for (ApplicationField field : ApplicationField.ALL) {
         BsonDocument expected = aggregate(source, field.name());
         long missing =

@@ -1,5 +1,6 @@
 package dev.millrace.http;
 
+import dev.millrace.table.MissingValues;
 import dev.millrace.verify.audit.AuditView;
 import dev.millrace.verify.audit.AuditView.Verdict;
 import dev.millrace.verify.audit.CollectionAudit;
@@ -68,7 +69,7 @@ record AuditWording(AuditView audit, Instant now) {
   private static String missingValuesSuffix(AuditView.Collection collection) {
     return collection.missingValues().isEmpty()
         ? ""
-        : collection.missingValues().entrySet().stream()
+        : MissingValues.byField(collection.missingValues()).entrySet().stream()
             .map(it -> counted(it.getValue(), "value") + " of " + it.getKey())
             .collect(Collectors.joining(", ", "; columns lack ", ""));
   }

@@ -1,5 +1,6 @@
 package dev.millrace.http;
 
+import dev.millrace.table.MissingValues;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
@@ -29,7 +30,7 @@ final class MissingValueMetrics {
       one.missingValues()
           .forEach((collection, fields) -> {
             Tags tags = Tags.of("pipeline", one.name(), "collection", collection.toString());
-            fields.forEach(
+            MissingValues.byField(fields).forEach(
                 (field, count) -> rows.add(MultiGauge.Row.of(tags.and("field", field), count)));
           });
     }

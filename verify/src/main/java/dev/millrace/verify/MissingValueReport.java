@@ -17,22 +17,19 @@ import java.util.Map;
 public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
   /** One line for each field. */
   public List<String> lines() {
-    List<String> lines = new ArrayList<>();
-    counts.forEach(
-        (name, fields) -> fields.forEach((field, count) -> lines.add(line(name, field, count))));
-    return lines;
+    return json().stream().map(it -> String.valueOf(it.get("message"))).toList();
   }
 
   /** One object for each field. */
   public List<Map<String, Object>> json() {
     List<Map<String, Object>> all = new ArrayList<>();
     counts.forEach((name, fields) ->
-        fields.forEach((field, count) -> {
+        MissingValues.byField(fields).forEach((field, count) -> {
           Map<String, Object> one = new LinkedHashMap<>();
           one.put("collection", name.toString());
           one.put("field", field);
           one.put("count", count);
-          one.put("message", line(name, field, count));
+          one.put("message", line(name, fields.containsKey(field) ? field : MissingValues.ofRightType(field), count));
           all.add(one);
         }));
     return all;

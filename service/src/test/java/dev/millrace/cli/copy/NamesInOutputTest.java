@@ -153,4 +153,16 @@ class NamesInOutputTest extends CopyFixture {
         .extracting(it -> it.collections() + ":" + it.path())
         .containsExactlyInAnyOrder("users:services.password.bcrypt", "web hooks:secret");
   }
+
+  @Test
+  void advisesANewTypeOnlyForValuesOfAnotherType() {
+    insert("prices", "{_id: 1, net: 1.5}");
+    insert("prices", "{_id: 2, net: NaN}");
+    assertThat(copied()).contains("field net lacks 1 value", "NaN").doesNotContain("--retype");
+    assertThat(run("verify").err()).contains("field net lacks 1 value").doesNotContain("--retype");
+
+    insert("prices", "{_id: 3, net: true}");
+    assertThat(copied()).contains("field net lacks 2 values", "--retype");
+    assertThat(run("verify").err()).contains("field net lacks 2 values", "--retype");
+  }
 }

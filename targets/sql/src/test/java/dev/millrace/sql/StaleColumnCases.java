@@ -26,6 +26,20 @@ public abstract class StaleColumnCases extends ColumnFixture {
   }
 
   @Test
+  void countsAMissingValueOnceHoweverOftenItsRowIsWritten() {
+    open(settings("{child_tables: ['items'], history: true}"));
+    deliver(order("{_id: 1, zip: 1, items: [{n: 1}]}"));
+    for (int i = 0; i < 3; i++) {
+      deliver(order("{_id: 2, zip: 'a', items: [{n: 'b'}, {n: 'c'}], i: %d}".formatted(i)));
+      assertThat(sink.missingValues()).isEqualTo(Map.of(ORDERS, Map.of("zip", 1L, "items.n", 2L)));
+    }
+    deliver(order("{_id: 2, zip: 2, items: [{n: 'b'}]}"));
+    assertThat(sink.missingValues()).isEqualTo(Map.of(ORDERS, Map.of("items.n", 1L)));
+    deliver(order("{_id: 2}"));
+    assertThat(sink.missingValues()).isEmpty();
+  }
+
+  @Test
   void countsOfMissingValuesFollowTheirRows() {
     Namespace sales = new Namespace("shop", "sales");
     open(settings("{child_tables: ['items']}"));

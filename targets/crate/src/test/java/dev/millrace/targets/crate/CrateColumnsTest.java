@@ -271,6 +271,8 @@ class CrateColumnsTest extends CrateFixture {
         "{_id: 3, 'a.b': 'x', 'a%2Eb': 4}");
     assertThat(select("data['a%2Eb']")).containsExactly("1", "null", "4");
     assertThat(sink.missingValues().get(ORDERS)).isEqualTo(Map.of("a\\.b", 3L));
+    write(sink, "{_id: 2, 'a.b': 3.5}");
+    assertThat(sink.missingValues().get(ORDERS)).as("after a second write").isEqualTo(Map.of("a\\.b", 3L));
 
     upgrade(crate.config(), false, 1);
     assertThat(select("data['a%2Eb__millrace_upgrade']")).containsExactly("1.0", "3.5", "4.0");

@@ -1,5 +1,6 @@
 package dev.millrace.sql.columns;
 
+import dev.millrace.table.MissingValues;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
@@ -33,7 +34,7 @@ public final class FieldValues {
   private final FieldLookupCache indexCache =
       new FieldLookupCache(field -> indexes.getOrDefault(field, NO_COLUMN));
   private final Set<Problem> problems = new LinkedHashSet<>();
-  private final Map<String, Long> missing = new HashMap<>();
+  private long takenCount;
   private long mismatchCount;
 
   public FieldValues(ColumnStorage database, List<FieldColumn> columns) {
@@ -70,11 +71,17 @@ public final class FieldValues {
    *
    * @param stored the results of {@link ColumnStorage#stored}, in column order
    * @param mismatches the fields whose values did not fit, as a JSON array; null if all fit
+   * @param ofRightType those of them whose values have the column's type
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Fitted(@Nullable Object[] stored, @Nullable String mismatches) {
+  public record Fitted(@Nullable Object[] stored, @Nullable String mismatches, List<String> ofRightType) {
+    public Fitted(@Nullable Object[] stored, @Nullable String mismatches) {
+      this(stored, mismatches, List.of());
+    }
+
+    /** The fields that did not fit, as {@link MissingValues} counts them. */
     public List<String> missingFields() {
-      return mismatches == null ? List.of() : fieldNames(mismatches);
+      return mismatches == null ? List.of() : fieldNames(mismatches).stream().map(it -> ofRightType.contains(it) ? MissingValues.ofRightType(it) : it).toList();
     }
   }
 
@@ -87,10 +94,10 @@ public final class FieldValues {
 
   public record TooWide() implements Problem {}
 
-  /** Returns how many values of each field did not fit since the last call. */
-  public Map<String, Long> takeMissing() {
-    Map<String, Long> taken = Map.copyOf(missing);
-    missing.clear();
+  /** Returns how many values did not fit since the last call. */
+  public long takeMissing() {
+    long taken = mismatchCount - takenCount;
+    takenCount = mismatchCount;
     return taken;
   }
 
@@ -105,6 +112,7 @@ public final class FieldValues {
   public Fitted of(List<Cell> cells) {
     @Nullable Object[] stored = new Object[columns.size()];
     List<String> mismatches = null;
+    List<String> ofRightType = List.of();
     for (int i = 0; i < cells.size(); i++) {
       Cell cell = cells.get(i);
       int index = indexCache.of(cell, i);
@@ -124,6 +132,9 @@ public final class FieldValues {
       stored[index] = stored(column, cell);
       if (stored[index] == null) {
         mismatches = withMismatch(mismatches, column);
+        if (cell.value() != null && column.type().accepts(cell.type())) {
+          ofRightType = Stream.concat(ofRightType.stream(), Stream.of(column.field())).toList();
+        }
       }
     }
     for (int i = database.columnsWithRoom(columns, stored); i < stored.length; i++) {
@@ -135,7 +146,7 @@ public final class FieldValues {
     }
     return new Fitted(
         stored.length == presentCount ? stored : Arrays.copyOf(stored, presentCount),
-        mismatches == null ? null : array(mismatches));
+        mismatches == null ? null : array(mismatches), ofRightType);
   }
 
   private @Nullable Object stored(FieldColumn column, Cell cell) {
@@ -154,7 +165,6 @@ public final class FieldValues {
     List<String> fields = Objects.requireNonNullElseGet(mismatches, ArrayList::new);
     fields.add(column.field());
     mismatchCount++;
-    missing.merge(column.field(), 1L, Long::sum);
     return fields;
   }
 

@@ -340,7 +340,7 @@ public final class ChildTables implements RelatedRows {
       rows.forEach((id, row) -> arrays.put(id, items(row)));
       new ElementChanges(dialect.dml().elementWriter(connection, name, columns), values)
           .write(arrays, withRows);
-      review.written(table, values);
+      review.written(table, values, rows);
       review.late().written(table, rows);
     }
 

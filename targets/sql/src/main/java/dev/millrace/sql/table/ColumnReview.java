@@ -1,5 +1,6 @@
 package dev.millrace.sql.table;
 
+import dev.millrace.table.Row;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.ColumnEntry;
 import dev.millrace.sql.columns.ColumnOrder;
@@ -182,11 +183,8 @@ public final class ColumnReview {
   }
 
   /** Reports the values that did not fit since the last call. */
-  void written(TableColumns table, FieldValues values) {
-    values
-        .takeMissing()
-        .forEach((field, count) ->
-            warnings.counts().written(table.namespace(), table.path(field), count));
+  void written(TableColumns table, FieldValues values, Map<String, Row> rows) {
+    warnings.counts().written(table, values, rows);
     for (FieldValues.Problem problem : values.takeProblems()) {
       switch (problem) {
         case FieldValues.OtherType it -> otherType(table, it.column(), it.found());

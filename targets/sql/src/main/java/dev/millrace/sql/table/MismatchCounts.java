@@ -1,5 +1,9 @@
 package dev.millrace.sql.table;
 
+import dev.millrace.sql.columns.TableColumns;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.table.Row;
+import java.util.HashMap;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import java.util.ArrayList;
@@ -27,12 +31,27 @@ public final class MismatchCounts {
     return counts.counts();
   }
 
-  void written(Namespace namespace, String field, long count) {
+  /** Counts the values that these rows lack in one table, in place of those of earlier writes. */
+  void written(TableColumns table, FieldValues values, Map<String, Row> rows) {
+    long count = values.takeMissing();
+    Namespace namespace = table.namespace();
+    if (count == 0 && pending.isEmpty() && counts.of(namespace).isEmpty()) {
+      return;
+    }
+    FieldValues again = values.uncounted();
+    Map<String, List<String>> lacking = new HashMap<>();
+    rows.forEach((id, row) -> {
+      String key = table.path("") + "\0" + id;
+      lacking.put(key,
+          row instanceof Row.Put put && (count > 0 || counts.hasRow(namespace, key))
+              ? table.rowsOf(put.fields()).flatMap(cells -> again.of(cells).missingFields().stream()).map(table::path).toList()
+              : List.of());
+    });
     pending.add(
         new Pending(
             namespace,
             () -> {
-              counts.add(namespace, field, count);
+              lacking.forEach((key, paths) -> counts.replace(namespace, key, paths));
               total.add(count);
             }));
   }
@@ -46,10 +65,7 @@ public final class MismatchCounts {
     pending.add(
         new Pending(
             from,
-            () -> {
-              counts.set(to, counts.of(from));
-              counts.forget(from);
-            }));
+            () -> counts.rename(from, to)));
   }
 
   public void committed() {

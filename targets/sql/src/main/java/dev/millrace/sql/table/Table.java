@@ -122,7 +122,7 @@ public final class Table implements AutoCloseable {
         comparison.isPresent() ? comparison.get().withoutUnchanged(written, rows) : written;
     runner.run(() -> rows.write(changed));
     if (typed.isPresent()) {
-      typed.get().review().written(columns(), rows.values());
+      typed.get().review().written(columns(), rows.values(), written);
       typed.get().review().idsWritten(columns(), written.keySet());
       typed.get().review().late().written(columns(), written);
     }

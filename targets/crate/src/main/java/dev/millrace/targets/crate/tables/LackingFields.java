@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.tables;
 
+import dev.millrace.table.MissingValues;
 import dev.millrace.json.JsonMode;
 import dev.millrace.table.FieldRules;
 import dev.millrace.targets.crate.values.Column;
@@ -73,8 +74,14 @@ public final class LackingFields {
         collect(originals.get(i), all.get(i), present.get(i), path, paths);
       }
     } else {
-      paths.add(joined(path));
+      paths.add(isNotFinite(original) ? MissingValues.ofRightType(joined(path)) : joined(path));
     }
+  }
+
+  private static boolean isNotFinite(Value value) {
+    return value instanceof Value.Fields(var wrapper)
+        && wrapper.getOrDefault("$numberDouble", wrapper.get("$numberDecimal")) instanceof Value.Text(String text)
+        && text.matches("NaN|-?Infinity");
   }
 
   private static boolean isSame(Value whole, Value stored) {

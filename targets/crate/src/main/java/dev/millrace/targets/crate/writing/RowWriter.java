@@ -139,9 +139,9 @@ public final class RowWriter {
     } else {
       remover.remove(work.deletes);
     }
-    for (Document row : work.lacking.values()) {
-      LackingFields.of(row, table.data(), mode)
-          .forEach(field -> rejections.lacking().add(namespace, table.name(), field));
+    for (String oid : rows.keySet()) {
+      Document row = work.lacking.get(oid);
+      rejections.lacking().written(namespace, table.name(), oid, row == null ? List.of() : List.copyOf(LackingFields.of(row, table.data(), mode)));
     }
   }
 
