@@ -90,7 +90,6 @@ final class NameUpgrade {
     // The last start may have used a version of Millrace that did not create these tables.
     names.create();
     columns.create();
-    related.create();
     notes.create();
     postponed.create();
     Queries.execute(connection, dialect.ddl().followRenamesSql(true));

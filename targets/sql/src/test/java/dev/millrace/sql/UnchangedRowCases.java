@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -92,6 +93,18 @@ public abstract class UnchangedRowCases extends ColumnFixture {
   private void assertNoNotes() {
     assertThat(lines("SELECT id FROM millrace_unchanged_rows")).isEmpty();
     assertThat(lines("SELECT format FROM millrace_state")).containsExactly("2");
+  }
+
+  @Test
+  void createsTheTablesOfSweepsOnlyForASnapshotThatFindsRows() {
+    open(settings("{}"));
+    sweep(begin(A, B));
+    for (String table : List.of("sweeps", "unchanged_rows", "related_tables", "state_parts")) {
+      assertThatThrownBy(() -> lines("SELECT * FROM millrace_" + table)).hasStackTraceContaining("millrace_" + table);
+    }
+    sweep(begin(A));
+    assertThat(lines("SELECT count(*) FROM millrace_sweeps")).containsExactly("1");
+    assertThat(ids()).hasSize(1);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -134,12 +135,11 @@ public final class Catalog {
   }
 
   /**
-   * Creates the bookkeeping for sweeps, which remove the rows that a snapshot did not find. Call it
+   * Prepares the bookkeeping for sweeps, which remove the rows that a snapshot did not find. Call it
    * before {@link #sweeps}, and before a table is opened.
    */
   public void prepareSweeps(String pipeline) throws SQLException {
     unchanged = Optional.of(new UnchangedRows(dialect, connection, pipeline));
-    unchanged.get().create();
   }
 
   public Sweeps sweeps() {
@@ -202,6 +202,9 @@ public final class Catalog {
     parts.postponed().create();
     if (typed.isPresent()) {
       typed.get().create();
+      if (config.columns().rules().hasRelatedTables()) {
+        new RelatedTables(dialect, connection).create();
+      }
     }
   }
 

@@ -38,7 +38,7 @@ public final class RelatedTables {
   public record Related(String table, String path, String name, boolean isCurrent) {}
 
   public void create() throws SQLException {
-    OwnTables.create(
+    OwnTables.createLate(
         dialect,
         connection,
         NAME,
@@ -59,21 +59,16 @@ public final class RelatedTables {
 
   /** Whether a child table or history has this name. */
   boolean has(String name) throws SQLException {
-    return dialect.metadata().exists(connection, NAME)
-        && Queries.any(connection, sql("SELECT 1 FROM %s WHERE related_name = ?"), name);
+    return named(name).isPresent();
   }
 
   /** Whether this table has a child table or a history. */
   boolean existFor(String table) throws SQLException {
-    return dialect.metadata().exists(connection, NAME)
-        && Queries.any(
-            connection,
-            "SELECT 1 FROM %s WHERE table_name = ?".formatted(dialect.quoted(NAME)),
-            table);
+    return !read("SELECT * FROM %s WHERE table_name = ?", table).isEmpty();
   }
 
   public List<Related> all() throws SQLException {
-    return exists() ? read("SELECT * FROM %s ORDER BY 1, 2") : List.of();
+    return read("SELECT * FROM %s ORDER BY 1, 2");
   }
 
   /** The child tables of one table. */
@@ -96,6 +91,9 @@ public final class RelatedTables {
 
   private List<Related> read(String query, Object... parameters) throws SQLException {
     List<Related> found = new ArrayList<>();
+    if (!exists()) {
+      return found;
+    }
     Queries.select(
         connection,
         sql(query),
@@ -111,6 +109,7 @@ public final class RelatedTables {
   }
 
   public void add(String table, String path, String name) throws SQLException {
+    create();
     Queries.enqueue(
         connection,
         sql("INSERT INTO %s VALUES (?, ?, ?, ?)"),
@@ -131,6 +130,9 @@ public final class RelatedTables {
 
   /** Records the rename of a related table, or of a table that has related tables. */
   public void rename(String table, String name) throws SQLException {
+    if (!exists()) {
+      return;
+    }
     Queries.enqueue(
         connection, sql("UPDATE %s SET table_name = ? WHERE table_name = ?"), name, table);
     Queries.enqueue(
@@ -147,11 +149,6 @@ public final class RelatedTables {
 
   /** Returns the table that this child table or history belongs to; empty for any other table. */
   List<String> parentOf(String table) throws SQLException {
-    return dialect.metadata().exists(connection, NAME)
-        ? Queries.texts(
-            connection,
-            "SELECT table_name FROM %s WHERE related_name = ?".formatted(dialect.quoted(NAME)),
-            table)
-        : List.of();
+    return named(table).map(Related::table).stream().toList();
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.sql.state;
 
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -25,6 +27,9 @@ final class StateParts {
   private final Dialect dialect;
   private final String pipeline;
 
+  /** Whether the table could not be created. Checkpoints are then stored whole, which is slower. */
+  private boolean isRefused;
+
   StateParts(Dialect dialect, String pipeline) {
     this.dialect = dialect;
     this.pipeline = pipeline;
@@ -34,29 +39,22 @@ final class StateParts {
     return dialect.quoted(NAME);
   }
 
-  void create(Connection connection) throws SQLException {
-    OwnTables.create(
-        dialect,
-        connection,
-        NAME,
-        """
-        CREATE TABLE IF NOT EXISTS %s (
-          pipeline TEXT NOT NULL,
-          name TEXT NOT NULL,
-          part TEXT NOT NULL,
-          PRIMARY KEY (pipeline, name))
-        """
-            .formatted(table()));
-  }
-
   /**
    * Returns the text for {@code millrace_state}: the whole checkpoint, or only the small fixed part
-   * (the head) of a large one.
+   * (the head) of a large one. Creates the table for the first large one.
    */
-  static String textOf(Checkpoint checkpoint) {
-    return CheckpointDelta.isLarge(checkpoint)
-        ? new CheckpointDelta(CheckpointDelta.headOf(checkpoint), new BsonDocument()).toJson()
-        : checkpoint.toJson();
+  String textOf(Connection connection, Optional<Checkpoint> base, Checkpoint next) throws SQLException {
+    if (isSplit(next) && base.filter(this::isSplit).isEmpty() && !dialect.metadata().exists(connection, NAME)) {
+      String sql = "CREATE TABLE IF NOT EXISTS %s (pipeline TEXT NOT NULL, name TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (pipeline, name))".formatted(table());
+      StatementQueue.of(connection).alone(() -> isRefused = new ExclusiveStatements(dialect, connection).attempt(NAME, List.of(sql)).isPresent());
+    }
+    return isSplit(next)
+        ? new CheckpointDelta(CheckpointDelta.headOf(next), new BsonDocument()).toJson()
+        : next.toJson();
+  }
+
+  private boolean isSplit(Checkpoint checkpoint) {
+    return !isRefused && CheckpointDelta.isLarge(checkpoint);
   }
 
   static Checkpoint headIn(String text) {
@@ -104,8 +102,8 @@ final class StateParts {
    */
   void write(Connection connection, Optional<Checkpoint> base, Checkpoint next)
       throws SQLException {
-    boolean hadParts = base.filter(CheckpointDelta::isLarge).isPresent();
-    boolean hasParts = CheckpointDelta.isLarge(next);
+    boolean hadParts = base.filter(this::isSplit).isPresent();
+    boolean hasParts = isSplit(next);
     if (hadParts != hasParts) {
       Queries.enqueue(connection, "DELETE FROM %s WHERE pipeline = ?".formatted(table()), pipeline);
     }

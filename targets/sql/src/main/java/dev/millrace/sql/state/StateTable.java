@@ -76,7 +76,6 @@ public final class StateTable {
           columns TEXT)
         """
             .formatted(table()));
-    parts.create(connection);
   }
 
   /**
@@ -301,7 +300,7 @@ public final class StateTable {
     // The LIKE is exact: a mark is a random UUID and a number, so it contains no wildcard and
     // equals no other string in the JSON.
     String pattern = link.previousMark().isEmpty() ? "%" : "%\"" + link.previousMark() + "\"%";
-    String json = dialect.storable(StateParts.textOf(checkpoint));
+    String json = dialect.storable(parts.textOf(connection, link.base(), checkpoint));
     if (!StatementQueue.of(connection)
         .addUpdateOfRow(sql, json, pipeline, term.number(), pattern)) {
       boolean isBehind =

@@ -70,18 +70,14 @@ public final class UnchangedRows {
     this.notes = dialect.quoted(NOTES);
   }
 
-  public void create() throws SQLException {
-    OwnTables.create(
+  private void create() throws SQLException {
+    OwnTables.createLate(
         dialect,
         connection,
         SWEEPS,
         "CREATE TABLE IF NOT EXISTS %s (collection_key BIGINT NOT NULL PRIMARY KEY, pipeline TEXT NOT NULL, swept_version TEXT)"
             .formatted(sweeps));
-    createNotes();
-  }
-
-  private void createNotes() throws SQLException {
-    OwnTables.create(
+    OwnTables.createLate(
         dialect,
         connection,
         NOTES,
@@ -97,13 +93,17 @@ public final class UnchangedRows {
     return HexFormat.fromHexDigitsToLong(RowKey.sha256(pipeline + "\0" + collection), 0, 15);
   }
 
+  /** The tables are created by the first snapshot that finds rows in its table. */
+  private boolean exists(String table) throws SQLException {
+    return dialect.metadata().exists(connection, table);
+  }
+
   private String of(Namespace collection) {
     return "collection_key = " + key(collection);
   }
 
   /** Records the start of a snapshot that may skip unchanged rows. */
   public void begin(Namespace collection) throws SQLException {
-    // A user may have dropped the tables.
     create();
     Queries.enqueue(
         connection,
@@ -122,6 +122,9 @@ public final class UnchangedRows {
 
   /** Returns the version of the collection's sweep, or the empty text if the sweep is still due. */
   private Optional<String> sweptVersion(Namespace collection) throws SQLException {
+    if (!exists(SWEEPS)) {
+      return Optional.empty();
+    }
     return Queries.texts(
             connection,
             "SELECT coalesce(swept_version, '') FROM %s WHERE %s".formatted(sweeps, of(collection)))
@@ -142,9 +145,8 @@ public final class UnchangedRows {
   }
 
   public Evidence evidence(Namespace collection, String version) throws SQLException {
-    createNotes();
     mayLowerFormat = true;
-    if (lockSentinel(collection)) {
+    if (exists(NOTES) && lockSentinel(collection)) {
       return Evidence.VERSIONS_AND_NOTES;
     }
     Optional<String> swept = sweptVersion(collection);
@@ -177,6 +179,7 @@ public final class UnchangedRows {
 
   /** Deletes the notes after their sweep. */
   public void swept(Namespace collection, String version) throws SQLException {
+    create();
     Queries.enqueue(
         connection,
         "UPDATE %s SET swept_version = ? WHERE %s".formatted(sweeps, of(collection)),
@@ -193,7 +196,7 @@ public final class UnchangedRows {
   }
 
   private void deleteNotes(Namespace collection) throws SQLException {
-    if (dialect.metadata().exists(connection, NOTES)) {
+    if (exists(NOTES)) {
       new KeyRanges(connection, dialect, NOTES).within(of(collection)).deleteAll();
     }
     mayLowerFormat = true;
@@ -210,7 +213,7 @@ public final class UnchangedRows {
       mayLowerFormat = false;
       state.lowerFormat(
           connection,
-          "NOT EXISTS (SELECT 1 FROM %s WHERE pipeline = %s AND swept_version IS NULL)"
+          !exists(SWEEPS) ? "TRUE" : "NOT EXISTS (SELECT 1 FROM %s WHERE pipeline = %s AND swept_version IS NULL)"
               .formatted(sweeps, dialect.dml().literal(pipeline)));
     }
   }

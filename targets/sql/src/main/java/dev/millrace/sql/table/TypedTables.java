@@ -90,7 +90,6 @@ public final class TypedTables {
   /** Creates {@code millrace_columns} and {@code millrace_related_tables}. */
   public void create() throws SQLException {
     catalog.create();
-    new RelatedTables(dialect, connection).create();
   }
 
   public FieldRules rules(Namespace namespace) {

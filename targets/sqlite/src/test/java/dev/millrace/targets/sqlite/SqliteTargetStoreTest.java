@@ -85,7 +85,7 @@ class SqliteTargetStoreTest extends TargetStoreContractTest {
     ChangingCheckpoints checkpoints =
         new ChangingCheckpoints(source, open().begin(OWNER).term(), 50);
     Checkpoint old = checkpoints.next().marked("place 7");
-    execute(file(), "DROP TABLE millrace_state_parts");
+    execute(file(), "DROP TABLE IF EXISTS millrace_state_parts");
     execute(
         file(),
         "UPDATE millrace_state SET checkpoint = '%s'".formatted(old.toJson().replace("'", "''")));
