@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
  * @param value a {@code byte[]} if the type {@linkplain ColumnType#isBytes is stored as bytes}.
  *     Otherwise an object such as a {@link String}, {@link Utf8Text} or {@link Long}, whose {@code
  *     toString} is the value's text. As an exception, the JSON cell of a flattened object holds a
- *     {@code FlattenedObject}. Null if no column can hold the value.
+ *     {@code FlattenedObject}, and the optional cell of a null a {@code NullValue}. Null if no
+ *     column can hold the value.
  */
 public record Cell(String field, ColumnType type, @Nullable Object value) {
   private static final long OBJECT_BYTES = 64;

@@ -6,6 +6,7 @@ import dev.millrace.json.PlainJson;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.internal.ExactValue;
 import dev.millrace.table.internal.FlattenedObject;
+import dev.millrace.table.internal.NullValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.time.OffsetDateTime;
@@ -65,8 +66,8 @@ public final class CellReader {
 
   /**
    * Returns a reader that also produces the cells that only some tables need: {@link
-   * FieldRules#ID_AS_TEXT}, and a {@link FlattenedObject} after the fields of each flattened
-   * object.
+   * FieldRules#ID_AS_TEXT}, a {@link NullValue} for each null, and a {@link FlattenedObject} after
+   * the fields of each flattened object.
    */
   public static CellReader withOptionalCells(ColumnRules rules) {
     return new CellReader(rules, true, false);
@@ -88,7 +89,7 @@ public final class CellReader {
   }
 
   /**
-   * Reads the fields of the document at {@code offset}, in order. Null and undefined get no cell.
+   * Reads the fields of the document at {@code offset}, in order. Nulls get only optional cells.
    * An {@code _id} that is an ObjectId or text gets only the optional {@code ID_AS_TEXT} cell,
    * because the row's key already holds it.
    *
@@ -118,8 +119,14 @@ public final class CellReader {
         int nameEnd = BsonBytes.cstringEnd(bson, at + 1, last);
         int value = nameEnd + 1;
         int end = BsonBytes.skipValue(type, bson, value);
+        FieldNode node = node(in, bson, at + 1, nameEnd);
         if (type != BsonBytes.NULL && type != BsonBytes.UNDEFINED) {
-          field(node(in, bson, at + 1, nameEnd), type, value, end);
+          field(node, type, value, end);
+        } else if (hasOptionalCells
+            && node.isColumn
+            && !node.isChildTable
+            && !node.isTop(FieldRules.ID)) {
+          cells.add(new Cell(node.path, ColumnType.TEXT, NullValue.INSTANCE));
         }
         at = end;
       }
@@ -134,6 +141,7 @@ public final class CellReader {
       int before = cells.size();
       if (isObject && node.isOpened) {
         fields(node, value);
+        dropIfAllNull(before);
       }
       if (!node.isColumn) {
         return;
@@ -150,6 +158,16 @@ public final class CellReader {
       } else {
         cells.add(cell(node.path, type, bson, value, end));
       }
+    }
+
+    /** An object with only nulls counts as empty, because nothing shows whether it is a map. */
+    private void dropIfAllNull(int from) {
+      for (int i = from; i < cells.size(); i++) {
+        if (!(cells.get(i).value() instanceof NullValue)) {
+          return;
+        }
+      }
+      cells.subList(from, cells.size()).clear();
     }
 
     private void id(byte type, int value, int end) {

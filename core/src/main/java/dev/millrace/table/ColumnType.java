@@ -2,6 +2,7 @@ package dev.millrace.table;
 
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.settings.Words;
+import dev.millrace.table.internal.NullValue;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.Locale;
@@ -74,7 +75,7 @@ public enum ColumnType {
    * @return null if the value does not fit
    */
   public @Nullable Object fitted(Cell cell) {
-    Object value = cell.value();
+    Object value = cell.value() instanceof NullValue ? null : cell.value();
     if (value == null || cell.type() == this) {
       return value;
     }

@@ -72,9 +72,7 @@ public final class ColumnChooser {
       Map<String, List<Cell>> rows,
       boolean replacesAll) {
     FieldRules rules = options.rules().of(collection);
-    List<ColumnEntry> entries =
-        known.stream().map(it -> new ColumnEntry(it, false, Optional.empty())).toList();
-    TableColumns columns = new TableColumns(collection, table, "", rules, entries, taken);
+    TableColumns columns = columns(collection, table, known, taken);
     ColumnPlan plan = planner.plan(columns, List.copyOf(rows.values()), replacesAll);
     Map<String, ColumnType> fields = new LinkedHashMap<>(plan.fields());
     known.forEach(it -> fields.remove(it.field()));
@@ -88,9 +86,26 @@ public final class ColumnChooser {
             : new NewColumns(names, rules, "")
                 .columns(fields, options.declared().of(collection), taken);
     return new Choice(
-        added,
+        plan.marked(added),
         plan.maps(),
         !replacesAll && plan.maps().stream().anyMatch(columns::hasColumnsInside));
+  }
+
+  private TableColumns columns(
+      Namespace collection, String table, List<FieldColumn> known, Set<String> taken) {
+    List<ColumnEntry> entries =
+        known.stream().map(it -> new ColumnEntry(it, false, Optional.empty())).toList();
+    return new TableColumns(collection, table, "", options.rules().of(collection), entries, taken);
+  }
+
+  /** See {@link ColumnPlanner#firstTypes}; the parameters are those of {@link #choose}. */
+  public Map<FieldColumn, Optional<ColumnType>> firstTypes(
+      Namespace collection,
+      String table,
+      List<FieldColumn> known,
+      Set<String> taken,
+      Map<String, List<Cell>> rows) {
+    return planner.firstTypes(columns(collection, table, known, taken), List.copyOf(rows.values()));
   }
 
   /** Returns the name that a new column for this field would get, avoiding the taken names. */

@@ -95,6 +95,93 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     assertThat(warnings("MISMATCH")).contains("column depth", "items.n");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"1.5", "true", "{$date: 0}", "'a'", "[1]", "{a: 1}", UUID, OBJECT_ID})
+  void givesTheColumnOfANullFieldTheTypeOfItsFirstValue(String value) {
+    TableOptions options = settings("{child_tables: ['items'], history: true}");
+    open(options);
+    deliver(order("{_id: 1, late: null, indexed: null, items: [{late: null}]}"));
+    assertThat(columns("orders__items")).contains("late");
+    execute("CREATE INDEX mine ON orders (indexed)");
+    restart(options);
+    String filled = "{_id: 2, late: %1$s, indexed: %1$s, plain: %1$s, items: [{late: %1$s}]}".formatted(value);
+    deliver(order(filled));
+
+    assertThat(lines("SELECT DISTINCT type FROM millrace_columns WHERE field_path <> '_id'")).hasSize(1);
+    assertThat(lines("SELECT id FROM orders WHERE late = plain AND indexed = plain")).containsExactly("2");
+    assertThat(lines("SELECT id FROM orders_history WHERE late = plain")).containsExactly("2");
+    assertThat(warnings("MISMATCH") + warnings("COLUMN-STALE")).isEmpty();
+    assertSame(options, "2", BsonDocument.parse(filled));
+    execute("DROP INDEX mine");
+  }
+
+  @Test
+  void flattensAnObjectThatWasNullAtFirst() {
+    open(settings("{flatten: 1}"));
+    deliver(order("{_id: 1, address: null}"));
+    deliver(order("{_id: 2, address: {city: 'Lyon', zip: null}}"));
+    deliver(order("{_id: 3, address: null}"));
+
+    assertThat(columns("orders")).contains("address__city", "address__zip").doesNotContain("address");
+    assertThat(sink.suspended()).isEmpty();
+  }
+
+  @Test
+  void keepsAViewOfANullFieldRight() {
+    open(settings("{}"));
+    deliver(order("{_id: 1, gone: null}"));
+    execute("CREATE VIEW alive AS SELECT id FROM orders WHERE gone IS NULL");
+    deliver(order("{_id: 2, gone: 5}"));
+
+    assertThat(lines("SELECT id FROM alive")).containsExactly("1");
+    assertThat(warnings("MISMATCH")).contains("stays text", "--retype shop.orders.gone");
+    assertThat(sink.suspended()).isEmpty();
+  }
+
+  @Test
+  void keepsValuesThatAnOlderVersionWroteToAnUntypedColumn() {
+    open(settings("{}"));
+    deliver(order("{_id: 1, late: null}"));
+    execute("UPDATE orders SET late = 'kept'");
+    deliver(order("{_id: 2, late: 5}"));
+
+    assertThat(lines("SELECT late FROM orders ORDER BY id")).containsExactly("kept", "5");
+  }
+
+  @Test
+  void typesTheColumnOfANullFieldByTheRowsOfARenamedCollection() {
+    Namespace temporary = new Namespace("shop", "tmp");
+    open(settings("{}"));
+    deliver(order("{_id: 1, a: null, b: 1}"));
+    execute("CREATE VIEW ids AS SELECT id FROM orders");
+    deliver(source.insert(temporary, BsonDocument.parse("{_id: 2, a: 10, b: null, c: null}")));
+    deliver(source.rename(temporary, ORDERS));
+    deliver(order("{_id: 3, a: 9, c: 9}"), order("{_id: 4, c: 10}"));
+
+    assertThat(lines("SELECT max(a), max(c) FROM orders")).containsExactly("10|10");
+    assertThat(sink.suspended()).isEmpty();
+  }
+
+  @Test
+  void recognizesRandomIdsAsKeysThatArriveOneByOne() {
+    open(settings("{flatten: 1}"));
+    for (String user : List.of("xK3pQz7LmA", "b9TtW2cVq1", "Hn4sYy8RdE", "p0ZaM5uXk2")) {
+      deliver(order("{_id: '%1$s', acl: {'*': 1, %1$s: 1}, is: {onMyWayUp: 1, toDoOrNot: 1, aOrBOrCx: 1}}".formatted(user)));
+    }
+
+    assertThat(columns("orders")).contains("acl", "is__onMyWayUp").doesNotContain("is", "acl__p0ZaM5uXk2");
+  }
+
+  @Test
+  void stopsFlatteningAnObjectThatCollectsKeys() {
+    open(settings("{flatten: 1, max_columns: 40}"));
+    for (int i = 0; i < 25; i++) {
+      deliver(order("{_id: %1$d, seen: {user%1$d: 1}}".formatted(i)));
+    }
+
+    assertThat(columns("orders")).contains("seen").doesNotContain("seen__user22");
+  }
+
   @Test
   void namesATextColumnThatGetsNumbers() {
     open(settings("{types: {zip: 'text'}}"));

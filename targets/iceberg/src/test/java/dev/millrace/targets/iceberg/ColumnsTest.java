@@ -61,6 +61,19 @@ class ColumnsTest extends LakeFixture {
   }
 
   @Test
+  void givesTheColumnOfANullFieldTheTypeOfItsFirstValue() {
+    start("");
+    commit(put("{_id: 1, n: null}"));
+    assertThat(columns()).contains("n string");
+    start("");
+    commit(put("{_id: 2, n: 5}"));
+    commit(put("{_id: 3, n: 'text'}"), put("{_id: 4, n: null}"));
+
+    assertThat(lake.column("orders", "n")).containsExactly(null, 5L, null, null);
+    assertThat(sink.sink().mismatches()).isEqualTo(1);
+  }
+
+  @Test
   void roundsNoNumber() {
     start("layout: {orders: {numbers: {n: long, x: double, d: 'decimal(38, 9)'}}}");
     commit(put("{_id: 1, n: 1, x: 0.5, d: {$numberDecimal: '1.5'}}"));

@@ -7,6 +7,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.ColumnOrder;
 import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.OptionalColumns;
 import dev.millrace.sql.columns.RowCells;
 import dev.millrace.sql.columns.TableShape;
@@ -23,6 +24,8 @@ import dev.millrace.sql.table.RelatedRows;
 import dev.millrace.sql.table.Table;
 import dev.millrace.sql.table.TableRows;
 import dev.millrace.sql.table.TypedTables;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.ChangeClock;
@@ -269,10 +272,22 @@ public final class Catalog {
     Table table = tableFor(rows, namespace);
     if (typed.isPresent()) {
       typed.get().reviewImages(table.columns());
-      table = withColumns(table, namespace, typed.get().plan(table.columns(), RowCells.of(rows)));
+      List<List<Cell>> cells = RowCells.of(rows);
+      table = withTypes(table, namespace, typed.get().firstTypes(table.columns(), cells));
+      table = withColumns(table, namespace, typed.get().plan(table.columns(), cells));
     }
     table.prepare(rows);
     return table;
+  }
+
+  Table withTypes(Table table, Namespace namespace, Map<FieldColumn, Optional<ColumnType>> types)
+      throws SQLException {
+    if (types.isEmpty()) {
+      return table;
+    }
+    close(namespace);
+    typed.orElseThrow().settle(table.columns(), types);
+    return table(namespace);
   }
 
   Table withColumns(Table table, Namespace namespace, ColumnPlan plan) throws SQLException {

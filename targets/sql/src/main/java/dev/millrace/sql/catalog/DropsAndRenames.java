@@ -4,6 +4,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.ColumnPlan;
+import dev.millrace.sql.columns.ColumnPlanner;
 import dev.millrace.sql.columns.TableColumns;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
@@ -395,7 +396,8 @@ public final class DropsAndRenames {
     }
   }
 
-  private Table withColumnsOf(TableColumns source, Table target, Namespace to) throws SQLException {
+  private Table withColumnsOf(TableColumns source, Table table, Namespace to) throws SQLException {
+    Table target = tables.withTypes(table, to, ColumnPlanner.firstTypesLike(table.columns(), source));
     ColumnPlan plan = typed.orElseThrow().planLike(target.columns(), source);
     // Add the columns at once, unless their lock would block readers during a long copy of rows. A
     // table without columns for fields is new, so it has no readers to block.

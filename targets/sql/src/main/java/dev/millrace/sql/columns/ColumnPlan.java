@@ -1,6 +1,7 @@
 package dev.millrace.sql.columns;
 
 import dev.millrace.table.ColumnType;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -12,16 +13,23 @@ import java.util.Set;
  *     column already, or is among the fields
  * @param found all types that were seen, by field
  * @param fractions for each field with doubles or decimals, one of them
+ * @param untyped the fields whose types neither a value nor a setting shows
  */
 public record ColumnPlan(
     Map<String, ColumnType> fields,
     Set<String> maps,
     Map<String, Set<ColumnType>> found,
-    Map<String, Object> fractions) {
-  static final ColumnPlan NONE = new ColumnPlan(Map.of(), Set.of(), Map.of());
+    Map<String, Object> fractions,
+    Set<String> untyped) {
+  static final ColumnPlan NONE = new ColumnPlan(Map.of(), Set.of(), Map.of(), Set.of());
 
-  ColumnPlan(Map<String, ColumnType> fields, Set<String> maps, Map<String, Set<ColumnType>> found) {
-    this(fields, maps, found, Map.of());
+  ColumnPlan(Map<String, ColumnType> fields, Set<String> maps, Map<String, Set<ColumnType>> found, Set<String> untyped) {
+    this(fields, maps, found, Map.of(), untyped);
+  }
+
+  /** Returns these new columns, with {@link FieldColumn#isUntyped} set. */
+  public List<FieldColumn> marked(List<FieldColumn> columns) {
+    return columns.stream().map(it -> untyped.contains(it.field()) ? it.asUntyped() : it).toList();
   }
 
   public boolean isEmpty() {

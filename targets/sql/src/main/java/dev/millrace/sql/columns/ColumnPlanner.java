@@ -7,16 +7,20 @@ import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.internal.FlattenedObject;
+import dev.millrace.table.internal.NullValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -44,19 +48,22 @@ public final class ColumnPlanner {
   private static final int SAMPLE_WEIGHT = 25;
 
   // Results of need(): either no value of the field requires a new column, or every value does
-  // except an object that is flattened into the columns of its own fields.
+  // except an object that is flattened into the columns of its own fields. A null does only if the
+  // field has no such columns.
   private static final int NO_VALUE = 0;
   private static final int ALL_BUT_OBJECTS = 1;
 
   private final ColumnNames names;
   private final RecentSamples samples;
   private final CellReader reader;
+  private final DeclaredTypes declared;
   private final Consumer<String> warnings;
 
   public ColumnPlanner(ColumnNames names, ColumnOptions options, Consumer<String> warnings) {
     this.names = names;
     this.samples = new RecentSamples(options.declared()::sample, System::nanoTime);
     this.reader = CellReader.withOptionalCells(options.rules());
+    this.declared = options.declared();
     this.warnings = warnings;
   }
 
@@ -79,7 +86,54 @@ public final class ColumnPlanner {
     List<FieldSurvey.Field> arriving = survey.fields();
     addSample(table, survey);
     ColumnPlan plan = choose(table, isNew ? survey.fields() : arriving, isNew);
-    return new ColumnPlan(plan.fields(), plan.maps(), plan.found(), survey.fractions());
+    return new ColumnPlan(plan.fields(), plan.maps(), plan.found(), survey.fractions(), plan.untyped());
+  }
+
+  /**
+   * Chooses types for the untyped columns that get their first values in these rows. Apply them
+   * before {@link #plan}.
+   *
+   * @return for each such column the type that a new one would get. It is empty if the field would
+   *     get no column, as an object that is flattened
+   */
+  public Map<FieldColumn, Optional<ColumnType>> firstTypes(
+      TableColumns table, List<List<Cell>> rows) {
+    if (table.untyped().isEmpty()) {
+      return Map.of();
+    }
+    List<String> fields = table.untyped().stream().map(FieldColumn::field).toList();
+    FieldLookupCache indexes = new FieldLookupCache(fields::indexOf);
+    Set<FieldColumn> filled = new LinkedHashSet<>();
+    for (List<Cell> row : rows) {
+      for (int i = 0; i < row.size(); i++) {
+        int index = indexes.of(row.get(i), i);
+        if (index >= 0 && !(row.get(i).value() instanceof NullValue)) {
+          filled.add(table.untyped().get(index));
+        }
+      }
+    }
+    Map<FieldColumn, Optional<ColumnType>> types = new LinkedHashMap<>();
+    ColumnPlan plan = filled.isEmpty() ? ColumnPlan.NONE : plan(table.without(filled), rows, false);
+    for (FieldColumn column : filled) {
+      types.put(
+          column,
+          Optional.ofNullable(plan.fields().get(column.field()))
+              .map(it -> table.rules().type(table.path(column.field()), it)));
+    }
+    return types;
+  }
+
+  /** As {@link #firstTypes}, for a table that receives the rows of the other table. */
+  public static Map<FieldColumn, Optional<ColumnType>> firstTypesLike(
+      TableColumns table, TableColumns other) {
+    Map<FieldColumn, Optional<ColumnType>> types = new LinkedHashMap<>();
+    for (FieldColumn column : table.untyped()) {
+      Optional<FieldColumn> typed = other.column(column.field()).filter(it -> !it.isUntyped());
+      if (typed.isPresent() || other.hasColumnsInside(column.field())) {
+        types.put(column, typed.map(FieldColumn::type));
+      }
+    }
+    return types;
   }
 
   /** Discards the sample, because the next collection of this name has other documents. */
@@ -102,7 +156,10 @@ public final class ColumnPlanner {
     for (List<Cell> row : rows) {
       for (int i = 0; i < row.size(); i++) {
         int need = needs.of(row.get(i), i);
-        if (need == ALL_BUT_OBJECTS && !(row.get(i).value() instanceof FlattenedObject)) {
+        Object value = row.get(i).value();
+        if (need == ALL_BUT_OBJECTS
+            && !(value instanceof FlattenedObject)
+            && !(value instanceof NullValue && table.hasColumnsInside(row.get(i).field()))) {
           return true;
         }
       }
@@ -147,10 +204,15 @@ public final class ColumnPlanner {
     Set<String> chosen = mostUseful(table, wanted(table, candidates, maps));
     Map<String, ColumnType> fields = new LinkedHashMap<>();
     Map<String, Set<ColumnType>> found = new HashMap<>();
+    Set<String> untyped = new HashSet<>();
     for (FieldSurvey.Field field : candidates) {
       if (chosen.contains(field.path())) {
         fields.put(field.path(), maps.contains(field.path()) ? ColumnType.JSON : field.type());
-        found.put(field.path(), field.types());
+        if (field.count() > 0) {
+          found.put(field.path(), field.types());
+        } else if (!hasGivenType(table, field.path())) {
+          untyped.add(field.path());
+        }
       } else if (isNew
           && field.path().equals(FieldRules.ID_AS_TEXT)
           && TextIds.areNeededFor(field.types())) {
@@ -158,7 +220,14 @@ public final class ColumnPlanner {
       }
     }
     maps.removeIf(map -> !chosen.contains(map) && table.column(map).isEmpty());
-    return new ColumnPlan(fields, maps, found);
+    return new ColumnPlan(fields, maps, found, untyped);
+  }
+
+  private boolean hasGivenType(TableColumns table, String field) {
+    return table.rules().types().containsKey(table.path(field))
+        || (!table.isChildTable()
+            && declared.of(table.namespace()).keySet().stream()
+                .anyMatch(it -> FieldRules.escaped(it).equals(field)));
   }
 
   private List<FieldSurvey.Field> wanted(
@@ -166,6 +235,7 @@ public final class ColumnPlanner {
     List<FieldSurvey.Field> wanted = new ArrayList<>(candidates);
     wanted.removeIf(it -> table.isInside(maps, it.path()) || need(table, it.path()) == NO_VALUE);
     wanted.removeIf(it -> it.isAlwaysFlattened() && !maps.contains(it.path()));
+    wanted.removeIf(it -> it.count() == 0 && table.hasColumnsInside(it.path()));
     return wanted;
   }
 
@@ -181,6 +251,7 @@ public final class ColumnPlanner {
             .orElseGet(() -> table.rules().type(table.path(path), ColumnType.JSON));
     return type == ColumnType.JSON
         && (field.hasChangingKeys(table.rules().maxColumns())
+            || field.collectsKeys(table)
             || (!table.hasColumnsInside(path) && field.hasValuesAsKeys()));
   }
 
@@ -215,6 +286,10 @@ public final class ColumnPlanner {
     }
     Set<String> maps = new HashSet<>(other.maps());
     maps.removeAll(table.maps());
-    return new ColumnPlan(fields, maps, Map.of());
+    Set<String> untyped = new HashSet<>();
+    other.untyped().forEach(it -> untyped.add(it.field()));
+    untyped.removeIf(it -> table.rules().types().containsKey(table.path(it)));
+    fields.keySet().removeIf(it -> untyped.contains(it) && table.hasColumnsInside(it));
+    return new ColumnPlan(fields, maps, Map.of(), untyped);
   }
 }

@@ -120,7 +120,7 @@ public final class DocumentCells {
    * known to fit a column of that type.
    */
   public Cell typed(Namespace namespace, Cell cell, ColumnType type) {
-    Object value = cell.value();
+    Object value = cell.type().fitted(cell);
     BsonValue original =
         isPlain && value != null && cell.type() == ColumnType.TEXT
             ? original(value.toString(), type)

@@ -5,6 +5,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.FlattenedObject;
+import dev.millrace.table.internal.NullValue;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -33,6 +34,18 @@ final class FieldSurvey {
   private static final Pattern VALUE_AS_KEY =
       Pattern.compile("\\d[-\\d:./TZ]*|[-\\p{XDigit}]{24,}|[^@]+@[^@]+");
 
+  /** More rare keys than this make an object a map, however frequent its other keys are. */
+  private static final int MANY_KEYS = 100;
+
+  /** One or two names can look random by chance. */
+  private static final int FEW_RANDOM_KEYS = 2;
+
+  private static final Pattern TOKEN = Pattern.compile("[-\\w]{8,}");
+  private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\\d+");
+
+  /** The words of a name are longer on average; those of an id such as xK3pQz7LmA are not. */
+  private static final double RANDOM_WORD_LENGTH = 2.5;
+
   private final Map<String, Field> byPath = new HashMap<>();
   private final Map<String, Object> fractions = new HashMap<>();
   private final Field top = new Field("");
@@ -57,7 +70,7 @@ final class FieldSurvey {
       if (field == null) {
         continue;
       }
-      if (field.count() == 0) {
+      if (field.count() == 0 && !field.hasNulls) {
         field.next = before.next;
         before.next = field;
       }
@@ -113,6 +126,7 @@ final class FieldSurvey {
     /** Counts each type. Ignores empty texts, which programs write for any missing value. */
     private final Map<ColumnType, Long> votes = new EnumMap<>(ColumnType.class);
 
+    private boolean hasNulls;
     private long values;
     private long flattenedObjects;
     private @Nullable Field next;
@@ -122,6 +136,10 @@ final class FieldSurvey {
     }
 
     private void add(Cell cell, int weight) {
+      if (cell.value() instanceof NullValue) {
+        hasNulls = true;
+        return;
+      }
       if (cell.value() instanceof FlattenedObject) {
         flattenedObjects += weight;
         return;
@@ -145,7 +163,7 @@ final class FieldSurvey {
     }
 
     boolean isAlwaysFlattened() {
-      return values == 0;
+      return values == 0 && flattenedObjects > 0;
     }
 
     boolean hasInnerFields() {
@@ -169,6 +187,30 @@ final class FieldSurvey {
     boolean hasChangingKeys(int maxColumns) {
       return inner.size() > FEW_KEYS
           && mostKeys(key -> inner.size() > maxColumns || key.count() * RARE <= flattenedObjects);
+    }
+
+    /**
+     * Whether the field is an object that keeps getting keys of its own, such as one for each user.
+     * They can arrive one by one, so the keys that have columns already count too.
+     */
+    boolean collectsKeys(TableColumns table) {
+      Map<String, Long> keys = new HashMap<>();
+      table.fieldsInside(path).forEach(key -> keys.put(key, 0L));
+      inner.forEach(key -> keys.put(key.path, key.count()));
+      long rare = keys.values().stream().filter(it -> it * RARE <= flattenedObjects).count();
+      long random =
+          keys.entrySet().stream()
+              .filter(it -> it.getValue() < flattenedObjects && looksRandom(it.getKey()))
+              .count();
+      return flattenedObjects > 0
+          && (rare > Math.clamp(table.rules().maxColumns() / 2, FEW_KEYS, MANY_KEYS)
+              || (random > FEW_RANDOM_KEYS && 2 * random > keys.size()));
+    }
+
+    private static boolean looksRandom(String path) {
+      String key = FieldRules.steps(path).getLast();
+      return TOKEN.matcher(key).matches()
+          && WORD.matcher(key).results().count() * RANDOM_WORD_LENGTH >= key.length();
     }
 
     /** Whether the field is an object whose keys mostly look like data, such as ids or dates. */

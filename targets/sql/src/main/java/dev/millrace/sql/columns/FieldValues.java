@@ -6,6 +6,7 @@ import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.FlattenedObject;
+import dev.millrace.table.internal.NullValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -116,7 +117,7 @@ public final class FieldValues {
     for (int i = 0; i < cells.size(); i++) {
       Cell cell = cells.get(i);
       int index = indexCache.of(cell, i);
-      if (index == NO_COLUMN) {
+      if (index == NO_COLUMN || cell.value() instanceof NullValue) {
         continue;
       }
       FieldColumn column = columns.get(index);

@@ -5,6 +5,7 @@ import dev.millrace.table.Cell;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.Item;
 import dev.millrace.table.RowFields;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -26,6 +27,7 @@ public final class TableColumns {
   /** Includes the columns that a user has dropped, so that their fields get no new ones. */
   private final Map<String, FieldColumn> byField = new HashMap<>();
 
+  private final List<FieldColumn> untyped;
   private final Set<String> maps = new HashSet<>();
   private final Set<String> flattened = new HashSet<>();
 
@@ -68,6 +70,7 @@ public final class TableColumns {
             .toList();
     this.present =
         entries.stream().map(ColumnEntry::column).filter(it -> names.contains(it.name())).toList();
+    this.untyped = presentAndWaiting().stream().filter(FieldColumn::isUntyped).toList();
     for (ColumnEntry entry : entries) {
       String field = entry.column().field();
       byField.put(field, entry.column());
@@ -81,6 +84,26 @@ public final class TableColumns {
   /** Describes a collection's table that has no columns for fields yet. */
   public static TableColumns none(Namespace namespace, String name, FieldRules rules) {
     return new TableColumns(namespace, name, "", rules, List.of(), Set.of());
+  }
+
+  /** Describes this table as if these columns had never been chosen. */
+  TableColumns without(Collection<FieldColumn> columns) {
+    List<ColumnEntry> others =
+        byField.values().stream()
+            .filter(it -> !columns.contains(it))
+            .map(it -> new ColumnEntry(it, false, Optional.empty()))
+            .toList();
+    return new TableColumns(namespace, name, prefix, rules, others, Set.of());
+  }
+
+  List<FieldColumn> untyped() {
+    return untyped;
+  }
+
+  /** Returns the fields directly inside this object that have columns. */
+  Stream<String> fieldsInside(String object) {
+    return Stream.concat(byField.keySet().stream(), flattened.stream())
+        .filter(it -> object.equals(FieldPaths.parent(it)));
   }
 
   public Namespace namespace() {
@@ -132,7 +155,7 @@ public final class TableColumns {
     return late.contains(field);
   }
 
-  Optional<FieldColumn> column(String field) {
+  public Optional<FieldColumn> column(String field) {
     return Optional.ofNullable(byField.get(field));
   }
 

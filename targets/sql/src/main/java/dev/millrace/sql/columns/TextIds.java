@@ -15,7 +15,7 @@ import java.util.UUID;
  */
 public final class TextIds {
   public static final ColumnPlan COLUMN =
-      new ColumnPlan(Map.of(FieldRules.ID_AS_TEXT, ColumnType.TEXT), Set.of(), Map.of());
+      new ColumnPlan(Map.of(FieldRules.ID_AS_TEXT, ColumnType.TEXT), Set.of(), Map.of(), Set.of());
 
   private static final String TEXT = "\"";
   private static final String BINARY = "{\"$binary\"";

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -68,6 +69,10 @@ public interface SqlDdl {
       Connection connection, String table, Map<String, ColumnType> columns) throws SQLException {
     return List.of();
   }
+
+  /** Drops a column. Empty if that would silently remove something else, such as an index. */
+  Optional<String> dropColumnSql(Connection connection, String table, String column)
+      throws SQLException;
 
   /** Creates one index on these columns, under an unused name. */
   String createIndexSql(Connection connection, String table, List<String> columns)

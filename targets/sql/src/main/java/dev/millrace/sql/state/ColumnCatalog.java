@@ -35,6 +35,9 @@ public final class ColumnCatalog {
   private static final List<String> NOTES =
       List.of("is_map BOOLEAN", "is_missing BOOLEAN", "private_paths TEXT");
 
+  /** The type of an untyped column. Versions that lack such columns read the capitals as text. */
+  private static final String UNTYPED = "TEXT";
+
   private final Dialect dialect;
   private final Connection connection;
 
@@ -84,8 +87,10 @@ public final class ColumnCatalog {
   }
 
   private FieldColumn column(ResultSet row) throws SQLException {
-    return new FieldColumn(
-        dialect.original(row.getString(1)), row.getString(2), ColumnType.of(row.getString(3)));
+    String type = row.getString(3);
+    FieldColumn column =
+        new FieldColumn(dialect.original(row.getString(1)), row.getString(2), ColumnType.of(type));
+    return type.equals(UNTYPED) ? column.asUntyped() : column;
   }
 
   /** The columns of all tables, by table; empty before the first start. */
@@ -176,7 +181,7 @@ public final class ColumnCatalog {
           table,
           dialect.storable(column.field()),
           column.name(),
-          column.type().word(),
+          column.isUntyped() ? UNTYPED : column.type().word(),
           next++);
     }
     Queries.enqueue(

@@ -357,10 +357,12 @@ public final class ChildTables implements RelatedRows {
               .map(Item::cells)
               .filter(it -> !it.isEmpty())
               .toList();
+      settle(planner.firstTypes(table, cells));
       addColumns(planner.plan(table, cells, table.isEmpty()));
     }
 
     void copyFrom(Child source, String sourceParent) throws SQLException {
+      settle(ColumnPlanner.firstTypesLike(table, source.table));
       addColumns(planner.planLike(table, source.table));
       Map<String, String> copies = new LinkedHashMap<>();
       for (FieldColumn column : columns) {
@@ -393,14 +395,22 @@ public final class ChildTables implements RelatedRows {
                       dialect.quoted(source.name)));
     }
 
-    private void addColumns(ColumnPlan plan) throws SQLException {
-      if (!plan.isEmpty()) {
-        review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan.fields()));
+    private void settle(Map<FieldColumn, Optional<ColumnType>> types) throws SQLException {
+      if (!types.isEmpty()) {
+        review.untyped().settle(table, types);
         reloadColumns();
       }
     }
 
-    private List<FieldColumn> extend(Map<String, ColumnType> wanted) throws SQLException {
+    private void addColumns(ColumnPlan plan) throws SQLException {
+      if (!plan.isEmpty()) {
+        review.added(table, plan, plan.fields().isEmpty() ? List.of() : extend(plan));
+        reloadColumns();
+      }
+    }
+
+    private List<FieldColumn> extend(ColumnPlan plan) throws SQLException {
+      Map<String, ColumnType> wanted = plan.fields();
       Map<String, ColumnType> fields = new LinkedHashMap<>(wanted);
       List<FieldColumn> claimed = review.recovery().claim(table, wanted);
       claimed.forEach(it -> fields.remove(it.field()));
@@ -409,7 +419,7 @@ public final class ChildTables implements RelatedRows {
       }
 
       List<FieldColumn> added =
-          new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name));
+          plan.marked(new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name)));
       if (table.isEmpty()
           && !TableRows.hasRowWhere(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.metadata().attachments(connection, name, OWN).isEmpty()

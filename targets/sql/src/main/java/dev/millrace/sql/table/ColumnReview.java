@@ -67,6 +67,10 @@ public final class ColumnReview {
     return recovery;
   }
 
+  UntypedColumns untyped() {
+    return new UntypedColumns(dialect, connection, late.postponed().exclusive(), warnings);
+  }
+
   LateColumns late() {
     return late;
   }
@@ -239,6 +243,7 @@ public final class ColumnReview {
     List<FieldColumn> converted =
         to.presentAndWaiting().stream()
             .filter(it -> sourceTypes.getOrDefault(it.field(), it.type()) != it.type())
+            .filter(it -> from.column(it.field()).filter(FieldColumn::isUntyped).isEmpty())
             .toList();
     // A conversion can lose values: text and JSON do not show their original type, and a mismatched
     // value is stored as NULL.

@@ -105,6 +105,13 @@ public final class ColumnWarnings {
             .formatted(column.name(), table.name(), found.word(), retyping(table, column)));
   }
 
+  void staysText(TableColumns table, FieldColumn column) {
+    warn(
+        dialect.code("MISMATCH"),
+        "column %s of table %s stays text although its first values have another type, because Millrace cannot change it, for example while a view uses it. Queries compare the values as text, and objects are NULL. %s"
+            .formatted(column.name(), table.name(), retyping(table, column)));
+  }
+
   private static String retyping(TableColumns table, FieldColumn column) {
     return ColumnAdvice.retyping(table.namespace(), table.path(column.field()));
   }

@@ -75,6 +75,8 @@ final class HistoryColumns {
                   && writable.stream().noneMatch(other -> other.field().equals(it.field())))
           .forEach(wanted::add);
     }
+    // A history keeps its columns for good, so it gets one only when its type is known.
+    wanted.removeIf(FieldColumn::isUntyped);
     List<FieldColumn> unknown =
         wanted.stream().filter(it -> !known.containsKey(it.field())).toList();
     if (!isNew && !unknown.isEmpty()) {

@@ -33,6 +33,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -137,7 +138,7 @@ public final class TypedTables {
     TableColumns none = TableColumns.none(namespace, table, rules(namespace));
     ColumnPlan plan = planner.plan(none, rows, true);
     List<FieldColumn> columns =
-        plan.isEmpty() ? List.of() : columns(namespace, plan.fields(), List.of());
+        plan.isEmpty() ? List.of() : plan.marked(columns(namespace, plan.fields(), List.of()));
     createTable(table, columns, plan);
     indexKey(table, rules(namespace), columns);
     review.added(none, plan, columns);
@@ -235,6 +236,18 @@ public final class TypedTables {
     return planner.plan(table, rows, isNew);
   }
 
+  /** See {@link ColumnPlanner#firstTypes}. */
+  public Map<FieldColumn, Optional<ColumnType>> firstTypes(
+      TableColumns table, List<List<Cell>> rows) {
+    return planner.firstTypes(table, rows);
+  }
+
+  /** Gives untyped columns their types. Close the table first. */
+  public void settle(TableColumns table, Map<FieldColumn, Optional<ColumnType>> types)
+      throws SQLException {
+    review.untyped().settle(table, types);
+  }
+
   /** The columns that a table lacks for the rows of another one. */
   public ColumnPlan planLike(TableColumns table, TableColumns other) {
     return planner.planLike(table, other);
@@ -279,12 +292,12 @@ public final class TypedTables {
     if (plan.fields().isEmpty()) {
       review.added(table, plan, List.of());
     } else if (isUnused && table.isEmpty() && late.dropUnused(name)) {
-      List<FieldColumn> columns = columns(table.namespace(), plan.fields(), List.of());
+      List<FieldColumn> columns = plan.marked(columns(table.namespace(), plan.fields(), List.of()));
       createTable(name, columns, plan);
       indexKey(name, table.rules(), columns);
       review.added(table, plan, columns);
     } else {
-      review.added(table, plan, extend(table, plan.fields(), !table.waiting().isEmpty()));
+      review.added(table, plan, extend(table, plan, !table.waiting().isEmpty()));
     }
   }
 
@@ -294,7 +307,7 @@ public final class TypedTables {
    * commit.
    */
   public void addLater(TableColumns table, ColumnPlan plan) throws SQLException {
-    review.added(table, plan, extend(table, plan.fields(), true));
+    review.added(table, plan, extend(table, plan, true));
   }
 
   /**
@@ -304,7 +317,8 @@ public final class TypedTables {
    * @param mustWait whether to postpone adding the columns without trying it now
    */
   private List<FieldColumn> extend(
-      TableColumns present, Map<String, ColumnType> wanted, boolean mustWait) throws SQLException {
+      TableColumns present, ColumnPlan plan, boolean mustWait) throws SQLException {
+    Map<String, ColumnType> wanted = plan.fields();
     Namespace namespace = present.namespace();
     String table = present.name();
     Map<String, ColumnType> fields = new LinkedHashMap<>(wanted);
@@ -314,7 +328,7 @@ public final class TypedTables {
     NewColumns naming = new NewColumns(dialect, rules(namespace), "");
     List<FieldColumn> prepared = new ArrayList<>();
     List<FieldColumn> added = new ArrayList<>();
-    for (FieldColumn column : columns(namespace, fields, taken)) {
+    for (FieldColumn column : plan.marked(columns(namespace, fields, taken))) {
       String name =
           naming.columns(Map.of(column.field(), column.type()), List.of()).getFirst().name();
       FieldColumn chosen =

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** SQLite's column definitions and DDL. */
@@ -92,6 +93,12 @@ final class SqliteDdl implements SqlDdl {
   public List<String> upgradeDeclarationsSql(
       Connection connection, String table, Map<String, ColumnType> columns) throws SQLException {
     return new SqliteDeclarations(connection, table).upgradeSql(columns);
+  }
+
+  /** SQLite refuses the statement if an index or a view uses the column. */
+  @Override
+  public Optional<String> dropColumnSql(Connection connection, String table, String column) {
+    return Optional.of("ALTER TABLE %s DROP COLUMN %s".formatted(quote(table), quote(column)));
   }
 
   /** The index gets the prefix {@code millrace_}, which no collection's table can have. */

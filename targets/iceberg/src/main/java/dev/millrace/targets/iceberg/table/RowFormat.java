@@ -58,6 +58,7 @@ public final class RowFormat {
    * @param settings a hash of the settings that chose its name and type
    * @param widens whether it gets another type for numbers that it cannot hold. False if an older
    *     version created it
+   * @param untyped see {@link FieldColumn#isUntyped}
    */
   public record Column(
       int id,
@@ -65,9 +66,10 @@ public final class RowFormat {
       ColumnType type,
       boolean map,
       String settings,
-      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean widens) {
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean widens,
+      @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean untyped) {
     Column withId(int other) {
-      return new Column(other, field, type, map, settings, widens);
+      return new Column(other, field, type, map, settings, widens, untyped);
     }
   }
 
@@ -168,7 +170,8 @@ public final class RowFormat {
         column.field(),
         exists(column) ? schema.findColumnName(column.id()) : "",
         column.type(),
-        column.map());
+        column.map(),
+        column.untyped());
   }
 
   /** The converter of cells, which counts the values that did not fit. */

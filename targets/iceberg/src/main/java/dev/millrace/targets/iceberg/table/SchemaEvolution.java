@@ -90,6 +90,32 @@ public final class SchemaEvolution {
     return new Plan(choice, types);
   }
 
+  /**
+   * Drops the untyped columns that get their first values in these rows, because Iceberg cannot
+   * change their types. Call it before {@link #plan}, which then chooses them again.
+   */
+  public void dropUntypedColumns(Table table, Namespace collection, Map<String, List<Cell>> rows) {
+    RowFormat format = new RowFormat(table);
+    List<FieldColumn> known = format.columns().stream().map(format::describe).toList();
+    Set<FieldColumn> filled;
+    synchronized (this) {
+      filled = chooser.firstTypes(collection, table.name(), known, takenNames(table), rows).keySet();
+    }
+    List<RowFormat.Column> outdated =
+        format.columns().stream()
+            .filter(it -> filled.contains(format.describe(it)))
+            // A column that partitions use must stay, as text.
+            .filter(it -> partitionFields(table).noneMatch(field -> field.sourceId() == it.id()))
+            .toList();
+    if (!outdated.isEmpty()) {
+      Transaction transaction = table.newTransaction();
+      UpdateSchema update = transaction.updateSchema();
+      outdated.forEach(it -> update.deleteColumn(format.describe(it).name()));
+      update.commit();
+      commit(transaction, format.columns().stream().filter(it -> !outdated.contains(it)).toList());
+    }
+  }
+
   private Map<String, NumberSurvey> numbers(Namespace collection, Collection<List<Cell>> rows) {
     Map<String, NumberSurvey> numbers = new HashMap<>();
     Stream.concat(
@@ -141,7 +167,8 @@ public final class SchemaEvolution {
               it.type(),
               false,
               settings(collection, it.field(), it.type()),
-              settings.widens(collection, it.field(), it.type())));
+              settings.widens(collection, it.field(), it.type()),
+              it.isUntyped()));
     }
     columns.replaceAll(it ->
         new RowFormat.Column(
@@ -150,7 +177,8 @@ public final class SchemaEvolution {
             it.type(),
             it.map() || plan.choice().maps().contains(it.field()),
             it.settings(),
-            it.widens()));
+            it.widens(),
+            it.untyped()));
     if (plan.choice().needsSnapshot()) {
       transaction.updateProperties().set(TableLabel.UNFILLED.key(), "true").commit();
     }

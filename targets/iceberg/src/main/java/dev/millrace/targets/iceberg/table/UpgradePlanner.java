@@ -114,7 +114,8 @@ public final class UpgradePlanner {
               type,
               column.map(),
               nextSettings(column, type),
-              settings.widens(collection, column.field(), type));
+              settings.widens(collection, column.field(), type),
+              column.untyped() && type == column.type());
       String name = names.getOrDefault(column, format.describe(column).name());
       ColumnChange change =
           new ColumnChange(

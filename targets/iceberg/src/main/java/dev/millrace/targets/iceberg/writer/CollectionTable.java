@@ -318,6 +318,7 @@ final class CollectionTable {
   private void addColumns(Table table, Map<String, Row.Put> rows) {
     Map<String, List<Cell>> cells = LinkedHashMap.newLinkedHashMap(rows.size());
     rows.forEach((key, row) -> cells.put(key, row.fields().cells()));
+    context.schemas().dropUntypedColumns(table, collection, cells);
     RowFormat format = new RowFormat(table);
     boolean isEmpty =
         format.columns().isEmpty()

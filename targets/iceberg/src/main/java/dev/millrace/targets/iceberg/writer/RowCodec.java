@@ -9,6 +9,7 @@ import dev.millrace.table.RowFields;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.ExactValue;
 import dev.millrace.table.internal.FlattenedObject;
+import dev.millrace.table.internal.NullValue;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.time.Instant;
@@ -38,6 +39,7 @@ final class RowCodec {
     EXACT,
     DOUBLE,
     DECIMAL,
+    NULL_VALUE,
     INSTANT
   }
 
@@ -79,6 +81,7 @@ final class RowCodec {
   private void writeValue(@Nullable Object value) {
     switch (value) {
       case null -> begin(Kind.NULL);
+      case NullValue it -> begin(Kind.NULL_VALUE);
       case Long it -> begin(Kind.LONG).writeLong(it);
       case String it -> begin(Kind.STRING).writeText(it);
       case Utf8Text it -> begin(Kind.UTF8).writeBytes(it.bytes());
@@ -142,6 +145,7 @@ final class RowCodec {
   private static @Nullable Object readValue(ByteBuffer in) {
     return switch (KINDS.get(in.get())) {
       case NULL -> null;
+      case NULL_VALUE -> NullValue.INSTANCE;
       case LONG -> in.getLong();
       case STRING -> readText(in);
       case UTF8 -> Utf8Text.of(readBytes(in));

@@ -14,6 +14,7 @@ import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * PostgreSQL's column definitions and DDL. Keys and versions have collation {@code C}: versions
@@ -83,6 +84,22 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
         ? "to_jsonb(%s)"
             .formatted(column.type() == ColumnType.TIMESTAMP ? text : quote(column.name()))
         : text;
+  }
+
+  @Override
+  public Optional<String> dropColumnSql(Connection connection, String table, String column)
+      throws SQLException {
+    String isUsed =
+        """
+        SELECT 1 FROM pg_attribute a WHERE a.attrelid = ?::regclass AND a.attname = ?
+          AND (a.attacl IS NOT NULL OR col_description(a.attrelid, a.attnum) IS NOT NULL
+            OR EXISTS (SELECT 1 FROM pg_depend d WHERE d.refclassid = 'pg_class'::regclass
+              AND d.refobjid = a.attrelid AND d.refobjsubid = a.attnum))
+        """;
+    return Queries.any(connection, isUsed, dialect.quoted(table), column)
+        ? Optional.empty()
+        : Optional.of(
+            "ALTER TABLE %s DROP COLUMN %s".formatted(dialect.quoted(table), quote(column)));
   }
 
   /** The prefix {@code millrace_} distinguishes the index from those that users create. */
