@@ -38,7 +38,7 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
   private static String line(Namespace name, String field, long count) {
     return String.format(
         Locale.ROOT,
-        "%s: the column of field %s lacks %,d %s that it cannot hold. %s",
+        "%s: the column of field %s lacks %,d %s that it cannot hold except as NULL or text. %s",
         name,
         MissingValues.inSentence(field),
         count,

@@ -3,6 +3,7 @@ package dev.millrace.sql;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.ValuesAsText;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.state.ColumnCatalog;
@@ -112,5 +113,13 @@ record ChildTableView(
       separator = ", ";
     }
     json.ascii("]}");
+  }
+
+  /** See {@link ValuesAsText}. */
+  List<String> valuesAsText(List<Item> items, FieldRules rules) {
+    return items.stream()
+        .filter(item -> item.array().equals(path()))
+        .flatMap(item -> ValuesAsText.paths(values, item.cells(), rules, path() + ".").stream())
+        .toList();
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.FieldValues;
 import dev.millrace.sql.columns.Layout;
 import dev.millrace.sql.columns.OptionalColumns;
+import dev.millrace.sql.columns.ValuesAsText;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.ManyIds;
@@ -18,6 +19,7 @@ import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.table.ChildTables;
 import dev.millrace.sql.table.StoredCells;
 import dev.millrace.table.CellReader;
+import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.RowBatches;
 import dev.millrace.table.RowFields;
@@ -164,7 +166,7 @@ public final class SqlTableView implements TableView {
       child.show(elements, out);
       fits &= elements.stream().allMatch(it -> it.cells().mismatches() == null);
     }
-    if (fits && isShowingRows) {
+    if (fits && isShowingRows && valuesAsText(namespace, table, row).isEmpty()) {
       fitting.add(document);
     }
   }
@@ -182,6 +184,14 @@ public final class SqlTableView implements TableView {
         element.cells().missingFields().forEach(field -> paths.add(child.path() + "." + field));
       }
     }
+    paths.addAll(valuesAsText(namespace, table, row));
+    return paths;
+  }
+
+  private List<String> valuesAsText(Namespace namespace, Found table, RowFields row) {
+    FieldRules rules = config.columns().rules().of(namespace);
+    List<String> paths = new ArrayList<>(ValuesAsText.paths(table.values(), row.cells(), rules, ""));
+    table.children().forEach(child -> paths.addAll(child.valuesAsText(row.items(), rules)));
     return paths;
   }
 

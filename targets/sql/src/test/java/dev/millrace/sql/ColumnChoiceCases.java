@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.table.RowKey;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableView;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
@@ -191,6 +193,12 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     assertThat(warnings("MISMATCH"))
         .contains("--retype shop.orders.depth`")
         .doesNotContain("zip", ": number");
+    try (TableView view = place().view(settings("{types: {zip: 'text'}}"), "orders")) {
+      for (String value : List.of("1.5", "true", "{$date: 0}")) {
+        BsonDocument order = BsonDocument.parse("{_id: 2, depth: %1$s, zip: %1$s}".formatted(value));
+        assertThat(view.missingValues(ORDERS, RawValue.of(order))).containsExactly("depth");
+      }
+    }
   }
 
   @Test

@@ -7,8 +7,10 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.ValuesAsText;
 import dev.millrace.table.Cell;
 import dev.millrace.table.CellReader;
+import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowFields;
@@ -29,6 +31,7 @@ import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -191,10 +194,15 @@ final class IcebergTableView implements TableView {
 
   @Override
   public List<String> missingValues(Namespace namespace, RawValue document) {
-    return format(namespace)
-        .map(it -> it.values().of(fields(namespace, document).cells()).mismatches())
-        .map(FieldValues::fieldNames)
-        .orElse(List.of());
+    FieldValues values = format(namespace).map(RowFormat::values).orElse(null);
+    if (values == null) {
+      return List.of();
+    }
+    List<Cell> cells = fields(namespace, document).cells();
+    List<String> paths = new ArrayList<>(values.of(cells).missingFields());
+    FieldRules rules = settings.tables().columns().rules().of(namespace);
+    paths.addAll(ValuesAsText.paths(values, cells, rules, ""));
+    return paths;
   }
 
   @Override

@@ -62,6 +62,11 @@ public final class FieldValues {
         database, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
   }
 
+  @Nullable FieldColumn column(String field) {
+    Integer index = indexes.get(field);
+    return index == null ? null : columns.get(index);
+  }
+
   /** How many values did not fit. */
   public long mismatches() {
     return mismatchCount;

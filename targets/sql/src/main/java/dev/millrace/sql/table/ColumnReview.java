@@ -10,6 +10,7 @@ import dev.millrace.sql.columns.FieldValues;
 import dev.millrace.sql.columns.TableColumns;
 import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.columns.TextIds;
+import dev.millrace.sql.columns.ValuesAsText;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
@@ -202,12 +203,7 @@ public final class ColumnReview {
   private void otherType(TableColumns table, FieldColumn column, ColumnType found) {
     if (!column.type().accepts(found)) {
       warnings.mismatch(table, column, found);
-    } else if ((found == ColumnType.NUMBER
-            || found == ColumnType.TIMESTAMP
-            || found == ColumnType.BOOLEAN)
-        && column.type() == ColumnType.TEXT
-        && !column.field().equals(FieldRules.ID_AS_TEXT)
-        && !table.rules().types().containsKey(table.path(column.field()))) {
+    } else if (ValuesAsText.misleads(column, found, table.rules(), table.path(column.field()))) {
       warnings.storedAsText(table, column, found);
     }
   }
