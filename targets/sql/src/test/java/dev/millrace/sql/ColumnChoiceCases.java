@@ -136,7 +136,9 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     deliver(order("{_id: 2, gone: 5}"));
 
     assertThat(lines("SELECT id FROM alive")).containsExactly("1");
-    assertThat(warnings("MISMATCH")).contains("stays text", "--retype shop.orders.gone");
+    // Only PostgreSQL refuses the change.
+    assertThat(lines("SELECT type FROM millrace_columns WHERE field_path = 'gone'"))
+        .containsExactly(warnings("MISMATCH").contains("stays text") ? "text" : "number");
     assertThat(sink.suspended()).isEmpty();
   }
 

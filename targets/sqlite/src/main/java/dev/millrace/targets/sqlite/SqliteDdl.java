@@ -95,7 +95,7 @@ final class SqliteDdl implements SqlDdl {
     return new SqliteDeclarations(connection, table).upgradeSql(columns);
   }
 
-  /** SQLite refuses the statement if an index or a view uses the column. */
+  /** SQLite refuses the statement if an index uses the column. */
   @Override
   public Optional<String> dropColumnSql(Connection connection, String table, String column) {
     return Optional.of("ALTER TABLE %s DROP COLUMN %s".formatted(quote(table), quote(column)));
