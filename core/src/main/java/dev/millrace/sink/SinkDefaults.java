@@ -120,8 +120,9 @@ public interface SinkDefaults {
 
   /**
    * The number of values that documents have but the target's columns lack, by collection and field
-   * path. A path can have the mark of {@code MissingValues.ofRightType}. A target that cannot count its rows cheaply reports those that it has written since it
-   * was opened. Thread-safe; must not block.
+   * path. A path can have the mark of {@code MissingValues.ofRightType}. A target that cannot count
+   * its rows cheaply reports those that it has written since it was opened. Thread-safe; must not
+   * block.
    *
    * @see dev.millrace.table.MissingValues
    */

@@ -89,9 +89,9 @@ public final class CellReader {
   }
 
   /**
-   * Reads the fields of the document at {@code offset}, in order. Nulls get only optional cells.
-   * An {@code _id} that is an ObjectId or text gets only the optional {@code ID_AS_TEXT} cell,
-   * because the row's key already holds it.
+   * Reads the fields of the document at {@code offset}, in order. Nulls get only optional cells. An
+   * {@code _id} that is an ObjectId or text gets only the optional {@code ID_AS_TEXT} cell, because
+   * the row's key already holds it.
    *
    * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
    */

@@ -1,11 +1,11 @@
 package dev.millrace.table;
 
-import java.util.Optional;
-import java.util.List;
-import java.util.HashMap;
 import dev.millrace.model.Namespace;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -59,8 +59,11 @@ public final class MissingValues {
   }
 
   private String nameIn(Map<String, Long> its, String field) {
-    String name = its.containsKey(field) ? field : shown(field) + (hasRightType(field) ? RIGHT_TYPE : "");
-    return its.containsKey(name) || (its.size() < MAX_FIELDS_OF_COLLECTION && fields < MAX_FIELDS) ? name : UNNAMED;
+    String name =
+        its.containsKey(field) ? field : shown(field) + (hasRightType(field) ? RIGHT_TYPE : "");
+    return its.containsKey(name) || (its.size() < MAX_FIELDS_OF_COLLECTION && fields < MAX_FIELDS)
+        ? name
+        : UNNAMED;
   }
 
   /**

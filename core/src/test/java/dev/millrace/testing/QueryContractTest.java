@@ -1,6 +1,5 @@
 package dev.millrace.testing;
 
-import dev.millrace.table.MissingValues;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoCollection;
@@ -10,6 +9,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.MissingValues;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.util.List;
@@ -63,7 +63,8 @@ public abstract class QueryContractTest {
     source.insertMany(documents);
     try (Sink sink = openSink()) {
       deliver(sink, orders, documents, new Random(seed));
-      Map<String, Long> named = MissingValues.byField(sink.missingValues().getOrDefault(orders, Map.of()));
+      Map<String, Long> named =
+          MissingValues.byField(sink.missingValues().getOrDefault(orders, Map.of()));
       for (ApplicationField field : ApplicationField.ALL) {
         BsonDocument expected = aggregate(source, field.name());
         long missing =

@@ -30,8 +30,9 @@ final class MissingValueMetrics {
       one.missingValues()
           .forEach((collection, fields) -> {
             Tags tags = Tags.of("pipeline", one.name(), "collection", collection.toString());
-            MissingValues.byField(fields).forEach(
-                (field, count) -> rows.add(MultiGauge.Row.of(tags.and("field", field), count)));
+            MissingValues.byField(fields)
+                .forEach(
+                    (field, count) -> rows.add(MultiGauge.Row.of(tags.and("field", field), count)));
           });
     }
     gauge.register(rows, true);

@@ -24,14 +24,20 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
   public List<Map<String, Object>> json() {
     List<Map<String, Object>> all = new ArrayList<>();
     counts.forEach((name, fields) ->
-        MissingValues.byField(fields).forEach((field, count) -> {
-          Map<String, Object> one = new LinkedHashMap<>();
-          one.put("collection", name.toString());
-          one.put("field", field);
-          one.put("count", count);
-          one.put("message", line(name, fields.containsKey(field) ? field : MissingValues.ofRightType(field), count));
-          all.add(one);
-        }));
+        MissingValues.byField(fields)
+            .forEach((field, count) -> {
+              Map<String, Object> one = new LinkedHashMap<>();
+              one.put("collection", name.toString());
+              one.put("field", field);
+              one.put("count", count);
+              one.put(
+                  "message",
+                  line(
+                      name,
+                      fields.containsKey(field) ? field : MissingValues.ofRightType(field),
+                      count));
+              all.add(one);
+            }));
     return all;
   }
 

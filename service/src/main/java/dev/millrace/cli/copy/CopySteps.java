@@ -87,7 +87,8 @@ final class CopySteps {
             tables
                 .countMissingValues(each.namespace())
                 // If both agree, the pipeline's counts also show which values have the right type.
-.filter(counts -> !counts.equals(MissingValues.byField(missing.of(each.namespace()))))
+                .filter(
+                    counts -> !counts.equals(MissingValues.byField(missing.of(each.namespace()))))
                 .ifPresent(counts -> missing.set(each.namespace(), counts));
           }
         }

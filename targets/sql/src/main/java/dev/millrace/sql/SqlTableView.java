@@ -190,7 +190,8 @@ public final class SqlTableView implements TableView {
 
   private List<String> valuesAsText(Namespace namespace, Found table, RowFields row) {
     FieldRules rules = config.columns().rules().of(namespace);
-    List<String> paths = new ArrayList<>(ValuesAsText.paths(table.values(), row.cells(), rules, ""));
+    List<String> paths =
+        new ArrayList<>(ValuesAsText.paths(table.values(), row.cells(), rules, ""));
     table.children().forEach(child -> paths.addAll(child.valuesAsText(row.items(), rules)));
     return paths;
   }

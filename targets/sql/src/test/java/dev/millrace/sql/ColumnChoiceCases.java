@@ -106,11 +106,14 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     assertThat(columns("orders__items")).contains("late");
     execute("CREATE INDEX mine ON orders (indexed)");
     restart(options);
-    String filled = "{_id: 2, late: %1$s, indexed: %1$s, plain: %1$s, items: [{late: %1$s}]}".formatted(value);
+    String filled =
+        "{_id: 2, late: %1$s, indexed: %1$s, plain: %1$s, items: [{late: %1$s}]}".formatted(value);
     deliver(order(filled));
 
-    assertThat(lines("SELECT DISTINCT type FROM millrace_columns WHERE field_path <> '_id'")).hasSize(1);
-    assertThat(lines("SELECT id FROM orders WHERE late = plain AND indexed = plain")).containsExactly("2");
+    assertThat(lines("SELECT DISTINCT type FROM millrace_columns WHERE field_path <> '_id'"))
+        .hasSize(1);
+    assertThat(lines("SELECT id FROM orders WHERE late = plain AND indexed = plain"))
+        .containsExactly("2");
     assertThat(lines("SELECT id FROM orders_history WHERE late = plain")).containsExactly("2");
     assertThat(warnings("MISMATCH") + warnings("COLUMN-STALE")).isEmpty();
     assertSame(options, "2", BsonDocument.parse(filled));
@@ -124,7 +127,9 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     deliver(order("{_id: 2, address: {city: 'Lyon', zip: null}}"));
     deliver(order("{_id: 3, address: null}"));
 
-    assertThat(columns("orders")).contains("address__city", "address__zip").doesNotContain("address");
+    assertThat(columns("orders"))
+        .contains("address__city", "address__zip")
+        .doesNotContain("address");
     assertThat(sink.suspended()).isEmpty();
   }
 
@@ -170,10 +175,15 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
   void recognizesRandomIdsAsKeysThatArriveOneByOne() {
     open(settings("{flatten: 1}"));
     for (String user : List.of("xK3pQz7LmA", "b9TtW2cVq1", "Hn4sYy8RdE", "p0ZaM5uXk2")) {
-      deliver(order("{_id: '%1$s', acl: {'*': 1, %1$s: 1}, is: {onMyWayUp: 1, toDoOrNot: 1, aOrBOrCx: 1}}".formatted(user)));
+      deliver(
+          order(
+              "{_id: '%1$s', acl: {'*': 1, %1$s: 1}, is: {onMyWayUp: 1, toDoOrNot: 1, aOrBOrCx: 1}}"
+                  .formatted(user)));
     }
 
-    assertThat(columns("orders")).contains("acl", "is__onMyWayUp").doesNotContain("is", "acl__p0ZaM5uXk2");
+    assertThat(columns("orders"))
+        .contains("acl", "is__onMyWayUp")
+        .doesNotContain("is", "acl__p0ZaM5uXk2");
   }
 
   @Test
@@ -197,7 +207,8 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
         .doesNotContain("zip", ": number");
     try (TableView view = place().view(settings("{types: {zip: 'text'}}"), "orders")) {
       for (String value : List.of("1.5", "true", "{$date: 0}")) {
-        BsonDocument order = BsonDocument.parse("{_id: 2, depth: %1$s, zip: %1$s}".formatted(value));
+        BsonDocument order =
+            BsonDocument.parse("{_id: 2, depth: %1$s, zip: %1$s}".formatted(value));
         assertThat(view.missingValues(ORDERS, RawValue.of(order))).containsExactly("depth");
       }
     }

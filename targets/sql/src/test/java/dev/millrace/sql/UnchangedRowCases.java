@@ -1,8 +1,8 @@
 package dev.millrace.sql;
 
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
@@ -100,7 +100,8 @@ public abstract class UnchangedRowCases extends ColumnFixture {
     open(settings("{}"));
     sweep(begin(A, B));
     for (String table : List.of("sweeps", "unchanged_rows", "related_tables", "state_parts")) {
-      assertThatThrownBy(() -> lines("SELECT * FROM millrace_" + table)).hasStackTraceContaining("millrace_" + table);
+      assertThatThrownBy(() -> lines("SELECT * FROM millrace_" + table))
+          .hasStackTraceContaining("millrace_" + table);
     }
     sweep(begin(A));
     assertThat(lines("SELECT count(*) FROM millrace_sweeps")).containsExactly("1");

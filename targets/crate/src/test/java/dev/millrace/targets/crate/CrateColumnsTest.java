@@ -272,7 +272,9 @@ class CrateColumnsTest extends CrateFixture {
     assertThat(select("data['a%2Eb']")).containsExactly("1", "null", "4");
     assertThat(sink.missingValues().get(ORDERS)).isEqualTo(Map.of("a\\.b", 3L));
     write(sink, "{_id: 2, 'a.b': 3.5}");
-    assertThat(sink.missingValues().get(ORDERS)).as("after a second write").isEqualTo(Map.of("a\\.b", 3L));
+    assertThat(sink.missingValues().get(ORDERS))
+        .as("after a second write")
+        .isEqualTo(Map.of("a\\.b", 3L));
 
     upgrade(crate.config(), false, 1);
     assertThat(select("data['a%2Eb__millrace_upgrade']")).containsExactly("1.0", "3.5", "4.0");

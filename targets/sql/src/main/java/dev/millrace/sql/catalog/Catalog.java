@@ -1,6 +1,5 @@
 package dev.millrace.sql.catalog;
 
-import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -14,6 +13,7 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.sql.table.ColumnWarnings;
@@ -138,8 +138,8 @@ public final class Catalog {
   }
 
   /**
-   * Prepares the bookkeeping for sweeps, which remove the rows that a snapshot did not find. Call it
-   * before {@link #sweeps}, and before a table is opened.
+   * Prepares the bookkeeping for sweeps, which remove the rows that a snapshot did not find. Call
+   * it before {@link #sweeps}, and before a table is opened.
    */
   public void prepareSweeps(String pipeline) throws SQLException {
     unchanged = Optional.of(new UnchangedRows(dialect, connection, pipeline));

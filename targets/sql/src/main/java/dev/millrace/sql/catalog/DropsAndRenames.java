@@ -397,7 +397,8 @@ public final class DropsAndRenames {
   }
 
   private Table withColumnsOf(TableColumns source, Table table, Namespace to) throws SQLException {
-    Table target = tables.withTypes(table, to, ColumnPlanner.firstTypesLike(table.columns(), source));
+    Table target =
+        tables.withTypes(table, to, ColumnPlanner.firstTypesLike(table.columns(), source));
     ColumnPlan plan = typed.orElseThrow().planLike(target.columns(), source);
     // Add the columns at once, unless their lock would block readers during a long copy of rows. A
     // table without columns for fields is new, so it has no readers to block.

@@ -23,7 +23,11 @@ public record ColumnPlan(
     Set<String> untyped) {
   static final ColumnPlan NONE = new ColumnPlan(Map.of(), Set.of(), Map.of(), Set.of());
 
-  ColumnPlan(Map<String, ColumnType> fields, Set<String> maps, Map<String, Set<ColumnType>> found, Set<String> untyped) {
+  ColumnPlan(
+      Map<String, ColumnType> fields,
+      Set<String> maps,
+      Map<String, Set<ColumnType>> found,
+      Set<String> untyped) {
     this(fields, maps, found, Map.of(), untyped);
   }
 

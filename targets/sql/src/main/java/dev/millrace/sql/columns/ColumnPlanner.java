@@ -86,7 +86,8 @@ public final class ColumnPlanner {
     List<FieldSurvey.Field> arriving = survey.fields();
     addSample(table, survey);
     ColumnPlan plan = choose(table, isNew ? survey.fields() : arriving, isNew);
-    return new ColumnPlan(plan.fields(), plan.maps(), plan.found(), survey.fractions(), plan.untyped());
+    return new ColumnPlan(
+        plan.fields(), plan.maps(), plan.found(), survey.fractions(), plan.untyped());
   }
 
   /**

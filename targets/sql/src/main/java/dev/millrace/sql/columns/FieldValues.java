@@ -1,9 +1,9 @@
 package dev.millrace.sql.columns;
 
-import dev.millrace.table.MissingValues;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.MissingValues;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.FlattenedObject;
 import dev.millrace.table.internal.NullValue;
@@ -80,14 +80,19 @@ public final class FieldValues {
    * @param ofRightType those of them whose values have the column's type
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Fitted(@Nullable Object[] stored, @Nullable String mismatches, List<String> ofRightType) {
+  public record Fitted(
+      @Nullable Object[] stored, @Nullable String mismatches, List<String> ofRightType) {
     public Fitted(@Nullable Object[] stored, @Nullable String mismatches) {
       this(stored, mismatches, List.of());
     }
 
     /** The fields that did not fit, as {@link MissingValues} counts them. */
     public List<String> missingFields() {
-      return mismatches == null ? List.of() : fieldNames(mismatches).stream().map(it -> ofRightType.contains(it) ? MissingValues.ofRightType(it) : it).toList();
+      return mismatches == null
+          ? List.of()
+          : fieldNames(mismatches).stream()
+              .map(it -> ofRightType.contains(it) ? MissingValues.ofRightType(it) : it)
+              .toList();
     }
   }
 
@@ -152,7 +157,8 @@ public final class FieldValues {
     }
     return new Fitted(
         stored.length == presentCount ? stored : Arrays.copyOf(stored, presentCount),
-        mismatches == null ? null : array(mismatches), ofRightType);
+        mismatches == null ? null : array(mismatches),
+        ofRightType);
   }
 
   private @Nullable Object stored(FieldColumn column, Cell cell) {

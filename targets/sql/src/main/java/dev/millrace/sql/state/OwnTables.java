@@ -28,7 +28,8 @@ final class OwnTables {
    * As {@link #create}, for a batch. It takes the lock that a start holds, because another pipeline
    * may be creating the same table.
    */
-  static void createLate(Dialect dialect, Connection connection, String table, String sql) throws SQLException {
+  static void createLate(Dialect dialect, Connection connection, String table, String sql)
+      throws SQLException {
     if (!dialect.metadata().exists(connection, table)) {
       dialect.locks().lockSetup(connection);
       Queries.execute(connection, sql);

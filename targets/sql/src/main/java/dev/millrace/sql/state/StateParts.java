@@ -1,12 +1,12 @@
 package dev.millrace.sql.state;
 
-import dev.millrace.sql.database.StatementQueue;
-import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.StatementQueue;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -43,10 +43,20 @@ final class StateParts {
    * Returns the text for {@code millrace_state}: the whole checkpoint, or only the small fixed part
    * (the head) of a large one. Creates the table for the first large one.
    */
-  String textOf(Connection connection, Optional<Checkpoint> base, Checkpoint next) throws SQLException {
-    if (isSplit(next) && base.filter(this::isSplit).isEmpty() && !dialect.metadata().exists(connection, NAME)) {
-      String sql = "CREATE TABLE IF NOT EXISTS %s (pipeline TEXT NOT NULL, name TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (pipeline, name))".formatted(table());
-      StatementQueue.of(connection).alone(() -> isRefused = new ExclusiveStatements(dialect, connection).attempt(NAME, List.of(sql)).isPresent());
+  String textOf(Connection connection, Optional<Checkpoint> base, Checkpoint next)
+      throws SQLException {
+    if (isSplit(next)
+        && base.filter(this::isSplit).isEmpty()
+        && !dialect.metadata().exists(connection, NAME)) {
+      String sql =
+          "CREATE TABLE IF NOT EXISTS %s (pipeline TEXT NOT NULL, name TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (pipeline, name))"
+              .formatted(table());
+      StatementQueue.of(connection)
+          .alone(() ->
+              isRefused =
+                  new ExclusiveStatements(dialect, connection)
+                      .attempt(NAME, List.of(sql))
+                      .isPresent());
     }
     return isSplit(next)
         ? new CheckpointDelta(CheckpointDelta.headOf(next), new BsonDocument()).toJson()

@@ -213,8 +213,10 @@ public final class UnchangedRows {
       mayLowerFormat = false;
       state.lowerFormat(
           connection,
-          !exists(SWEEPS) ? "TRUE" : "NOT EXISTS (SELECT 1 FROM %s WHERE pipeline = %s AND swept_version IS NULL)"
-              .formatted(sweeps, dialect.dml().literal(pipeline)));
+          !exists(SWEEPS)
+              ? "TRUE"
+              : "NOT EXISTS (SELECT 1 FROM %s WHERE pipeline = %s AND swept_version IS NULL)"
+                  .formatted(sweeps, dialect.dml().literal(pipeline)));
     }
   }
 }

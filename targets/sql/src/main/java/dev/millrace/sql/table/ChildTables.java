@@ -419,7 +419,8 @@ public final class ChildTables implements RelatedRows {
       }
 
       List<FieldColumn> added =
-          plan.marked(new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name)));
+          plan.marked(
+              new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name)));
       if (table.isEmpty()
           && !TableRows.hasRowWhere(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.metadata().attachments(connection, name, OWN).isEmpty()

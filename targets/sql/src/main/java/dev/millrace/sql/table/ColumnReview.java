@@ -1,6 +1,5 @@
 package dev.millrace.sql.table;
 
-import dev.millrace.table.Row;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.columns.ColumnEntry;
 import dev.millrace.sql.columns.ColumnOrder;
@@ -18,6 +17,7 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.Row;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

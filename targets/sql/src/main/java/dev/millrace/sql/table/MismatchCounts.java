@@ -1,12 +1,12 @@
 package dev.millrace.sql.table;
 
-import dev.millrace.sql.columns.TableColumns;
-import dev.millrace.sql.columns.FieldValues;
-import dev.millrace.table.Row;
-import java.util.HashMap;
 import dev.millrace.model.Namespace;
+import dev.millrace.sql.columns.FieldValues;
+import dev.millrace.sql.columns.TableColumns;
 import dev.millrace.table.MissingValues;
+import dev.millrace.table.Row;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -42,9 +42,14 @@ public final class MismatchCounts {
     Map<String, List<String>> lacking = new HashMap<>();
     rows.forEach((id, row) -> {
       String key = table.path("") + "\0" + id;
-      lacking.put(key,
+      lacking.put(
+          key,
           row instanceof Row.Put put && (count > 0 || counts.hasRow(namespace, key))
-              ? table.rowsOf(put.fields()).flatMap(cells -> again.of(cells).missingFields().stream()).map(table::path).toList()
+              ? table
+                  .rowsOf(put.fields())
+                  .flatMap(cells -> again.of(cells).missingFields().stream())
+                  .map(table::path)
+                  .toList()
               : List.of());
     });
     pending.add(
@@ -62,10 +67,7 @@ public final class MismatchCounts {
   }
 
   public void renamed(Namespace from, Namespace to) {
-    pending.add(
-        new Pending(
-            from,
-            () -> counts.rename(from, to)));
+    pending.add(new Pending(from, () -> counts.rename(from, to)));
   }
 
   public void committed() {

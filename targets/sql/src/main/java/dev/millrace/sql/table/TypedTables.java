@@ -316,8 +316,8 @@ public final class TypedTables {
    *
    * @param mustWait whether to postpone adding the columns without trying it now
    */
-  private List<FieldColumn> extend(
-      TableColumns present, ColumnPlan plan, boolean mustWait) throws SQLException {
+  private List<FieldColumn> extend(TableColumns present, ColumnPlan plan, boolean mustWait)
+      throws SQLException {
     Map<String, ColumnType> wanted = plan.fields();
     Namespace namespace = present.namespace();
     String table = present.name();

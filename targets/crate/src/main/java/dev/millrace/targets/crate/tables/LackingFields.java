@@ -1,8 +1,8 @@
 package dev.millrace.targets.crate.tables;
 
-import dev.millrace.table.MissingValues;
 import dev.millrace.json.JsonMode;
 import dev.millrace.table.FieldRules;
+import dev.millrace.table.MissingValues;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.values.EmptyValues;
@@ -80,7 +80,8 @@ public final class LackingFields {
 
   private static boolean isNotFinite(Value value) {
     return value instanceof Value.Fields(var wrapper)
-        && wrapper.getOrDefault("$numberDouble", wrapper.get("$numberDecimal")) instanceof Value.Text(String text)
+        && wrapper.getOrDefault("$numberDouble", wrapper.get("$numberDecimal"))
+            instanceof Value.Text(String text)
         && text.matches("NaN|-?Infinity");
   }
 

@@ -1,9 +1,9 @@
 package dev.millrace.targets.crate.writing;
 
-import java.util.List;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
@@ -25,13 +25,13 @@ public final class LackingValues {
     total.addAndGet(fields.size());
     byField.replace(namespace, oid, fields);
     for (String field : fields) {
-     if (warned.add(namespace, field, 1)) {
-      LOG.warn(
-          "MR-CRATE-MISMATCH: queries of table {} miss values of field {}, because `data` cannot hold them exactly. `data_misfit` has these documents. {}",
-          table,
-          MissingValues.inSentence(field),
-          ColumnAdvice.retyping(namespace, field));
-}
+      if (warned.add(namespace, field, 1)) {
+        LOG.warn(
+            "MR-CRATE-MISMATCH: queries of table {} miss values of field {}, because `data` cannot hold them exactly. `data_misfit` has these documents. {}",
+            table,
+            MissingValues.inSentence(field),
+            ColumnAdvice.retyping(namespace, field));
+      }
     }
   }
 

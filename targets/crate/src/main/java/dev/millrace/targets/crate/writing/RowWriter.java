@@ -141,7 +141,13 @@ public final class RowWriter {
     }
     for (String oid : rows.keySet()) {
       Document row = work.lacking.get(oid);
-      rejections.lacking().written(namespace, table.name(), oid, row == null ? List.of() : List.copyOf(LackingFields.of(row, table.data(), mode)));
+      rejections
+          .lacking()
+          .written(
+              namespace,
+              table.name(),
+              oid,
+              row == null ? List.of() : List.copyOf(LackingFields.of(row, table.data(), mode)));
     }
   }
 

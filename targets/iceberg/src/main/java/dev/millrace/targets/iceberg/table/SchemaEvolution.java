@@ -99,7 +99,8 @@ public final class SchemaEvolution {
     List<FieldColumn> known = format.columns().stream().map(format::describe).toList();
     Set<FieldColumn> filled;
     synchronized (this) {
-      filled = chooser.firstTypes(collection, table.name(), known, takenNames(table), rows).keySet();
+      filled =
+          chooser.firstTypes(collection, table.name(), known, takenNames(table), rows).keySet();
     }
     List<RowFormat.Column> outdated =
         format.columns().stream()
