@@ -72,7 +72,7 @@ final class SnapshotStatus {
 
   /** Formats the row count, with the estimated total while the snapshot is pending. */
   private static String copied(JsonNode one) {
-    boolean pending = one.path("status").asString("").equals("pending");
+    boolean pending = one.path("status").asString("").matches("pending|unreadable");
     return Wording.snapshotRows(
         one.path("copied").asLong(0), one.path("estimated").asLong(-1), pending);
   }

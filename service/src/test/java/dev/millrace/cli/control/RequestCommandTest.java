@@ -319,7 +319,7 @@ class RequestCommandTest {
             "shop.orders +pending +1,200,000 of about 3,000,000 \\(40 %\\) +3 of 8 ranges")
         .containsPattern("shop.secrets +unreadable +0 +0 of 1 range +may not be read")
         .containsPattern("shop.users +done +40")
-        .containsPattern("shop.totals +not copyable +0 +a view")
+        .containsPattern("shop.totals +not copyable +- +a view")
         .contains("commit point 2026-01-01T00:00:00Z, no longer consistent: orders is copied again")
         .contains("the next commit point waits for shop.orders")
         .contains("commit points do not include old")

@@ -351,6 +351,8 @@ final class SqliteFile implements Database {
     if (isLost()) {
       emptyLog();
     } else if (!closed && LOGGED.contains(file.toAbsolutePath()) && inUse.tryLock()) {
+      // Another thread must not take the removal of the log for a user's.
+      closed = true;
       try {
         leaveWriteAheadLog();
       } finally {
