@@ -17,6 +17,7 @@ import dev.millrace.ha.Leadership;
 import dev.millrace.ha.RosterStore;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.ha.raft.RaftLeadership;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -207,6 +208,12 @@ public final class Wiring {
    */
   public String scope(PipelineConfig pipeline, CopyState.Edits edits) {
     return sourceOptions(pipeline).scopeOf(edits);
+  }
+
+  /** Whether a checkpoint was stored with this pipeline's scope, or does not record its scope. */
+  public boolean hasScopeOf(PipelineConfig pipeline, Checkpoint stored) {
+    return stored.scope().isEmpty()
+        || stored.scope().equals(scope(pipeline, stored.copy().edits()));
   }
 
   /** A cheaper {@link #source} that reports all operations, but looks up no documents. */
