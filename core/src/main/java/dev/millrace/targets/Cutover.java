@@ -56,8 +56,8 @@ public interface Cutover extends AutoCloseable {
    *
    * @param last as in {@link Stage.Ended}
    * @param wayBackSince the source's cluster time from which the reverse pipeline writes to it
-   * @param grown the collections without a change stream, such as time series, that have gained
-   *     documents
+   * @param grown the collections that have changed, or may have, although the change stream need
+   *     not show it: such as a time series with more or fewer documents
    * @param expires whether a collection has a TTL, whose deletes continue in the source
    */
   record Completion(
@@ -70,6 +70,11 @@ public interface Cutover extends AutoCloseable {
   interface WriteBlock {
     /** Returns why writes cannot be blocked; empty if they can. Changes nothing. */
     Optional<String> obstacle();
+
+    /** Whether the source blocks writes at present; empty if the user may not read that. */
+    default Optional<Boolean> isSet() {
+      return Optional.empty();
+    }
 
     /** Blocks or allows writes. The block outlasts this process. */
     void set(boolean blocked);
@@ -111,6 +116,16 @@ public interface Cutover extends AutoCloseable {
 
   /** Reads the stored stage. */
   Stage stage();
+
+  /** Whether a complete cut-over gave a collection another name than the present settings do. */
+  default boolean hasUsedOtherNames() {
+    return false;
+  }
+
+  /** Returns the last checkpoint of the pipeline; empty until a cut-over has ended it. */
+  default Optional<Checkpoint> last() {
+    return stage() instanceof Stage.Ended(Checkpoint last) ? Optional.of(last) : Optional.empty();
+  }
 
   /**
    * Compares the definitions (such as indexes and collection options) of source and target, and

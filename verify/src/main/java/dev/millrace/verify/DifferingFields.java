@@ -32,6 +32,9 @@ final class DifferingFields {
 
   private static final String CHILD_ROWS = "$rows of ";
 
+  /** The field under which a {@link TableView} shows the order of fields, if that matters. */
+  private static final String ORDER = "$order";
+
   private final TableView tables;
   private final Lookup lookup;
   private final DocumentComparer documents;
@@ -83,8 +86,12 @@ final class DifferingFields {
     }
     TreeSet<String> all = new TreeSet<>(document.keySet());
     all.addAll(row.keySet());
+    all.removeIf(name -> Objects.equals(document.get(name), row.get(name)));
+    // A missing or extra field changes the order too, so name the order only if it alone differs.
+    if (all.remove(ORDER) && all.isEmpty()) {
+      return List.of("the order of fields");
+    }
     return all.stream()
-        .filter(name -> !Objects.equals(document.get(name), row.get(name)))
         .limit(MAX_NAMES)
         .map(name -> name.length() <= LONGEST_NAME ? name : name.substring(0, LONGEST_NAME) + "…")
         .toList();

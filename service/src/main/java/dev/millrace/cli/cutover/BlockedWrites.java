@@ -1,60 +1,108 @@
 package dev.millrace.cli.cutover;
 
 import dev.millrace.cli.common.CommandFailure;
+import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.StopDeadline;
 import dev.millrace.config.CheckpointConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.Cutover;
+import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Implements {@code --block-writes}. The source stays blocked only if the cut-over has ended the
- * pipeline.
+ * Implements {@code --block-writes}. When the command ends, also by a signal, it undoes the block
+ * that it has set, unless the pipeline has ended. It never undoes a block that it has found.
  */
-final class BlockedWrites {
+final class BlockedWrites implements AutoCloseable {
   private final Cutover cutover;
-  private final PipelineConfig pipeline;
   private final Consumer<String> print;
+  private final Thread onSignal = new Thread(this::stop, "millrace-stop");
+  private Cutover.@Nullable WriteBlock own;
+  private boolean mayHaveEnded;
+  private boolean isReleased;
 
-  BlockedWrites(Cutover cutover, PipelineConfig pipeline, Consumer<String> print) {
+  BlockedWrites(Cutover cutover, Consumer<String> print) {
     this.cutover = cutover;
-    this.pipeline = pipeline;
     this.print = print;
   }
 
   /**
-   * Runs the steps while the source rejects writes.
+   * Reports a block that the source already has, or else sets one if it is wanted.
    *
    * @param dryRun if true, checks that writes can be blocked, but does not block them
    */
-  void around(Runnable steps, boolean dryRun) {
+  synchronized void begin(PipelineConfig pipeline, boolean wanted, boolean dryRun) {
+    Cutover.Stage stage = cutover.stage();
     // Block nothing after a complete cut-over. Applications, or the pipeline that replicates back
     // from the target, may then need to write to the source.
-    if (cutover.stage() instanceof Cutover.Stage.Complete) {
-      steps.run();
+    if (stage instanceof Cutover.Stage.Complete) {
       return;
     }
-    Cutover.WriteBlock block = possibleBlock();
-    if (dryRun) {
-      steps.run();
+    Cutover.WriteBlock block = wanted ? possibleBlock(pipeline) : cutover.writeBlock().orElse(null);
+    if (block == null) {
       return;
     }
-    print.accept(
-        "Blocking writes to ALL databases of the source. Users with the role `root` or `restore` can still write. To undo this, run in the source: "
-            + block.undo());
-    try {
-      block.set(true);
-      steps.run();
-    } finally {
+    Optional<Boolean> found = block.isSet();
+    if (found.orElse(false)) {
       print.accept(
-          undoUnlessEnded(block)
-              ? "The source accepts writes again, because the pipeline has not ended."
-              : "The source still blocks writes, also those of the way back. To undo this, run in the source: "
-                  + block.undo());
+          "The source already blocks writes, for example after a killed `millrace cutover --block-writes`. This command leaves that block in place. To undo it, run in the source: "
+              + block.undo());
+      return;
+    }
+    if (wanted && found.isEmpty()) {
+      print.accept(
+          "not checked: whether the source already blocks writes. If the cut-over fails, it ends such a block too. Grant the source user `clusterMonitor`");
+    }
+    if (wanted && !dryRun) {
+      Runtime.getRuntime().addShutdownHook(onSignal);
+      print.accept(
+          "Blocking writes to ALL databases of the source. Users with the role `root` or `restore` can still write. To undo this, run in the source: "
+              + block.undo());
+      mayHaveEnded = stage instanceof Cutover.Stage.Ended;
+      own = block;
+      block.set(true);
     }
   }
 
-  private Cutover.WriteBlock possibleBlock() {
+  /** The steps go on while a signal is handled, but must not end the pipeline without the block. */
+  synchronized void endPipeline(Runnable end) {
+    if (isReleased) {
+      throw new CommandFailure(ExitCode.FAILED, CutoverCodes.WRITES, "the cut-over was stopped");
+    }
+    mayHaveEnded = true;
+    end.run();
+  }
+
+  private void stop() {
+    StopDeadline.start(Duration.ofMinutes(1));
+    release();
+  }
+
+  private synchronized void release() {
+    if (own != null && !isReleased) {
+      isReleased = true;
+      print.accept(
+          undoUnlessEnded(own)
+              ? "The source accepts writes again, because the pipeline has not ended."
+              : "The source still blocks writes, also those of the way back. To undo this, run in the source: "
+                  + own.undo());
+    }
+  }
+
+  @Override
+  public void close() {
+    release();
+    try {
+      Runtime.getRuntime().removeShutdownHook(onSignal);
+    } catch (IllegalStateException stopping) {
+      // A signal has started the hook, which finds nothing left to do.
+    }
+  }
+
+  private Cutover.WriteBlock possibleBlock(PipelineConfig pipeline) {
     if (pipeline.checkpoint() instanceof CheckpointConfig.Source) {
       throw refusal("the pipeline stores its resume position in the source (`checkpoint`)");
     }
@@ -76,7 +124,8 @@ final class BlockedWrites {
 
   private boolean undoUnlessEnded(Cutover.WriteBlock block) {
     try {
-      if (cutover.stage() instanceof Cutover.Stage.Replicating) {
+      // Ask the target only if necessary, because its failure may be what ends the command.
+      if (!mayHaveEnded || cutover.stage() instanceof Cutover.Stage.Replicating) {
         block.set(false);
         return true;
       }

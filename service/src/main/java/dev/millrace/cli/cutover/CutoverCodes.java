@@ -13,6 +13,8 @@ public final class CutoverCodes implements CodeSection {
   static final String INCOMPLETE = "MR-CUTOVER-INCOMPLETE";
   static final String LATE_WRITES = "MR-CUTOVER-LATE-WRITES";
   static final String UNFINISHED = "MR-CUTOVER-UNFINISHED";
+  static final String OTHER_MOVE = "MR-CUTOVER-OTHER-MOVE";
+  static final String UNCHECKED = "MR-CUTOVER-UNCHECKED";
 
   @Override
   public String title() {
@@ -47,6 +49,16 @@ public final class CutoverCodes implements CodeSection {
             Reaction.STOPS,
             "The source was written to after the cut-over had ended the pipeline, or its oplog no longer shows that it was not. The target lacks such writes.",
             "Stop the writer. Repeat its writes in the target or accept their loss, then add `--ignore-late-writes`. If no application uses the target yet, you can move again with a new pipeline name and empty target databases."),
+        new Code(
+            OTHER_MOVE,
+            Reaction.REFUSES,
+            "A cut-over has ended a pipeline of this name that had another source or other settings. Nothing was moved with the present configuration.",
+            "Give the new move another pipeline `name`, and start it with `millrace run`. For the earlier move, use its configuration."),
+        new Code(
+            UNCHECKED,
+            Reaction.REFUSES,
+            "The cut-over is complete, but Millrace cannot check whether the source was written to since.",
+            "Make the source readable, and run `millrace cutover` again. To print the stored result without this check, add `--ignore-late-writes`."),
         new Code(
             UNFINISHED,
             Reaction.STOPS,

@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       "0:applications can use the target; with --dry-run, nothing prevents the cut-over",
-      "1:the source is still written to, or the target is not complete",
+      "1:the source is still written to, the target is not complete, or a check is not possible",
       "2:wrong arguments or configuration; or this target cannot replace the source",
       ExitCode.HELP_UNREACHABLE
     },
@@ -69,7 +69,7 @@ public final class CutoverCommand implements Callable<Integer> {
   @Option(
       names = "--ignore-late-writes",
       description = {
-        "Complete a cut-over, or print its result again, although the source was written to after the pipeline ended. The target LACKS these writes."
+        "Complete a cut-over, or print its result again, although the source was, or may have been, written to after the pipeline ended. The target LACKS these writes."
       })
   private boolean ignoreLateWrites;
 
@@ -116,11 +116,14 @@ public final class CutoverCommand implements Callable<Integer> {
     }
     try (CutoverSteps steps = new CutoverSteps(new Wiring(config), pipeline, choices, console)) {
       steps.refuseScans();
-      Runnable work = dryRun ? steps::rehearse : steps::run;
-      if (blockWrites) {
-        new BlockedWrites(steps.cutover(), pipeline, console.err()::println).around(work, dryRun);
-      } else {
-        work.run();
+      steps.refuseAnotherMove();
+      try (BlockedWrites block = new BlockedWrites(steps.cutover(), console.err()::println)) {
+        block.begin(pipeline, blockWrites, dryRun);
+        if (dryRun) {
+          steps.rehearse();
+        } else {
+          steps.run(block::endPipeline);
+        }
       }
     }
     return ExitCode.OK;

@@ -13,6 +13,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.Cutover;
@@ -21,9 +22,11 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -117,8 +120,7 @@ final class CutoverSteps implements AutoCloseable {
   private Checkpoint checkpoint() {
     Checkpoint checkpoint =
         store().read().flatMap(Stored::checkpoint).orElseThrow(CutoverSteps::neverRan);
-    if (!checkpoint.scope().isEmpty()
-        && !checkpoint.scope().equals(wiring.scope(pipeline, checkpoint.copy().edits()))) {
+    if (!wiring.hasScopeOf(pipeline, checkpoint)) {
       throw Failure.fatal(
           "MR-VERIFY-SCOPE",
           "the configuration has changed since the pipeline last ran (collections, operations, filter, projection or private fields)");
@@ -131,10 +133,13 @@ final class CutoverSteps implements AutoCloseable {
         "MR-VERIFY-NOTHING", "the pipeline never ran, so there is no move to complete");
   }
 
-  void run() {
+  /**
+   * @param ending runs the step that ends the pipeline, or throws
+   */
+  void run(Consumer<Runnable> ending) {
     report(
         switch (cutover.stage()) {
-          case Cutover.Stage.Replicating replicating -> finish(end());
+          case Cutover.Stage.Replicating replicating -> finish(end(ending));
           case Cutover.Stage.Ended ended -> {
             print("The pipeline has ended in an earlier cut-over, which continues.");
             yield finish(ended.last());
@@ -143,9 +148,62 @@ final class CutoverSteps implements AutoCloseable {
         });
   }
 
+  /** The target knows a cut-over only by its pipeline's name, which another move may have too. */
+  void refuseAnotherMove() {
+    Checkpoint last = cutover.last().orElse(null);
+    if (last == null) {
+      return;
+    }
+    if (!wiring.hasScopeOf(pipeline, last) || cutover.hasUsedOtherNames()) {
+      throw otherMove("it had another database, selection, private fields or `sink.namespaces`");
+    }
+    try {
+      wiring
+          .changes(pipeline)
+          .open(Optional.of(last), new StartFrom.Now(), last.copy().edits())
+          .close();
+    } catch (MillraceException e) {
+      String why = e.failure().message();
+      if (e.failure().code().equals("MR-POSITION-FOREIGN")) {
+        throw otherMove(why);
+      }
+      // The source may be switched off after a complete cut-over. An incomplete one needs it, and
+      // reports a lost position in a later step.
+      if (cutover.stage() instanceof Cutover.Stage.Complete) {
+        if (!choices.ignoreLateWrites()) {
+          throw failure(CutoverCodes.UNCHECKED, "late writes cannot be ruled out", List.of(why));
+        }
+        print("not checked: whether this is the source that was moved: " + why);
+      } else if (!(e.failure() instanceof Failure.PositionLost)) {
+        throw e;
+      }
+    }
+  }
+
+  private CommandFailure otherMove(String why) {
+    String summary = "the target has the cut-over of another move with the name " + pipeline.name();
+    return failure(CutoverCodes.OTHER_MOVE, summary, List.of(why));
+  }
+
+  /** Looks for writes to the source after a complete cut-over, when the command is run again. */
   private Cutover.Stage.Complete withoutLateWrites(Cutover.Stage.Complete complete) {
-    if (!choices.ignoreLateWrites()) {
-      LateWrites.requireNoWrites(cutover, this::writes, this::print);
+    if (choices.ignoreLateWrites()) {
+      return complete;
+    }
+    Cutover.Completion done = cutover.completion().orElseThrow(CutoverSteps::neverRan);
+    List<String> found = new ArrayList<>();
+    if (writes().after(done) instanceof SourceWrites.Result.Some(String what)) {
+      found.add(what);
+    }
+    done.grown().forEach(it -> found.add(it + " has changed, or the cut-over has no record of it"));
+    requireNoProblems(
+        found,
+        CutoverCodes.LATE_WRITES,
+        "the target may lack writes that the source got after the cut-over");
+    if (done.wayBackSince().isPresent()) {
+      print(
+          "not checked: writes to the source after the way back started at %s. To find them, run `millrace verify` with its file"
+              .formatted(ClusterTime.iso(done.wayBackSince().get())));
     }
     return complete;
   }
@@ -154,7 +212,7 @@ final class CutoverSteps implements AutoCloseable {
    * Runs the steps up to the end of the pipeline. Returns the position at which the target equals
    * the source.
    */
-  private Checkpoint end() {
+  private Checkpoint end(Consumer<Runnable> ending) {
     print("1/6 Checking that writes have stopped");
     Checkpoint quiet = requireNoWrites(watchForWrites());
     print("2/6 Waiting for the last change");
@@ -173,7 +231,7 @@ final class CutoverSteps implements AutoCloseable {
     Checkpoint last = requireNoWrites(writesSince(quiet));
     requireNoProblems(differences, CutoverCodes.INCOMPLETE, "the target differs from the source");
     print("5/6 Ending the pipeline");
-    cutover.end(last);
+    ending.accept(() -> cutover.end(last));
     return last;
   }
 

@@ -1,5 +1,7 @@
 package dev.millrace.targets.mongodb.comparison;
 
+import static dev.millrace.targets.mongodb.comparison.UnambiguousJson.ID;
+
 import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoCursor;
@@ -26,7 +28,6 @@ import dev.millrace.targets.mongodb.state.WrittenCollections;
 import dev.millrace.targets.mongodb.writing.CollectionSteps;
 import dev.millrace.targets.mongodb.writing.TargetCollections;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -46,7 +47,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the target's documents as {@link UnambiguousJson}, for {@code millrace verify}. */
 public final class MongoTableView implements TableView {
-  private static final byte[] ID = "_id".getBytes(StandardCharsets.US_ASCII);
   private static final BsonValue MAX_KEY = new BsonMaxKey();
 
   private final MongoSettings config;

@@ -8,65 +8,57 @@ import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.definitions.Catalog;
 import dev.millrace.targets.mongodb.definitions.Definition;
 import dev.millrace.targets.mongodb.definitions.SourceDefinitions;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Reads what a completed cut-over has recorded, to detect writes that the source received
  * afterwards. Comparing with the target cannot show these, because applications may be changing the
  * target.
  */
-final class CompletedCutover {
-  private final TargetClient target;
-  private final SourceDefinitions source;
-  private final MongoSettings config;
-  private final String pipeline;
-
-  CompletedCutover(
-      TargetClient target, SourceDefinitions source, MongoSettings config, String pipeline) {
-    this.target = target;
-    this.source = source;
-    this.config = config;
-    this.pipeline = pipeline;
-  }
-
+record CompletedCutover(
+    TargetClient target, SourceDefinitions source, MongoSettings config, String pipeline) {
   /**
-   * Returns empty if no completed cut-over is recorded.
+   * Returns empty if no cut-over has ended the pipeline.
    *
-   * @param series lists the source's time series that belong to the pipeline
+   * @param listed lists what the pipeline follows in the source
    */
-  Optional<Cutover.Completion> read(Supplier<Stream<Definition>> series, TimeSeriesCopy counter) {
-    return CutoverRecord.wayBackStart(target.collection(config.states()), pipeline)
-        .map(start -> {
-          Map<Namespace, MovedNames.Moved> moved =
-              new MovedNames(target.client(), config.database())
-                  .read(pipeline).stream()
-                      .collect(Collectors.toMap(MovedNames.Moved::original, it -> it));
-          Optional<Long> since = wayBackSince(start);
-          // Find time series that have gained measurements. Once the reverse pipeline has started,
-          // it may have added them itself, so they prove no late write.
-          Set<Namespace> grown =
-              since.isPresent()
-                  ? Set.of()
-                  : series
-                      .get()
-                      .filter(it -> hasGrown(it, moved.get(it.name()), counter))
-                      .map(Definition::name)
-                      .collect(Collectors.toSet());
-          return new Cutover.Completion(
-              new CutoverRecord(target, config, pipeline).last().orElseThrow(),
-              since,
-              grown,
-              name ->
-                  Optional.ofNullable(moved.get(name))
-                      .filter(MovedNames.Moved::expires)
-                      .isPresent());
-        });
+  Optional<Cutover.Completion> read(Supplier<Stream<Definition>> listed, TimeSeriesCopy counter) {
+    Optional<Position> start =
+        CutoverRecord.wayBackStart(target.collection(config.states()), pipeline);
+    Optional<Long> since = start.flatMap(this::wayBackSince);
+    Map<Namespace, MovedNames.Moved> moved =
+        new MovedNames(target.client(), config.database())
+            .read(pipeline).stream()
+                .collect(Collectors.toMap(MovedNames.Moved::original, it -> it));
+    Set<Namespace> changed = new TreeSet<>();
+    // Once the reverse pipeline has started, it may have made the changes itself.
+    for (Definition it : since.isPresent() ? List.<Definition>of() : listed.get().toList()) {
+      MovedNames.Moved record = moved.get(it.name());
+      // Without a start, an older Millrace has completed the cut-over, and recorded no collections.
+      boolean isSame =
+          switch (it.kind()) {
+            case VIEW -> true;
+            case COLLECTION ->
+                record == null ? start.isEmpty() : record.originalUuid().equals(it.uuid());
+            case TIME_SERIES -> record != null && hasSameMeasurements(it, record, counter);
+          };
+      if (!isSame) {
+        changed.add(it.name());
+      }
+    }
+    Predicate<Namespace> expires =
+        name -> Optional.ofNullable(moved.get(name)).filter(MovedNames.Moved::expires).isPresent();
+    return new CutoverRecord(target, config, pipeline)
+        .last()
+        .map(last -> new Cutover.Completion(last, since, changed, expires));
   }
 
   /**
@@ -81,12 +73,17 @@ final class CompletedCutover {
                 () -> new MovedNames(source.client(), config.database()).wayBackSince(start)));
   }
 
-  private static boolean hasGrown(
-      Definition series, MovedNames.@Nullable Moved moved, TimeSeriesCopy counter) {
-    return moved == null
-        || moved
-            .count()
-            .filter(it -> counter.countInSource(series, it.at()) > it.measurements())
-            .isPresent();
+  /** Expired measurements can offset added ones in the count, so this also compares the newest. */
+  private boolean hasSameMeasurements(
+      Definition listed, MovedNames.Moved moved, TimeSeriesCopy counter) {
+    Definition series = source.withIndexesAndShardKey(listed).orElse(listed);
+    return moved
+        .count()
+        .filter(then -> {
+          long added = counter.countInSource(series, then.at()) - then.measurements();
+          return (added == 0 || (added < 0 && moved.expires()))
+              && then.newest().filter(it -> counter.newestInSource(series) > it).isEmpty();
+        })
+        .isPresent();
   }
 }

@@ -128,6 +128,17 @@ public final class MongoCutover implements Cutover {
   }
 
   @Override
+  public Optional<Checkpoint> last() {
+    return translatingErrors(stages::last);
+  }
+
+  @Override
+  public boolean hasUsedOtherNames() {
+    return translatingErrors(() -> moved.read(pipeline)).stream()
+        .anyMatch(it -> !it.name().equals(names.of(it.original())));
+  }
+
+  @Override
   public List<String> gaps() {
     return translatingErrors(() -> {
       List<String> gaps = new ArrayList<>();
@@ -176,7 +187,9 @@ public final class MongoCutover implements Cutover {
   private boolean hasSameCount(Definition series, TimeSeriesCopy copy) {
     Instant now = Instant.now();
     long copied = copy.countInCopy(series, names.of(series.name()), now);
-    counts.put(series.name(), new TimeSeriesCopy.Count(copied, now));
+    counts.put(
+        series.name(),
+        new TimeSeriesCopy.Count(copied, now, Optional.of(copy.newestInSource(series))));
     return copied == copy.countInSource(series, now);
   }
 
@@ -383,25 +396,17 @@ public final class MongoCutover implements Cutover {
           .definition()
           .ifPresent(wanted -> {
             Optional<Definition> present = catalog.read(wanted.name());
-            problems.addAll(
-                switch (wanted.kind()) {
-                  case VIEW ->
-                      DefinitionWriter.isSameView(wanted, present)
-                          ? List.of()
-                          : writer.replace(move.name(), wanted, present);
-                  case TIME_SERIES ->
-                      phase == DefinitionPlan.Phase.REPLICATING
-                          ? timeSeries(progress).copy(move.name(), wanted, present)
-                          : present
-                              .map(it -> turnOn(move.name(), wanted, it, writer))
-                              .orElse(List.of());
-                  case COLLECTION ->
-                      phase == DefinitionPlan.Phase.REPLICATING
-                          ? prepare(wanted, present, writer)
-                          : present
-                              .map(it -> turnOn(move.name(), wanted, it, writer))
-                              .orElse(List.of());
-                });
+            if (wanted.kind() == Definition.Kind.VIEW) {
+              if (!DefinitionWriter.isSameView(wanted, present)) {
+                problems.addAll(writer.replace(move.name(), wanted, present));
+              }
+            } else if (phase != DefinitionPlan.Phase.REPLICATING) {
+              present.ifPresent(it -> problems.addAll(turnOn(move.name(), wanted, it, writer)));
+            } else if (wanted.kind() == Definition.Kind.TIME_SERIES) {
+              problems.addAll(timeSeries(progress).copy(move.name(), wanted, present));
+            } else {
+              problems.addAll(prepare(wanted, present, writer));
+            }
           });
     }
     return problems;
@@ -501,7 +506,7 @@ public final class MongoCutover implements Cutover {
   public Optional<Completion> completion() {
     return translatingErrors(() ->
         new CompletedCutover(target, source, config, pipeline)
-            .read(this::allTimeSeries, timeSeries(line -> {})));
+            .read(this::listed, timeSeries(line -> {})));
   }
 
   @Override

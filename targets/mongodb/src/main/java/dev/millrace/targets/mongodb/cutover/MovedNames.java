@@ -83,10 +83,11 @@ final class MovedNames {
     it.uuid().ifPresent(uuid -> record.append("uuid", uuid));
     it.originalUuid().ifPresent(uuid -> record.append("originalUuid", uuid));
     it.count()
-        .ifPresent(count ->
-            record
-                .append("count", new BsonInt64(count.measurements()))
-                .append(AT, new BsonDateTime(count.at().toEpochMilli())));
+        .ifPresent(count -> {
+          record.append("count", new BsonInt64(count.measurements()));
+          record.append(AT, new BsonDateTime(count.at().toEpochMilli()));
+          count.newest().ifPresent(time -> record.append("newest", new BsonInt64(time)));
+        });
     return record;
   }
 
@@ -103,7 +104,9 @@ final class MovedNames {
         BsonValues.number(record, "count")
             .map(it ->
                 new TimeSeriesCopy.Count(
-                    it, Instant.ofEpochMilli(record.getDateTime(AT).getValue()))));
+                    it,
+                    Instant.ofEpochMilli(record.getDateTime(AT).getValue()),
+                    BsonValues.number(record, "newest"))));
   }
 
   /** Records in the old MongoDB when the reverse pipeline started to write to it. */

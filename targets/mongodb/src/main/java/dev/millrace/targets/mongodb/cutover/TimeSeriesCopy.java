@@ -4,6 +4,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoCursor;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Sorts;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
@@ -44,8 +45,12 @@ final class TimeSeriesCopy {
   private final Cutover.Followed followed;
   private final Consumer<String> progress;
 
-  /** The number of measurements that a time series had at a given time. */
-  record Count(long measurements, Instant at) {}
+  /**
+   * The number of measurements that a time series had at a given time.
+   *
+   * @param newest the time of its newest measurement in milliseconds; empty if that is unknown
+   */
+  record Count(long measurements, Instant at, Optional<Long> newest) {}
 
   TimeSeriesCopy(
       SourceDefinitions source,
@@ -137,9 +142,24 @@ final class TimeSeriesCopy {
     return target.collection(copy).countDocuments(notExpiringSoon(series, at));
   }
 
+  /** Returns the time of the source's newest measurement; the smallest long if there is none. */
+  long newestInSource(Definition series) {
+    String time = timeField(series);
+    FindIterable<BsonDocument> newestFirst =
+        source
+            .collection(series.name())
+            .find(subset.of(series.name()).filter())
+            .sort(Sorts.descending(time));
+    return read(series.toString(), () -> Optional.ofNullable(newestFirst.first()))
+        .map(it -> it.getDateTime(time).getValue())
+        .orElse(Long.MIN_VALUE);
+  }
+
+  private static String timeField(Definition series) {
+    return series.options().getDocument(Definition.TIME_SERIES).getString("timeField").getValue();
+  }
+
   private static Bson notExpiringSoon(Definition series, Instant at) {
-    String time =
-        series.options().getDocument(Definition.TIME_SERIES).getString("timeField").getValue();
     // Use the shortest TTL, even that of a partial index, because masking can change what its
     // filter matches.
     Optional<Long> shortest =
@@ -151,7 +171,7 @@ final class TimeSeriesCopy {
     // Use at most half of the TTL as the margin, or a short TTL would leave nothing to count.
     return shortest
         .map(ttl -> at.minusSeconds(ttl).plusSeconds(Math.min(EXPIRY_MARGIN.toSeconds(), ttl / 2)))
-        .map(oldest -> Filters.gt(time, new BsonDateTime(oldest.toEpochMilli())))
+        .map(oldest -> Filters.gt(timeField(series), new BsonDateTime(oldest.toEpochMilli())))
         .orElseGet(BsonDocument::new);
   }
 }

@@ -3,7 +3,9 @@ package dev.millrace.targets.mongodb.cutover;
 import com.mongodb.MongoException;
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import dev.millrace.model.Failure;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.Cutover;
@@ -17,6 +19,7 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.Document;
 
 /** Blocks writes in the whole source deployment with {@code setUserWriteBlockMode}. */
 final class UserWriteBlock implements Cutover.WriteBlock {
@@ -29,11 +32,13 @@ final class UserWriteBlock implements Cutover.WriteBlock {
   private final MongoSettings config;
   private final TargetClient target;
   private final MongoDatabase admin;
+  private final MongoCollection<Document> blocks;
 
   UserWriteBlock(MongoSettings config, TargetClient target, MongoClient source) {
     this.config = config;
     this.target = target;
     this.admin = source.getDatabase("admin");
+    this.blocks = source.getDatabase("config").getCollection("user_writes_critical_sections");
   }
 
   @Override
@@ -67,6 +72,19 @@ final class UserWriteBlock implements Cutover.WriteBlock {
         && Stream.of(COMMAND, "anyAction")
             .map(BsonString::new)
             .anyMatch(privilege.getArray("actions")::contains);
+  }
+
+  /** Reads the server's own record, because {@code serverStatus} of a mongos lacks the mode. */
+  @Override
+  public Optional<Boolean> isSet() {
+    try {
+      return Optional.of(blocks.find(Filters.eq("blockUserWrites", true)).first() != null);
+    } catch (MongoException e) {
+      if (e.getCode() == TargetClient.UNAUTHORIZED || MongoFailures.isRefusedByAtlas(e)) {
+        return Optional.empty();
+      }
+      throw MongoFailures.of(e, "reading whether the source blocks writes");
+    }
   }
 
   @Override
