@@ -193,9 +193,9 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-CLUSTER-RELIEF",
             Reaction.CONTINUES,
-            "No pipeline could run on the leader for 20 s, so another instance becomes "
+            "No pipeline has delivered on the leader for 20 s, so another instance becomes "
                 + "the leader.",
-            "Check why this instance cannot reach MongoDB or the target."),
+            "Look for the error of its pipelines in the log of this instance."),
         new Code(
             "MR-INTERRUPTED",
             Reaction.RETRIES,

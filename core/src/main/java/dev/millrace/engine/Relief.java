@@ -1,7 +1,12 @@
 package dev.millrace.engine;
 
+import dev.millrace.ha.ClusterView.Role;
 import dev.millrace.ha.Leadership;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -10,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up leadership if no pipeline of this instance starts, because another instance may be able
- * to reach the servers. If none can, leadership rotates at growing intervals.
+ * Gives up leadership if no pipeline of this instance delivers, because the cause may lie with this
+ * instance. If all instances fail, leadership rotates at growing intervals.
  */
 public final class Relief implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relief.class);
@@ -25,8 +30,45 @@ public final class Relief implements AutoCloseable {
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("millrace-relief").factory());
 
+  private final Map<String, Sample> samples = new HashMap<>();
   private long waitNanos = FIRST_WAIT_NANOS;
   private @Nullable Long sinceNanos;
+
+  /** What a pipeline has done between two samples. */
+  enum Work {
+    DELIVERS,
+    /** It may be removing the stale rows after a snapshot, which a handover would only repeat. */
+    TRIES,
+    FAILS,
+    NONE
+  }
+
+  /**
+   * @param isSteady whether the pipeline has kept its state for a while, and its servers answer
+   */
+  record Sample(PipelineState state, boolean isSteady, long events, long restarts) {
+    static Sample of(Supervisor pipeline) {
+      return new Sample(
+          pipeline.state(),
+          pipeline.silence().isEmpty()
+              && pipeline.since().plusNanos(FIRST_WAIT_NANOS).isBefore(Instant.now()),
+          pipeline.metrics().events(),
+          pipeline.metrics().restarts());
+    }
+
+    /** The state alone can mislead: a pipeline may start well and fail at each batch. */
+    Work since(Sample last) {
+      if (state instanceof PipelineState.Waiting || state instanceof PipelineState.Ended) {
+        return Work.NONE;
+      }
+      if (events > last.events || (isSteady && state instanceof PipelineState.Running)) {
+        return Work.DELIVERS;
+      }
+      boolean fails =
+          state instanceof PipelineState.Retrying || state instanceof PipelineState.Stopped;
+      return fails || restarts > last.restarts ? Work.FAILS : Work.TRIES;
+    }
+  }
 
   Relief() {}
 
@@ -35,8 +77,9 @@ public final class Relief implements AutoCloseable {
     Relief relief = new Relief();
     relief.clock.scheduleWithFixedDelay(
         () -> {
-          List<PipelineState> states = pipelines.stream().map(Supervisor::state).toList();
-          if (relief.isDue(states, System.nanoTime())) {
+          List<Work> work = pipelines.stream().map(relief::workOf).toList();
+          if (relief.isDue(work, System.nanoTime())
+              && leadership.cluster().filter(it -> it.role() == Role.LEADER).isPresent()) {
             handOverLeadership(leadership);
           }
         },
@@ -46,9 +89,14 @@ public final class Relief implements AutoCloseable {
     return relief;
   }
 
+  private Work workOf(Supervisor pipeline) {
+    Sample now = Sample.of(pipeline);
+    return now.since(Objects.requireNonNullElse(samples.put(pipeline.name(), now), now));
+  }
+
   private static void handOverLeadership(Leadership leadership) {
     LOG.warn(
-        "MR-CLUSTER-RELIEF: this leader could not get any pipeline running, so it hands leadership to another instance");
+        "MR-CLUSTER-RELIEF: no pipeline delivers on this leader, so it hands leadership to another instance");
     try {
       leadership.await().leave();
     } catch (InterruptedException e) {
@@ -57,17 +105,15 @@ public final class Relief implements AutoCloseable {
   }
 
   /**
-   * Whether to give up leadership now: during the last {@code waitNanos} no pipeline was running,
-   * none is starting, and at least one waits for a retry. A stopped pipeline causes no handover,
-   * because it needs an operator on any instance. Nor does a slow start, which may be removing the
-   * stale rows after a snapshot.
+   * Whether to give up leadership now: during the last {@code waitNanos} no pipeline has delivered,
+   * none is trying to, and at least one fails.
    *
    * @param now as {@link System#nanoTime}
    */
-  boolean isDue(List<PipelineState> states, long now) {
-    boolean runs = isAnyInState(PipelineState.Running.class, states);
-    boolean starts = isAnyInState(PipelineState.Starting.class, states);
-    boolean fails = isAnyInState(PipelineState.Retrying.class, states);
+  boolean isDue(List<Work> work, long now) {
+    boolean runs = work.contains(Work.DELIVERS);
+    boolean starts = work.contains(Work.TRIES);
+    boolean fails = work.contains(Work.FAILS);
     waitNanos = runs ? FIRST_WAIT_NANOS : waitNanos;
     if (runs || !(starts || fails)) {
       sinceNanos = null;
@@ -81,11 +127,6 @@ public final class Relief implements AutoCloseable {
     sinceNanos = null;
     waitNanos = Math.min(2 * waitNanos, LONGEST_WAIT_NANOS);
     return true;
-  }
-
-  private static boolean isAnyInState(
-      Class<? extends PipelineState> kind, List<PipelineState> states) {
-    return states.stream().anyMatch(kind::isInstance);
   }
 
   @Override

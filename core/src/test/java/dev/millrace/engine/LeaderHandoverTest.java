@@ -2,11 +2,14 @@ package dev.millrace.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.engine.Relief.Sample;
+import dev.millrace.engine.Relief.Work;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class LeaderHandoverTest {
@@ -23,12 +26,30 @@ class LeaderHandoverTest {
   /** Seconds until it is due; -1 where it is not within an hour. */
   private int dueAfter(PipelineState... states) {
     for (int second = 0; second <= 3_600; second++) {
-      if (relief.isDue(List.of(states), now)) {
+      if (relief.isDue(Stream.of(states).map(LeaderHandoverTest::steadily).toList(), now)) {
         return second;
       }
       now += TimeUnit.SECONDS.toNanos(1);
     }
     return -1;
+  }
+
+  private static Work steadily(PipelineState state) {
+    Sample sample = new Sample(state, true, 0, 0);
+    return sample.since(sample);
+  }
+
+  @Test
+  void handsLeadershipOverIfAllPipelinesHaveStopped() {
+    assertThat(dueAfter(STOPPED)).isEqualTo(20);
+  }
+
+  @Test
+  void aPipelineThatFailsBetweenTwoSamplesDoesNotCountAsRunning() {
+    Sample first = new Sample(RUNS, false, 5, 1);
+    assertThat(new Sample(RUNS, false, 5, 1).since(first)).isEqualTo(Work.TRIES);
+    assertThat(new Sample(RUNS, false, 5, 2).since(first)).isEqualTo(Work.FAILS);
+    assertThat(new Sample(FAILS, false, 6, 2).since(first)).isEqualTo(Work.DELIVERS);
   }
 
   @Test
@@ -43,10 +64,9 @@ class LeaderHandoverTest {
   }
 
   @Test
-  void keepsLeadershipIfAPipelineRunsOrNoneIsRetrying() {
+  void keepsLeadershipIfAPipelineRunsOrNoneFails() {
     assertThat(dueAfter(FAILS, RUNS)).isEqualTo(-1);
     assertThat(dueAfter(WAITS)).isEqualTo(-1);
-    assertThat(dueAfter(STOPPED)).isEqualTo(-1);
   }
 
   @Test
@@ -58,8 +78,8 @@ class LeaderHandoverTest {
   @Test
   void waitsTheFullTimeAgainAfterAPipelineRan() {
     dueAfter(FAILS);
-    relief.isDue(List.of(FAILS), now);
-    relief.isDue(List.of(RUNS), now);
+    relief.isDue(List.of(Work.FAILS), now);
+    relief.isDue(List.of(Work.DELIVERS), now);
     assertThat(dueAfter(FAILS)).isEqualTo(20);
   }
 }

@@ -108,6 +108,11 @@ final class RotatingRosterStore implements RosterStore {
   }
 
   @Override
+  public void restore(Roster.Group group) {
+    write(it -> it.restore(group));
+  }
+
+  @Override
   public void forget(String instance) {
     write(it -> it.forget(instance));
   }

@@ -152,18 +152,7 @@ public final class MongoRosterStore implements RosterStore {
 
   @Override
   public void form(Roster roster, Map<String, String> members) {
-    BsonDocument group = new BsonDocument("id", new BsonString(UUID.randomUUID().toString()));
-    BsonDocument addresses = new BsonDocument();
-    members.forEach((name, address) -> addresses.append(name, new BsonString(address)));
-    group.append("members", addresses);
-    BsonDocument before = id.clone();
-    before.append(
-        "group.id",
-        roster
-            .group()
-            .<BsonValue>map(it -> new BsonString(it.id().toString()))
-            .orElse(new BsonDocument("$exists", BsonBoolean.FALSE)));
-    BsonDocument update = new BsonDocument("$set", new BsonDocument("group", group));
+    BsonDocument update = setting(new Group(UUID.randomUUID(), members));
     BsonDocument forgotten = new BsonDocument();
     for (Instance one : roster.instances().values()) {
       if (roster.isMember(one.id()) && !members.containsKey(one.id())) {
@@ -173,6 +162,33 @@ public final class MongoRosterStore implements RosterStore {
     if (!forgotten.isEmpty()) {
       update.append("$unset", forgotten);
     }
+    replaceGroup(roster.group(), update);
+  }
+
+  @Override
+  public void restore(Group group) {
+    replaceGroup(Optional.empty(), setting(group));
+  }
+
+  private static BsonDocument setting(Group group) {
+    BsonDocument addresses = new BsonDocument();
+    group.members().forEach((name, address) -> addresses.append(name, new BsonString(address)));
+    return new BsonDocument(
+        "$set",
+        new BsonDocument(
+            "group",
+            new BsonDocument("id", new BsonString(group.id().toString()))
+                .append("members", addresses)));
+  }
+
+  /** Applies the update only if the stored group is the expected one. */
+  private void replaceGroup(Optional<Group> expected, BsonDocument update) {
+    BsonDocument before = id.clone();
+    before.append(
+        "group.id",
+        expected
+            .<BsonValue>map(it -> new BsonString(it.id().toString()))
+            .orElse(new BsonDocument("$exists", BsonBoolean.FALSE)));
     translatingErrors(
         "storing the members of the cluster", () -> collection.updateOne(before, update));
   }

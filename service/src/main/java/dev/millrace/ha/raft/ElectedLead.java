@@ -24,6 +24,7 @@ final class ElectedLead implements Lead {
   private final long leaseNanos;
   private final List<Runnable> actions = new ArrayList<>();
   private volatile boolean lost;
+  private volatile boolean isUnconfirmed;
 
   /**
    * When the last successful confirmation was requested, as {@link System#nanoTime}. That clock
@@ -72,12 +73,15 @@ final class ElectedLead implements Lead {
     try {
       majority.get().get(ASK_AGAIN_MILLIS, TimeUnit.MILLISECONDS);
       confirmedAt = requestedAt;
+      isUnconfirmed = false;
       return true;
     } catch (TimeoutException e) {
+      isUnconfirmed = true;
       return false;
     } catch (ExecutionException e) {
       // Let the caller retry: this instance may be elected but not ready yet. If it was replaced,
       // RaftNode calls lose(), which ends the retries.
+      isUnconfirmed = true;
       pause();
       return false;
     } catch (InterruptedException e) {
@@ -85,6 +89,11 @@ final class ElectedLead implements Lead {
       throw Failure.transientFailure(
           "MR-STOPPING", "stopped while checking which instance is the leader", e);
     }
+  }
+
+  /** Whether the majority has not answered the last request. Nothing is delivered meanwhile. */
+  boolean isUnconfirmed() {
+    return isUnconfirmed;
   }
 
   private static void pause() {

@@ -2,6 +2,7 @@ package dev.millrace.ha.raft;
 
 import java.util.Collection;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.protocol.RaftGroupMemberId;
 import org.apache.ratis.protocol.RaftPeerId;
@@ -10,10 +11,10 @@ import org.apache.ratis.statemachine.impl.BaseStateMachine;
 
 /** The Raft state machine. It has no data, and only reports changes of the leader. */
 final class LeaderStateMachine extends BaseStateMachine {
-  private final Runnable won;
-  private final Runnable lost;
+  private final Consumer<LeaderStateMachine> won;
+  private final Consumer<LeaderStateMachine> lost;
 
-  LeaderStateMachine(Runnable won, Runnable lost) {
+  LeaderStateMachine(Consumer<LeaderStateMachine> won, Consumer<LeaderStateMachine> lost) {
     this.won = won;
     this.lost = lost;
   }
@@ -24,14 +25,12 @@ final class LeaderStateMachine extends BaseStateMachine {
    */
   @Override
   public void notifyLeaderChanged(RaftGroupMemberId self, RaftPeerId leader) {
-    if (self.getPeerId().equals(leader)) {
-      won.run();
-    }
+    (self.getPeerId().equals(leader) ? won : lost).accept(this);
   }
 
   @Override
   public void notifyNotLeader(Collection<TransactionContext> pendingEntries) {
-    lost.run();
+    lost.accept(this);
   }
 
   @Override

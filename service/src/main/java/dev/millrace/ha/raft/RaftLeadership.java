@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +114,8 @@ public final class RaftLeadership implements Leadership {
       failure = why;
       monitor.notifyAll();
     }
+    // Nothing would follow the group or repair elections, so this instance must not be the leader.
+    leaveElections();
   }
 
   /**
@@ -129,13 +132,26 @@ public final class RaftLeadership implements Leadership {
         registered = true;
         found = store.read();
       }
-      Roster now = found.orElseThrow();
+      Optional<Roster.Group> known = roster.flatMap(Roster::group);
+      if (known.isPresent() && found.flatMap(Roster::group).isEmpty()) {
+        // The database was dropped. With the same group, the leader stays, and a member that is
+        // absent at present does not keep the others from electing one.
+        store.restore(known.get());
+        found = store.read();
+        if (found.flatMap(Roster::group).isEmpty()) {
+          return false;
+        }
+      }
+      if (found.isEmpty()) {
+        return false;
+      }
+      Roster now = found.get();
       Instant since = steadySince == null ? now.now() : steadySince;
       steadySince = since;
       GroupFormation.Next next = formation.next(now, since);
       if (next instanceof GroupFormation.Next.Form form) {
         store.form(now, form.members());
-        now = store.read().orElseThrow();
+        now = store.read().filter(it -> it.group().isPresent()).orElse(now);
       }
       roster = Optional.of(now);
       current.follow(now.group().filter(it -> it.members().containsKey(folder.id())));
@@ -153,7 +169,8 @@ public final class RaftLeadership implements Leadership {
         throw e;
       }
       noteStoreUnavailable(e);
-    } catch (IOException e) {
+    } catch (IOException | IllegalStateException | CompletionException e) {
+      // Ratis throws the latter two while a server or a group is starting or closing.
       noteStoreUnavailable(e);
     }
     return true;
@@ -314,12 +331,17 @@ public final class RaftLeadership implements Leadership {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+    leaveElections();
+    store.close();
+    folder.close();
+  }
+
+  private void leaveElections() {
     RaftNode current = node;
     if (current != null) {
+      node = null;
       current.handOver();
       current.close();
     }
-    store.close();
-    folder.close();
   }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.apache.ratis.conf.Parameters;
 import org.apache.ratis.conf.RaftProperties;
@@ -117,7 +118,7 @@ final class RaftNode implements AutoCloseable {
   private final AtomicLong calls = new AtomicLong();
   private final Consumer<Optional<ElectedLead>> listener;
   private final ElectionTimeouts timeouts = new ElectionTimeouts();
-  private @Nullable ElectedLead lead;
+  private volatile @Nullable Elected elected;
   private volatile @Nullable RaftGroupId group;
   private volatile RaftServer server;
 
@@ -138,6 +139,12 @@ final class RaftNode implements AutoCloseable {
 
   /** Since when this instance has been elected but not ready, as {@link System#nanoTime}. */
   private @Nullable Long unreadySince;
+
+  /**
+   * A won election. Each group that a Raft server joins has its own state machine, and one that was
+   * left or closed can still report a result, in any order with its successor's.
+   */
+  private record Elected(LeaderStateMachine by, ElectedLead lead) {}
 
   private RaftNode(
       InstanceFolder folder,
@@ -196,7 +203,7 @@ final class RaftNode implements AutoCloseable {
       next =
           RaftServer.newBuilder()
               .setServerId(self)
-              .setStateMachineRegistry(of -> new LeaderStateMachine(() -> won(of), this::lost))
+              .setStateMachineRegistry(of -> new LeaderStateMachine(this::won, this::lost))
               .setProperties(properties)
               .setParameters(parameters)
               .setOption(RaftStorage.StartupOption.RECOVER)
@@ -288,6 +295,7 @@ final class RaftNode implements AutoCloseable {
       manageGroup(GroupManagementRequest.newAdd(clientId, self, nextCallId(), groupOf(next.get())));
     }
     group = wanted.orElse(null);
+    correctLead();
     adaptTimeouts();
     leaderless = electionState().leader().isEmpty() ? leaderless + 1 : 0;
     if (leaderless == MAX_LEADERLESS_CHECKS) {
@@ -310,7 +318,7 @@ final class RaftNode implements AutoCloseable {
           timeouts.update(
               electionState.term(), electionState.leader().isPresent(), System.nanoTime());
     }
-    if (timeoutsChanged && !isLeading()) {
+    if (timeoutsChanged && elected == null) {
       timeoutsChanged = false;
       LOG.info(
           "cluster: this instance waits up to {} ms for the leader from now on, because the instances {}",
@@ -320,13 +328,36 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
-  private synchronized boolean isLeading() {
-    return lead != null;
+  /** Makes the lead agree with the running Raft server, whatever its reports have said. */
+  private void correctLead() {
+    Elected known = elected;
+    Optional<LeaderStateMachine> leading = leadingMachine();
+    if (known != null && !leading.equals(Optional.of(known.by()))) {
+      lost(known.by());
+    } else if (known == null && leading.isPresent() && !isUnready()) {
+      won(leading.get());
+    }
+  }
+
+  /** The state machine of the running Raft server; empty unless that server is the leader. */
+  private Optional<LeaderStateMachine> leadingMachine() {
+    try {
+      for (RaftGroupId one : server.getGroupIds()) {
+        RaftServer.Division division = server.getDivision(one);
+        if (division.getInfo().isAlive() && division.getInfo().isLeader()) {
+          return Optional.of((LeaderStateMachine) division.getStateMachine());
+        }
+      }
+    } catch (IOException | IllegalStateException e) {
+      LOG.debug("not in the group in this moment", e);
+    }
+    return Optional.empty();
   }
 
   private void repeatStalledElection() {
     Long since = unreadySince;
-    if (!isUnready()) {
+    Elected known = elected;
+    if (!isUnready() && (known == null || !known.lead().isUnconfirmed())) {
       unreadySince = null;
     } else if (since == null) {
       unreadySince = System.nanoTime();
@@ -334,13 +365,13 @@ final class RaftNode implements AutoCloseable {
       unreadySince = null;
       LOG.info(
           "cluster: the other instances did not receive the result of the election; repeating it");
-      lost();
       restartServer();
     }
   }
 
   private void restartServer() {
     int port = port();
+    lost();
     close(server);
     server = startServer(port);
   }
@@ -427,28 +458,43 @@ final class RaftNode implements AutoCloseable {
     return calls.incrementAndGet();
   }
 
-  private synchronized void won(RaftGroupId groupId) {
-    ElectedLead next = new ElectedLead(() -> confirmLeadership(groupId), this::handOver, LEASE);
-    lead = next;
+  private synchronized void won(LeaderStateMachine by) {
+    lost();
+    ElectedLead next = new ElectedLead(() -> confirmLeadership(by), this::handOver, LEASE);
+    elected = new Elected(by, next);
     listener.accept(Optional.of(next));
   }
 
-  private synchronized void lost() {
-    ElectedLead last = lead;
-    if (last != null) {
-      lead = null;
-      listener.accept(Optional.empty());
-      last.lose();
+  private synchronized void lost(LeaderStateMachine by) {
+    Elected last = elected;
+    if (last != null && last.by().equals(by)) {
+      lost();
     }
   }
 
-  /** Sends a linearizable read, to confirm that a majority still follows this leader. */
-  private CompletableFuture<?> confirmLeadership(RaftGroupId groupId) {
+  private synchronized void lost() {
+    Elected last = elected;
+    if (last != null) {
+      elected = null;
+      listener.accept(Optional.empty());
+      last.lead().lose();
+    }
+  }
+
+  /**
+   * Sends a linearizable read, to confirm that a majority still follows this leader. A follower
+   * answers such a read too, with the help of its leader, so the role is checked around it.
+   */
+  private CompletableFuture<?> confirmLeadership(LeaderStateMachine by) {
+    BooleanSupplier leads = () -> leadingMachine().equals(Optional.of(by));
+    if (!leads.getAsBoolean()) {
+      return CompletableFuture.failedFuture(new IllegalStateException("not the leader"));
+    }
     RaftClientRequest read =
         RaftClientRequest.newBuilder()
             .setClientId(clientId)
             .setServerId(self)
-            .setGroupId(groupId)
+            .setGroupId(by.getGroupId())
             .setCallId(nextCallId())
             .setMessage(Message.EMPTY)
             .setType(RaftClientRequest.readRequestType())
@@ -457,7 +503,7 @@ final class RaftNode implements AutoCloseable {
       return server
           .submitClientRequestAsync(read)
           .thenAccept(reply -> {
-            if (!reply.isSuccess()) {
+            if (!reply.isSuccess() || !leads.getAsBoolean()) {
               throw new IllegalStateException("not confirmed", reply.getException());
             }
           });

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.mongodb.client.MongoCollection;
 import dev.millrace.checkpoint.mongo.MongoRosterStore;
 import dev.millrace.config.ClusterConfig;
 import dev.millrace.config.ClusterConfig.Registry;
@@ -39,6 +40,7 @@ import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManagerFactory;
 import org.apache.ratis.util.FileUtils;
+import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -210,6 +212,53 @@ class RaftLeadershipTest {
       assertThat(view(moved).self()).isEqualTo(id);
       assertThat(port(moved)).isNotEqualTo(taken.getLocalPort());
     }
+  }
+
+  @Test
+  void twoOfThreeInstancesHaveALeaderAfterTheirDatabaseWasDroppedAgainAndAgain() {
+    join();
+    join();
+    join();
+    leader();
+    all.removeLast().close();
+    MongoCollection<Document> registry =
+        servers.client().getDatabase("d").getCollection("cs_resume_tokens");
+    Document roster = new Document("_id", new Document("cluster", cluster));
+    Object group = registry.find(roster).first().get("group");
+
+    // Other tests share the database, so only the document goes. Each round waits for a heartbeat,
+    // and so deletes the document while an instance is about to read it.
+    for (int round = 0; round < 4; round++) {
+      await().pollInterval(Duration.ofMillis(1)).until(() -> isDeleted(registry, roster));
+    }
+
+    await()
+        .ignoreExceptions()
+        .until(() -> group.equals(registry.find(roster).first().get("group")));
+    await().until(() -> leading().lead().prevails());
+  }
+
+  private static boolean isDeleted(MongoCollection<Document> registry, Document roster) {
+    return registry.deleteOne(roster).getDeletedCount() == 1;
+  }
+
+  @Test
+  void anInstanceThatCannotReadTheRosterLeavesTheElections() {
+    join();
+    join();
+    join();
+    Lead lead = leading().lead();
+
+    servers
+        .client()
+        .getDatabase("d")
+        .getCollection("cs_resume_tokens")
+        .updateOne(
+            new Document("_id", new Document("cluster", cluster)),
+            new Document("$set", new Document("format", 2)));
+
+    await().until(() -> !lead.held() && all.stream().allMatch(it -> view(it).leader().isEmpty()));
+    assertThatThrownBy(all.getFirst()::await).hasMessageContaining("MR-STATE-NEWER");
   }
 
   @Test
