@@ -1,106 +1,94 @@
 package dev.millrace.bench.anything;
 
 import dev.millrace.lab.Poll;
-import dev.millrace.lab.Ports;
-import dev.millrace.lab.QuickJvm;
-import dev.millrace.lab.ServerProcess;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.Document;
-import org.jspecify.annotations.Nullable;
 
-/** {@code millrace run} with one pipeline, known only by its file, its log and its HTTP API. */
+/** Millrace with one pipeline: one {@link Instance}, or a cluster whose instances share a log. */
 final class MillraceProcess implements AutoCloseable {
-  private static final String TOKEN = "anything";
-  private static final Duration ANSWER_WITHIN = Duration.ofMinutes(1);
-
-  private final String classPath;
   private final Path folder;
   private final String pipeline;
-  private final int port = Ports.free();
-  private final HttpClient http = HttpClient.newHttpClient();
-  private @Nullable ServerProcess process;
+  private final List<Instance> instances = new ArrayList<>();
 
-  MillraceProcess(String classPath, Path folder, String pipeline) {
-    this.classPath = classPath;
+  MillraceProcess(String classPath, Path folder, String pipeline, int size) {
     this.folder = folder;
     this.pipeline = pipeline;
+    for (int i = 0; i < size; i++) {
+      instances.add(
+          new Instance(classPath, folder.resolve(i + ".yaml"), folder.resolve("millrace.log")));
+    }
   }
 
-  /** Writes the file for the next start or reload. */
+  /** Writes the files for the next start or reload. */
   void configure(Document settings) {
-    Document file =
-        new Document("http", new Document("port", port).append("token", TOKEN))
-            .append("pipelines", List.of(settings.append("name", pipeline)));
-    try {
-      // A process that is just starting must not read half of it.
-      Files.move(
-          Files.writeString(folder.resolve("next.yaml"), file.toJson()),
-          folder.resolve("millrace.yaml"),
-          StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
+    Document file = new Document("pipelines", List.of(settings.append("name", pipeline)));
+    if (instances.size() > 1) {
+      file.append(
+          "cluster",
+          new Document("size", instances.size())
+              .append("address", "127.0.0.1")
+              .append("log", folder.resolve("raft").toString()));
     }
+    instances.forEach(it -> it.configure(file));
   }
 
-  /** Starts it, or ends a pause. */
+  /** Starts all instances, or ends their pauses. */
   void run() {
-    if (process != null) {
-      requireAlive();
-      process.resume();
-      return;
-    }
-    List<String> command =
-        QuickJvm.command(
-            "-Xmx256m",
-            "--enable-native-access=ALL-UNNAMED",
-            "-Djava.io.tmpdir=" + folder,
-            "-cp",
-            classPath,
-            "dev.millrace.cli.Main",
-            "run",
-            folder.resolve("millrace.yaml").toString());
-    try {
-      process = ServerProcess.start(command, Map.of(), folder.resolve("millrace.log"), folder);
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    instances.forEach(Instance::run);
   }
 
   void pause() {
-    if (process != null) {
-      requireAlive();
-      process.pause();
-    }
+    instances.forEach(Instance::pause);
   }
 
   void kill() {
-    if (process != null) {
-      process.kill();
-      process = null;
-    }
+    instances.forEach(Instance::kill);
   }
 
-  private void requireAlive() {
-    if (process != null && !process.isAlive()) {
-      throw new Violation("Millrace has ended");
-    }
+  /** Lets the leader fail, and requires that another instance takes over. */
+  void failOver(Consumer<Instance> failure) {
+    run();
+    failure.accept(awaitLeader());
+    awaitLeader();
+  }
+
+  void killFollower() {
+    run();
+    instances.get(instances.indexOf(awaitLeader()) == 0 ? 1 : 0).kill();
+  }
+
+  private Instance awaitLeader() {
+    List<Instance> found = new ArrayList<>();
+    Poll.until(
+        Oracle.PATIENCE,
+        () -> found.addAll(leaders()),
+        () -> new Violation("no instance becomes the leader"));
+    return found.getFirst();
+  }
+
+  /** The instances that answer, and do not wait for another. */
+  private List<Instance> leaders() {
+    return instances.stream()
+        .filter(it -> !"waiting".equals(it.status().getOrDefault("state", "waiting")))
+        .toList();
+  }
+
+  /** Empty during an election, and while an old leader has not noticed its successor. */
+  private Optional<Instance> leader() {
+    List<Instance> leaders = instances.size() == 1 ? instances : leaders();
+    return leaders.size() == 1 ? Optional.of(leaders.getFirst()) : Optional.empty();
   }
 
   /** Whether it reports that it runs, and that no snapshot is pending. */
@@ -111,9 +99,7 @@ final class MillraceProcess implements AutoCloseable {
     }
     if (status.get("dead_letters") instanceof Number count && count.longValue() > 0) {
       // As a person would, instead of waiting for the next retry.
-      send(
-          to("/" + pipeline + "/deadletters/replay")
-              .POST(HttpRequest.BodyPublishers.ofString("{\"all\": true}")));
+      post("deadletters/replay", "{\"all\": true}");
     }
     return "running".equals(status.get("state"))
         && status.getEmbedded(List.of("copy", "commit", "consistent"), false);
@@ -125,14 +111,18 @@ final class MillraceProcess implements AutoCloseable {
   }
 
   private Document status() {
-    return get("")
-        .map(
-            list -> Document.parse("{all: " + list + "}").getList("all", Document.class).getFirst())
-        .orElseGet(Document::new);
+    return leader().map(Instance::status).orElseGet(Document::new);
   }
 
   private Optional<String> get(String path) {
-    return send(to(path).GET());
+    return leader().flatMap(it -> it.get(path));
+  }
+
+  private boolean post(String what, String body) {
+    String path = "/" + pipeline + "/" + what;
+    return what.equals("reload")
+        ? instances.stream().allMatch(it -> it.post(path, body))
+        : leader().filter(it -> it.post(path, body)).isPresent();
   }
 
   /** Its log, and what its API returns at present. */
@@ -175,34 +165,10 @@ final class MillraceProcess implements AutoCloseable {
 
   void request(String what, String body) {
     run();
-    HttpRequest.Builder request =
-        to("/" + pipeline + "/" + what).POST(HttpRequest.BodyPublishers.ofString(body));
     Poll.until(
         Oracle.PATIENCE,
-        () -> send(request).isPresent(),
+        () -> post(what, body),
         () -> new Violation("Millrace does not accept the request " + what));
-  }
-
-  private HttpRequest.Builder to(String path) {
-    return HttpRequest.newBuilder(
-            URI.create("http://127.0.0.1:%d/api/pipelines%s".formatted(port, path)))
-        .header("Authorization", "Bearer " + TOKEN)
-        .header("Content-Type", "application/json")
-        .timeout(ANSWER_WITHIN);
-  }
-
-  private Optional<String> send(HttpRequest.Builder request) {
-    requireAlive();
-    try {
-      HttpResponse<String> response =
-          http.send(request.build(), HttpResponse.BodyHandlers.ofString());
-      return response.statusCode() / 100 == 2 ? Optional.of(response.body()) : Optional.empty();
-    } catch (IOException stillStarting) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException("interrupted", e);
-    }
   }
 
   /** Of all its starts. */
@@ -218,7 +184,6 @@ final class MillraceProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    kill();
-    http.close();
+    instances.forEach(Instance::close);
   }
 }

@@ -21,6 +21,12 @@ final class MillraceSteps {
           reload(Setup.Feature.PROJECTION),
           reload(Setup.Feature.IMAGES));
 
+  static final List<Kind> OF_CLUSTER =
+      List.of(
+          new Kind("kill the leader", 4, turn -> turn.walk().millrace().failOver(Instance::kill)),
+          new Kind("pause the leader", 4, turn -> turn.walk().millrace().failOver(Instance::pause)),
+          new Kind("kill a follower", 2, turn -> turn.walk().millrace().killFollower()));
+
   private MillraceSteps() {}
 
   static Kind reload(Setup.Feature feature) {

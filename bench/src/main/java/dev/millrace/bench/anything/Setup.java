@@ -42,7 +42,8 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     PER_COLLECTION,
     STREAM_ON_SECONDARY,
     SCAN_LIMIT,
-    AUDIT
+    AUDIT,
+    THREE_INSTANCES
   }
 
   static Setup draw(RandomGenerator random, Choices fixed) {
@@ -51,7 +52,9 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
         Objects.requireNonNullElse(fixed.mongodb(), Step.any(Choices.VERSIONS, random));
     String topology =
         Objects.requireNonNullElse(fixed.topology(), Step.any(Choices.TOPOLOGIES, random));
-    String sink = Objects.requireNonNullElse(fixed.sink(), Step.any(Choices.SINKS, random));
+    String sink =
+        Objects.requireNonNullElse(
+            fixed.sink(), Step.any(Choices.sinks(fixed.instances()), random));
     Set<Feature> features = EnumSet.range(Feature.FILTER, Feature.PER_COLLECTION);
     features.removeIf(feature -> random.nextInt(3) > (feature == Feature.PRIVATE_FIELDS ? 1 : 0));
     if (features.contains(Feature.ARCHIVE)) {
@@ -69,6 +72,9 @@ record Setup(String mongodb, String topology, String sink, Set<Setup.Feature> fe
     }
     if (fixed.audit() && List.of("postgres", "sqlite", "mongodb", "iceberg").contains(sink)) {
       features.add(Feature.AUDIT);
+    }
+    if (fixed.instances() > 1) {
+      features.add(Feature.THREE_INSTANCES);
     }
     Setup setup = new Setup(mongodb, topology, sink, features);
     return setup.readsSecondaries() && random.nextInt(3) > 0

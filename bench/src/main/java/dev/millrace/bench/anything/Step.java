@@ -50,6 +50,9 @@ record Step(Step.Kind kind, String collection, String other, long seed) {
             Stream.of(
                     CollectionSteps.ALL,
                     MillraceSteps.ALL,
+                    setup.has(Setup.Feature.THREE_INSTANCES)
+                        ? MillraceSteps.OF_CLUSTER
+                        : List.<Kind>of(),
                     TargetSteps.of(setup.sink()),
                     LargeSnapshotSteps.of(setup),
                     setup.readsSecondaries() ? SecondarySteps.ALL : List.<Kind>of(),

@@ -39,7 +39,9 @@ final class Walk implements AutoCloseable {
     this.setup = setup;
     this.folder = ServerProcess.scratchFolder("millrace-walk-");
     this.target = Target.of(setup, name, folder);
-    this.millrace = new MillraceProcess(classPath, folder, name);
+    this.millrace =
+        new MillraceProcess(
+            classPath, folder, name, setup.has(Setup.Feature.THREE_INSTANCES) ? 3 : 1);
     this.oracle = new Oracle(mongo.client(), name, target, millrace);
   }
 
@@ -105,7 +107,11 @@ final class Walk implements AutoCloseable {
             .append("sink", target.settings(setup).append("type", setup.sink()));
     if (setup.sink().equals("nats")) {
       // By default it is in the database, which a step drops.
-      pipeline.append("checkpoint", "file:" + folder.resolve("position.db"));
+      pipeline.append(
+          "checkpoint",
+          setup.has(Setup.Feature.THREE_INSTANCES)
+              ? new Document("store", "source").append("database", name + "_state")
+              : "file:" + folder.resolve("position.db"));
     }
     if (setup.has(Setup.Feature.AUDIT)) {
       // Without repairs, which would hide what the pipeline does wrong.

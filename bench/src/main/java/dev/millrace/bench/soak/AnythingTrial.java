@@ -59,7 +59,11 @@ final class AnythingTrial {
   private static Choices choices(Options options, @Nullable String sink) {
     try {
       return new Choices(
-          options.text("--mongodb"), options.text("--topology"), sink, !options.has("--no-audit"));
+          options.text("--mongodb"),
+          options.text("--topology"),
+          sink,
+          !options.has("--no-audit"),
+          (int) options.number("--instances", 1));
     } catch (IllegalArgumentException e) {
       throw new UsageException(String.valueOf(e.getMessage()));
     }

@@ -49,7 +49,7 @@ public final class Soak {
                   + " (default 1) and the following ones, for --rounds (default 1) or --minutes, each"
                   + " with --steps (default 100). A seed draws --mongodb (6.0, 7.0, 8.0, 8.3), --topology"
                   + " (replica-set, shards, secondaries, shard-secondaries) and --sink (postgres, sqlite, nats, mongodb, kafka, iceberg) unless"
-                  + " you set them. After a failure it looks for fewer steps, for --shrink-seconds"
+                  + " you set them. --instances 3 runs a cluster. After a failure it looks for fewer steps, for --shrink-seconds"
                   + " (default 300). --jar tests another millrace.jar; add --no-audit if that has no audit",
               AnythingTrial::run),
           new Entry(
@@ -101,6 +101,7 @@ public final class Soak {
                 "--steps",
                 "--mongodb",
                 "--topology",
+                "--instances",
                 "--shrink-seconds",
                 "--jar"),
             Set.of("--no-audit"));

@@ -29,7 +29,7 @@ class TesterTest {
     String version = Binaries.version(Binaries.system().mongod()).toString();
     Tester tester =
         new Tester(
-            new Choices(version, topology, sink, true),
+            new Choices(version, topology, sink, true, 1),
             System.getProperty("java.class.path"),
             Duration.ZERO,
             System.out::println);
