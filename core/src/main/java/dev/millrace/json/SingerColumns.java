@@ -15,11 +15,10 @@ import org.jspecify.annotations.Nullable;
  * The columns that a Singer target creates for a stream: a name and one type for each field. A
  * field with values of several types becomes text.
  *
- * <p>Numbers are the exception. An integer column that gets a fraction becomes a number column, but
- * only if it was not yet sent to the target in a schema. A column that was sent can change only to
- * a type that is written as text. The reason: targets made with Meltano's SDK 0.54 keep an integer
- * column if the schema changes to {@code number}, and PostgreSQL then rounds fractions without an
- * error. A change to text is either applied or rejected.
+ * <p>Numbers are the exception. Targets made with Meltano's SDK 0.54 keep an integer column if the
+ * schema changes to {@code number}, and PostgreSQL then rounds fractions without an error. A run
+ * without a state cannot know the target's columns, so whole numbers get a column that also has
+ * room for fractions. An integer column only changes to text, which a target applies or rejects.
  *
  * <p>Not thread-safe.
  */
@@ -29,6 +28,7 @@ public final class SingerColumns {
 
   private static final String KEY = "_id";
   private static final int MAX_LINEAR_SEARCH = 16;
+  private static final long EXACT_IN_DOUBLE = 1L << 53;
 
   private final List<Column> columns = new ArrayList<>();
   private final Map<String, Column> byField = new HashMap<>();
@@ -52,6 +52,9 @@ public final class SingerColumns {
   /** The type of a column. */
   public enum Type {
     BOOLEAN("boolean", "{\"type\": [\"null\", \"boolean\"]}"),
+    /** Only whole numbers so far, in a column that can also hold fractions. */
+    WHOLE("whole", "{\"type\": [\"null\", \"integer\", \"number\"]}"),
+    /** For keys, declared columns, and integers that a double cannot hold. */
     INTEGER("integer", "{\"type\": [\"null\", \"integer\"]}"),
     NUMBER("number", "{\"type\": [\"null\", \"number\"]}"),
     /**
@@ -96,8 +99,9 @@ public final class SingerColumns {
     private boolean holds(Type value) {
       return this == value
           || this == TEXT
-          || (this == NUMBER && value == INTEGER)
-          || (this == DECIMAL && (value == INTEGER || value == NUMBER))
+          || (this == INTEGER && value == WHOLE)
+          || (this == NUMBER && INTEGER.holds(value))
+          || (this == DECIMAL && NUMBER.holds(value))
           || (this == ITEMS && value == ARRAY);
     }
 
@@ -264,9 +268,9 @@ public final class SingerColumns {
 
   private Type initialType(String field, Type needed) {
     if (field.equals(KEY)) {
-      return needed == Type.INTEGER && !hasLegacyColumns ? needed : Type.TEXT;
+      return Type.INTEGER.holds(needed) && !hasLegacyColumns ? Type.INTEGER : Type.TEXT;
     }
-    if (hasLegacyColumns && needed == Type.INTEGER) {
+    if (hasLegacyColumns && Type.INTEGER.holds(needed)) {
       return Type.NUMBER;
     }
     return hasLegacyColumns && needed == Type.ARRAY ? Type.ITEMS : needed;
@@ -278,26 +282,31 @@ public final class SingerColumns {
     }
     column.type = column.isKey() ? Type.TEXT : commonType(column, needed);
     grew = true;
-    if (column.isSent) {
+    if (column.isSent && column.type.isWrittenAsText()) {
       retyped.add(column.field);
     }
   }
 
   /** Returns a type that can hold both the column's earlier values and those of the needed type. */
   private static Type commonType(Column column, Type needed) {
-    boolean isNumber = needed == Type.NUMBER || needed == Type.DECIMAL;
-    return switch (column.type) {
-      case INTEGER -> isNumber && !column.isSent ? needed : Type.TEXT;
-      case NUMBER -> isNumber ? needed : Type.TEXT;
-      default -> Type.TEXT;
-    };
+    if (column.type == Type.INTEGER
+        || !Type.DECIMAL.holds(column.type)
+        || !Type.DECIMAL.holds(needed)) {
+      return Type.TEXT;
+    }
+    // The target's column may be a double, which would round the large integer.
+    return needed == Type.INTEGER && column.isSent ? Type.DECIMAL : needed;
   }
 
   /** Returns the column type that a value needs; null if the value fits any column. */
   private static @Nullable Type type(byte type, byte[] bson, int offset, int limit) {
     return switch (type) {
-      case BsonBytes.NULL, BsonBytes.UNDEFINED -> null;
-      case BsonBytes.INT32, BsonBytes.INT64 -> Type.INTEGER;
+      case BsonBytes.NULL, BsonBytes.UNDEFINED, BsonBytes.MIN_KEY, BsonBytes.MAX_KEY -> null;
+      case BsonBytes.INT32 -> Type.WHOLE;
+      case BsonBytes.INT64 -> {
+        long value = BsonBytes.readInt64(bson, offset, limit);
+        yield value >= -EXACT_IN_DOUBLE && value <= EXACT_IN_DOUBLE ? Type.WHOLE : Type.INTEGER;
+      }
       // JSON has no NaN and no infinity, so these need a type that is written as text.
       case BsonBytes.DOUBLE ->
           Double.isFinite(Double.longBitsToDouble(BsonBytes.readInt64(bson, offset, limit)))

@@ -58,8 +58,8 @@ class SingerColumnsTest {
             "{\"type\": \"object\", \"properties\": {"
                 + "\"_id\": {\"type\": [\"null\", \"string\"]}, "
                 + "\"text\": {\"type\": [\"null\", \"string\"]}, "
-                + "\"whole\": {\"type\": [\"null\", \"integer\"]}, "
-                + "\"long\": {\"type\": [\"null\", \"integer\"]}, "
+                + "\"whole\": {\"type\": [\"null\", \"integer\", \"number\"]}, "
+                + "\"long\": {\"type\": [\"null\", \"integer\", \"number\"]}, "
                 + "\"part\": {\"type\": [\"null\", \"number\"]}, "
                 + "\"dec\": {\"type\": [\"null\", \"number\"]}, "
                 + "\"flag\": {\"type\": [\"null\", \"boolean\"]}, "
@@ -80,7 +80,10 @@ class SingerColumnsTest {
         "\"x\" | {$date: '2024-01-01T00:00:00Z'} | TEXT | \"x\" | \"2024-01-01T00:00:00.000000Z\"",
         "1.5 | {$numberDouble: 'NaN'} | DECIMAL | \"1.5\" | \"NaN\"",
         "1.5 | {$numberDecimal: 'Infinity'} | DECIMAL | \"1.5\" | \"Infinity\"",
-        "null | 7 | INTEGER | null | 7",
+        "null | 7 | WHOLE | null | 7",
+        "1 | 9007199254740993 | INTEGER | 1 | 9007199254740993",
+        "-9007199254740993 | 1 | INTEGER | -9007199254740993 | 1",
+        "9007199254740993 | 1.5 | TEXT | \"9007199254740993\" | \"1.5\"",
         "{$numberDecimal: '19.99'} | 1.5 | NUMBER | 19.99 | 1.5",
         "{$numberDecimal: '1.00000000000000000'} | 1 | NUMBER | 1.00000000000000000 | 1",
         "1 | {$numberDecimal: '12345678901234567.89'} | DECIMAL | \"1\" | \"12345678901234567.89\"",
@@ -98,9 +101,26 @@ class SingerColumnsTest {
     assertThat(record("{v: " + second + "}")).isEqualTo("{\"v\": " + secondWritten + "}");
   }
 
+  @Test
+  void minKeyAndMaxKeyDoNotChooseAType() {
+    note("{a: {$minKey: 1}, b: true}", "{a: 1.5, b: {$maxKey: 1}}");
+    assertThat(type("a")).isEqualTo(SingerColumns.Type.NUMBER);
+    assertThat(type("b")).isEqualTo(SingerColumns.Type.BOOLEAN);
+  }
+
+  @Test
+  void aKnownColumnOfWholeNumbersTakesFractionsButNoLargeIntegers() {
+    note("{n: 1, m: 1}");
+    schema();
+    assertThat(record("{n: 19.99, m: 9007199254740993}"))
+        .isEqualTo("{\"n\": 19.99, \"m\": \"9007199254740993\"}");
+    assertThat(columns.retyped()).containsExactly("m");
+  }
+
   /** Targets made with Meltano's SDK round what does not fit an integer column. */
   @Test
   void aKnownColumnOnlyBecomesText() {
+    columns.restore("n", "n", SingerColumns.Type.INTEGER);
     note("{n: 1, m: 1.5}");
     schema();
     assertThat(record("{n: 2, m: 3, new: 1}")).isEqualTo("{\"n\": 2, \"m\": 3, \"new\": 1}");

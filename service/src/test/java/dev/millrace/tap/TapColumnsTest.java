@@ -67,13 +67,13 @@ class TapColumnsTest extends TapFixture {
     insert("a", "{_id: 1, n: 1}", "{_id: 2, n: 2}");
     TapStream a = stream(method);
     Told first = run(null, a);
-    insert("a", "{_id: 3, n: 2.5}");
+    insert("a", "{_id: 3, n: 'x'}");
     Told second = run(first.state(), a);
     assertThat(type(second, "a", "n")).isEqualTo("string");
     List<JsonNode> records = second.records("a");
     assertThat(records.subList(records.size() - 3, records.size()))
         .hasToString(
-            "[{\"_id\":1,\"n\":\"1\"}, {\"_id\":2,\"n\":\"2\"}, {\"_id\":3,\"n\":\"2.5\"}]");
+            "[{\"_id\":1,\"n\":\"1\"}, {\"_id\":2,\"n\":\"2\"}, {\"_id\":3,\"n\":\"x\"}]");
     assertThat(second.bookmark(a).hasNonNull("columns_changed")).isFalse();
     Told third = run(second.state(), a);
     assertThat(type(third, "a", "n")).isEqualTo("string");

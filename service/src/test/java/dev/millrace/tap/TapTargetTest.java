@@ -190,6 +190,11 @@ class TapTargetTest {
                 """
                 {"_id": 2, "file": "00000000-0000-0000-0000-000000000007", "score": 1.5, "mixed": "x", "nation": "GB"}
                 """));
+
+    // A full refresh has no state, and the first run saw only whole numbers in this column.
+    people.replaceOne(Filters.eq("_id", 2), BsonDocument.parse("{age: 41.5}"));
+    load(command, target.config(), described.ours(catalog, null));
+    assertThat(rowsOfPeople()).containsExactly(row("{\"_id\": 2, \"age\": 41.5}"));
   }
 
   /** Fields in any order. */
