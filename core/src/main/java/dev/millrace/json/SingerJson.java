@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class SingerJson {
 
   private static final byte[] NULL = Ascii.of("null");
-  private static final byte[] ID = Ascii.of("_id");
+  static final byte[] ID = Ascii.of("_id");
   private static final byte[] REFERENCE = Ascii.of("$ref");
   private static final byte[] REFERENCE_ID = Ascii.of("$id");
   private static final byte[] REFERENCE_DATABASE = Ascii.of("$db");
@@ -43,41 +43,8 @@ public final class SingerJson {
    */
   public static int document(byte[] bson, int offset, SingerSchema schema, JsonBuffer out) {
     SingerColumns columns = schema.columns();
-    return columns == null
-        ? fields(bson, offset, bson.length, schema.root(), out, 1)
-        : columns(bson, offset, columns, out);
-  }
-
-  /** Appends a document, and gives each field the name and the type of its column. */
-  private static int columns(byte[] bson, int offset, SingerColumns columns, JsonBuffer out) {
-    int end = BsonBytes.documentEnd(bson, offset, bson.length);
-    int last = end - 1;
-    int at = offset + 4;
-    boolean first = true;
-    out.ascii('{');
-    while (at < last) {
-      byte type = bson[at];
-      int name = at + 1;
-      int value = BsonBytes.cstringEnd(bson, name, last) + 1;
-      if (isMinOrMaxKey(type) && !isNamed(ID, bson, name)) {
-        at = value;
-        continue;
-      }
-      if (first) {
-        first = false;
-      } else {
-        out.comma();
-      }
-      SingerColumns.Column column = columns.of(type, bson, name, value, last);
-      if (column == null) {
-        out.quoted(bson, name, value - 1 - name).ascii(": ");
-      } else {
-        out.raw(column.quotedName());
-      }
-      at = value(type, bson, value, last, column, out);
-    }
-    out.ascii('}');
-    return end;
+    return fields(
+        bson, offset, bson.length, columns == null ? schema.root() : null, columns, out, 1);
   }
 
   private static int value(
@@ -141,19 +108,20 @@ public final class SingerJson {
     out.raw(MICROS);
   }
 
+  /** With {@code columns}, each field gets the name and the type of its column. */
   private static int fields(
       byte[] bson,
       int offset,
       int limit,
       SingerSchema.@Nullable Properties properties,
+      @Nullable SingerColumns columns,
       JsonBuffer out,
       int depth) {
     BsonBytes.checkDepth(depth, offset);
     int end = BsonBytes.documentEnd(bson, offset, limit);
     int last = end - 1;
     int at = offset + 4;
-    boolean first = true;
-    out.ascii('{');
+    int start = out.ascii('{').size();
     while (at < last) {
       byte type = bson[at++];
       // MinKey and MaxKey are left out, except as the _id, which every record needs.
@@ -161,10 +129,16 @@ public final class SingerJson {
         at = BsonBytes.cstringEnd(bson, at, last) + 1;
         continue;
       }
-      if (first) {
-        first = false;
-      } else {
+      if (out.size() > start) {
         out.comma();
+      }
+      if (columns != null) {
+        int value = BsonBytes.cstringEnd(bson, at, last) + 1;
+        SingerColumns.Column column = columns.of(type, bson, at, value, last);
+        if (column != null) {
+          at = value(type, bson, value, last, column, out.raw(column.quotedName()));
+          continue;
+        }
       }
       int name = at;
       at = out.name(bson, at, last);
@@ -178,7 +152,7 @@ public final class SingerJson {
     return end;
   }
 
-  private static boolean isNamed(byte[] wanted, byte[] bson, int name) {
+  static boolean isNamed(byte[] wanted, byte[] bson, int name) {
     int end = name + wanted.length;
     return end < bson.length
         && bson[end] == 0
@@ -209,13 +183,10 @@ public final class SingerJson {
     int end = BsonBytes.documentEnd(bson, offset, limit);
     int last = end - 1;
     int at = offset + 4;
-    boolean first = true;
-    out.ascii('[');
+    int start = out.ascii('[').size();
     while (at < last) {
       byte type = bson[at];
-      if (first) {
-        first = false;
-      } else {
+      if (out.size() > start) {
         out.comma();
       }
       at = BsonBytes.cstringEnd(bson, at + 1, last) + 1;
@@ -297,7 +268,7 @@ public final class SingerJson {
         int codeEnd = BsonBytes.stringEnd(bson, offset + 4, end);
         out.ascii("{\"value\": ").quoted(bson, offset + 8, codeEnd - offset - 9);
         JsonBuffer scope = new JsonBuffer();
-        fields(bson, codeEnd, end, null, scope, depth + 1);
+        fields(bson, codeEnd, end, null, null, scope, depth + 1);
         out.ascii(", \"scope\": ").quoted(scope.array(), 0, scope.size()).ascii('}');
       }
       case BsonBytes.MIN_KEY -> out.ascii(depth <= 1 ? "\"MinKey\"" : "null");
@@ -318,7 +289,7 @@ public final class SingerJson {
     int id = isReference(bson, offset) ? BsonBytes.findField(bson, offset, REFERENCE_ID) : -1;
     if (id < 0) {
       SingerSchema.Properties inside = place == null ? null : place.object();
-      return fields(bson, offset, limit, inside, out, depth);
+      return fields(bson, offset, limit, inside, null, out, depth);
     }
     out.ascii("{\"id\": ");
     text(bson, id, end, depth, out);
@@ -335,7 +306,7 @@ public final class SingerJson {
     return end;
   }
 
-  private static boolean isReference(byte[] bson, int offset) {
+  static boolean isReference(byte[] bson, int offset) {
     return bson[offset + 4] == BsonBytes.STRING && isNamed(REFERENCE, bson, offset + 5);
   }
 

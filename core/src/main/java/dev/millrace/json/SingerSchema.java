@@ -73,12 +73,8 @@ public final class SingerSchema {
     if (columns != null) {
       columns.time(name);
     } else {
-      of(name).ifPresent(AnyOf::time);
+      Optional.ofNullable(root.ofText(name)).ifPresent(AnyOf::time);
     }
-  }
-
-  private Optional<AnyOf> of(String name) {
-    return Optional.ofNullable(root.ofText(name));
   }
 
   Properties root() {

@@ -5,6 +5,8 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
@@ -47,6 +49,11 @@ public interface Tables extends AutoCloseable {
   default List<String> fields(Namespace namespace) {
     return List.of();
   }
+
+  /**
+   * Passes on all documents of a collection of up to 100,000, and 4,000 random ones of a larger.
+   */
+  default void sample(Namespace namespace, Consumer<BsonDocument> each) {}
 
   /**
    * Returns the greatest {@code _id} in BSON's order across all types; empty for an empty

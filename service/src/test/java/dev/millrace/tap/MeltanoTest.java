@@ -102,6 +102,35 @@ class MeltanoTest {
     }
   }
 
+  @Test
+  void onlyTheSelectedFieldsArrive() throws Exception {
+    try (MongoServers mongo = MongoServers.replicaSet()) {
+      createProject(mongo);
+      Files.writeString(
+          project.resolve("meltano.yml"),
+          firstBlock("yaml")
+              .replace(
+                  "- shop-*.*", "- shop-users.profile.*\n        - '!shop-users.profile.ssn'"));
+      mongo
+          .client()
+          .getDatabase("shop")
+          .getCollection("users")
+          .withWriteConcern(WriteConcern.MAJORITY)
+          .insertOne(
+              Document.parse(
+                  "{_id: 1, email: 'private', profile: {city: 'Oslo', ssn: 'private'}}"));
+      run();
+      try (Connection connection = connect();
+          Statement statement = connection.createStatement();
+          ResultSet row = statement.executeQuery("SELECT to_jsonb(it) FROM shop.users it")) {
+        assertThat(row.next()).isTrue();
+        assertThat(row.getString(1))
+            .contains("\"profile\": {\"city\": \"Oslo\"}")
+            .doesNotContain("private");
+      }
+    }
+  }
+
   private static Document order(int id) {
     return new Document("_id", id).append("status", "open").append("total", id + 0.25);
   }

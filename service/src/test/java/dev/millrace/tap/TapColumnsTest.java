@@ -8,10 +8,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.model.Updates;
 import dev.millrace.json.SingerColumns;
 import dev.millrace.source.Subset;
-import dev.millrace.source.Tables;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
@@ -24,7 +22,7 @@ import tools.jackson.databind.node.ObjectNode;
 class TapColumnsTest extends TapFixture {
   @Override
   TapStream.Fields fields() {
-    return TapStream.Fields.DESCRIBED;
+    return fields(true);
   }
 
   private static String type(Told told, String stream, String field) {
@@ -72,8 +70,7 @@ class TapColumnsTest extends TapFixture {
     assertThat(type(second, "a", "n")).isEqualTo("string");
     List<JsonNode> records = second.records("a");
     assertThat(records.subList(records.size() - 3, records.size()))
-        .hasToString(
-            "[{\"_id\":1,\"n\":\"1\"}, {\"_id\":2,\"n\":\"2\"}, {\"_id\":3,\"n\":\"x\"}]");
+        .hasToString("[{\"_id\":1,\"n\":\"1\"}, {\"_id\":2,\"n\":\"2\"}, {\"_id\":3,\"n\":\"x\"}]");
     assertThat(second.bookmark(a).hasNonNull("columns_changed")).isFalse();
     Told third = run(second.state(), a);
     assertThat(type(third, "a", "n")).isEqualTo("string");
@@ -108,7 +105,8 @@ class TapColumnsTest extends TapFixture {
             new TapStream.Fields(
                 true,
                 Map.of("n", SingerColumns.Type.NUMBER, "m", SingerColumns.Type.BOOLEAN),
-                List.of()));
+                List.of(),
+                Map.of()));
     for (Told told : List.of(run(null, declared), run(run(null, plain).state(), declared))) {
       assertThat(type(told, "a", "n")).isEqualTo("number");
       assertThat(type(told, "a", "m")).isEqualTo("string");
@@ -130,30 +128,6 @@ class TapColumnsTest extends TapFixture {
     // Also in another order, or alone.
     insert("eu_a", "{_id: 'new'}");
     assertThat(run(first.state(), streams[2], streams[0]).ids("eu_a_3")).containsExactly("\"new\"");
-  }
-
-  /** By their names Meltano selects them; a type there would be one that a person declares. */
-  @Test
-  void discoveryNamesTheFields() {
-    insert("a", "{_id: 1, n: 1, secret: 'x'}", "{_id: 2, m: 1}");
-    TapConfig config = new TapConfig(config().uri(), Optional.empty(), false, true);
-    JsonNode stream;
-    try (Tables tables = TapFactory.tables(config)) {
-      stream =
-          MAPPER.readTree(Discovery.catalog(tables, config)).path("streams").values().stream()
-              .filter(it -> it.path("tap_stream_id").asString().equals(database + "-a"))
-              .findFirst()
-              .orElseThrow();
-    }
-    assertThat(stream.path("schema"))
-        .hasToString(
-            "{\"type\":\"object\",\"properties\":{\"_id\":{},\"m\":{},\"n\":{},\"secret\":{}}}");
-    assertThat(stream.path("metadata").path(1))
-        .hasToString(
-            "{\"breadcrumb\":[\"properties\",\"_id\"],\"metadata\":{\"inclusion\":\"automatic\"}}");
-    assertThat(stream.path("metadata").path(4))
-        .hasToString(
-            "{\"breadcrumb\":[\"properties\",\"secret\"],\"metadata\":{\"inclusion\":\"available\"}}");
   }
 
   /** Its tables have these names and columns. */

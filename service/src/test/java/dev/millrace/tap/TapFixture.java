@@ -6,6 +6,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
+import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
 import dev.millrace.testing.NeedsServers;
@@ -67,7 +68,11 @@ abstract class TapFixture {
 
   /** How streams are described. */
   TapStream.Fields fields() {
-    return TapStream.Fields.PLAIN;
+    return fields(false);
+  }
+
+  static TapStream.Fields fields(boolean described) {
+    return new TapStream.Fields(described, Map.of(), List.of(), Map.of());
   }
 
   final Tap tap(
@@ -80,7 +85,8 @@ abstract class TapFixture {
   }
 
   final TapConfig config() {
-    return new TapConfig(new Secret(mongo().uri()), Optional.empty(), false, false);
+    return new TapConfig(
+        new Secret(mongo().uri()), Optional.empty(), false, false, Secondaries.NONE);
   }
 
   /** One run from a state, as a target reads it. */

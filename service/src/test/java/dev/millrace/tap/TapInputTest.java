@@ -364,7 +364,7 @@ class TapInputTest {
         TapStream.Method.FULL_TABLE,
         Optional.empty(),
         Subset.ALL,
-        TapStream.Fields.PLAIN);
+        TapFixture.fields(false));
   }
 
   @Test

@@ -24,7 +24,7 @@ class TapRefreshTest extends TapFixture {
 
   @Override
   TapStream.Fields fields() {
-    return TapStream.Fields.DESCRIBED;
+    return fields(true);
   }
 
   @ParameterizedTest

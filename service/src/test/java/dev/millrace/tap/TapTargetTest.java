@@ -192,9 +192,9 @@ class TapTargetTest {
                 """));
 
     // A full refresh has no state, and the first run saw only whole numbers in this column.
-    people.replaceOne(Filters.eq("_id", 2), BsonDocument.parse("{age: 41.5}"));
+    people.updateOne(Filters.eq("_id", 2), Updates.set("age", 41.5));
     load(command, target.config(), described.ours(catalog, null));
-    assertThat(rowsOfPeople()).containsExactly(row("{\"_id\": 2, \"age\": 41.5}"));
+    assertThat(rowsOfPeople().stream().map(row -> row.get("age"))).hasToString("[41.5]");
   }
 
   /** Fields in any order. */

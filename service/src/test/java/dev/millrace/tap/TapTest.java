@@ -450,7 +450,8 @@ class TapTest extends TapFixture {
             plain.method(),
             plain.replicationKey(),
             plain.subset(),
-            new TapStream.Fields(false, Map.of(), List.of(List.of("x.y"), List.of("x", "z"))));
+            new TapStream.Fields(
+                false, Map.of(), List.of(List.of("x.y"), List.of("x", "z")), Map.of()));
     assertThat(run(null, a).records("a")).hasToString("[{\"_id\":1,\"x\":[{\"y\":2}]}]");
   }
 

@@ -2,7 +2,8 @@ package dev.millrace.tap;
 
 import dev.millrace.source.Tables;
 import dev.millrace.source.Tables.Found;
-import java.util.List;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -12,6 +13,11 @@ import tools.jackson.databind.node.ObjectNode;
 public final class Discovery {
   private static final JsonMapper MAPPER =
       JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+
+  /** Bounds the catalog, because some documents use data, such as ids, as field names. */
+  private static final int MAX_FIELDS = 1_500;
+
+  private static final int MAX_DEPTH = 20;
 
   private Discovery() {}
 
@@ -28,7 +34,12 @@ public final class Discovery {
         ObjectNode stream = streams.addObject();
         stream(stream, found);
         if (config.everyField()) {
-          fields(stream, tables.fields(found.namespace()));
+          ObjectNode schema = stream.withObjectProperty("schema");
+          ArrayNode metadata = stream.withArrayProperty("metadata");
+          ArrayNode root = MAPPER.createArrayNode();
+          // An empty collection needs the entry for unlisted fields too.
+          fields(new BsonDocument(), root, schema, metadata);
+          tables.sample(found.namespace(), document -> fields(document, root, schema, metadata));
         }
       }
     }
@@ -52,14 +63,36 @@ public final class Discovery {
     stream.putObject("schema").put("type", "object");
   }
 
-  private static void fields(ObjectNode stream, List<String> names) {
-    ObjectNode properties = stream.withObjectProperty("schema").putObject("properties");
-    ArrayNode metadata = stream.withArrayProperty("metadata");
-    for (String name : names) {
-      properties.putObject(name);
-      ObjectNode entry = metadata.addObject();
-      entry.putArray("breadcrumb").add("properties").add(name);
-      entry.putObject("metadata").put("inclusion", name.equals("_id") ? "automatic" : "available");
+  /** Adds the fields of an object, or of the objects in an array, that are not listed yet. */
+  private static void fields(
+      BsonValue value, ArrayNode path, ObjectNode schema, ArrayNode metadata) {
+    if (value.isArray()) {
+      value.asArray().forEach(element -> fields(element, path, schema, metadata));
+    } else if (value.isDocument() && path.size() / 2 < MAX_DEPTH) {
+      if (!schema.has("properties")) {
+        addEntry(path, FieldSelection.OTHERS, metadata);
+      }
+      ObjectNode listed = schema.withObjectProperty("properties");
+      for (String name : value.asDocument().keySet()) {
+        // A nested object gets a fifth of the limit, and all objects together twice the limit.
+        int used =
+            path.isEmpty() ? listed.size() : Math.max(5 * listed.size(), metadata.size() / 2);
+        if (!listed.has(name) && used < MAX_FIELDS) {
+          listed.putObject(name);
+          addEntry(path, name, metadata);
+        }
+        if (listed.get(name) instanceof ObjectNode own) {
+          ArrayNode inner = path.deepCopy().add("properties").add(name);
+          fields(value.asDocument().get(name), inner, own, metadata);
+        }
+      }
     }
+  }
+
+  private static void addEntry(ArrayNode path, String name, ArrayNode metadata) {
+    ObjectNode entry = metadata.addObject();
+    entry.putArray("breadcrumb").addAll(path).add("properties").add(name);
+    boolean isKey = path.isEmpty() && name.equals("_id");
+    entry.putObject("metadata").put("inclusion", isKey ? "automatic" : "available");
   }
 }

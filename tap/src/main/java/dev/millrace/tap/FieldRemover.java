@@ -2,6 +2,7 @@ package dev.millrace.tap;
 
 import dev.millrace.model.RawValue;
 import java.util.List;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -9,26 +10,28 @@ import org.bson.BsonValue;
 final class FieldRemover {
   private FieldRemover() {}
 
-  /** The document without the fields at these paths, also in arrays. */
-  static RawValue without(List<List<String>> paths, RawValue document) {
-    if (paths.isEmpty()) {
+  /** The document without the fields that are not selected, also in arrays. */
+  static RawValue without(TapStream.Fields fields, RawValue document) {
+    if (fields.omitted().isEmpty() && fields.only().isEmpty()) {
       return document;
     }
     BsonDocument left = document.toDocument();
-    paths.forEach(path -> remove(path, left));
+    for (List<String> path : fields.omitted()) {
+      at(path.subList(0, path.size() - 1), left, object -> object.remove(path.getLast()));
+    }
+    fields
+        .only()
+        .forEach((path, names) -> at(path, left, object -> object.keySet().retainAll(names)));
     return RawValue.of(left);
   }
 
-  private static void remove(List<String> path, BsonValue from) {
-    if (from.isArray()) {
-      from.asArray().forEach(element -> remove(path, element));
-    } else if (from.isDocument() && path.size() == 1) {
-      from.asDocument().remove(path.getFirst());
-    } else if (from.isDocument()) {
-      BsonValue inner = from.asDocument().get(path.getFirst());
-      if (inner != null) {
-        remove(path.subList(1, path.size()), inner);
-      }
+  private static void at(List<String> path, BsonValue value, Consumer<BsonDocument> edit) {
+    if (value.isArray()) {
+      value.asArray().forEach(element -> at(path, element, edit));
+    } else if (value.isDocument() && path.isEmpty()) {
+      edit.accept(value.asDocument());
+    } else if (value instanceof BsonDocument object && object.containsKey(path.getFirst())) {
+      at(path.subList(1, path.size()), object.get(path.getFirst()), edit);
     }
   }
 }

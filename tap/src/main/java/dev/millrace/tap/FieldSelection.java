@@ -1,11 +1,19 @@
 package dev.millrace.tap;
 
+import dev.millrace.json.SingerColumns;
 import dev.millrace.source.Subset;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -13,26 +21,72 @@ import tools.jackson.databind.JsonNode;
  * server does not send them. The tap removes the others itself.
  */
 final class FieldSelection {
+  /** The entry for an object's unlisted fields. In Meltano, only a wildcard selects it. */
+  static final String OTHERS = "*";
+
+  private static final Logger LOG = LoggerFactory.getLogger(FieldSelection.class);
+
+  private final Map<List<String>, Set<String>> only = new HashMap<>();
   private final BsonDocument projection;
   private final boolean isExcluding;
+  private final List<String> key;
+  private final List<List<String>> selected = new ArrayList<>();
+  private final List<List<String>> deselected = new ArrayList<>();
   private final List<List<String>> omitted = new ArrayList<>();
 
   /**
    * @param subset the projection that the catalog specifies
    * @param key the replication key; like {@code _id}, it cannot be deselected
    */
-  FieldSelection(Subset subset, Optional<String> key, JsonNode metadata) {
+  FieldSelection(String id, Subset subset, Optional<String> key, JsonNode metadata) {
     this.projection = subset.projection().clone();
     this.isExcluding = subset.isExcluding();
+    this.key = List.of(key.orElse("_id").split("\\.", -1));
+    List<List<String>> marked = new ArrayList<>();
     for (JsonNode entry : metadata.values()) {
       List<String> path = path(entry.path("breadcrumb"));
-      if (!path.isEmpty()
-          && !path.getFirst().equals("_id")
-          && !key.equals(Optional.of(path.getFirst()))
-          && !isSelected(entry.path("metadata"))) {
-        leaveOut(path);
+      if (!path.isEmpty() && !path.getFirst().equals("_id")) {
+        (isSelected(entry.path("metadata")) ? selected : deselected).add(path);
+        marked.addAll(entry.path("metadata").hasNonNull("selected") ? List.of(path) : List.of());
       }
     }
+    if (!marked.contains(List.of(OTHERS))
+        && !deselected.isEmpty()
+        && !Collections.disjoint(marked, selected)) {
+      LOG.warn(
+          "{}: fields that the catalog does not list stay out, because it selects some and deselects others. To get them, run the discovery again and select the field *",
+          id);
+      deselected.add(List.of(OTHERS));
+    }
+    selected.addAll(List.of(this.key, List.of("_id")));
+    deselected.forEach(path -> deselect(id, path));
+  }
+
+  private void deselect(String id, List<String> path) {
+    List<String> object = path.subList(0, path.size() - 1);
+    if (startsWith(key, path) || startsWith(path, key)) {
+      // Of the objects around a nested key, only the key stays.
+      for (int i = path.size(); i < key.size(); i++) {
+        only.put(key.subList(0, i), Set.of(key.get(i)));
+      }
+    } else if (!path.getLast().equals(OTHERS)) {
+      leaveOut(path);
+    } else if (!deselected.contains(object)) {
+      Set<String> names =
+          selected.stream()
+              .filter(it -> it.size() > object.size() && startsWith(it, object))
+              .map(it -> it.get(object.size()))
+              .collect(Collectors.toSet());
+      if (only.putIfAbsent(object, names) == null && names.isEmpty()) {
+        String all = id + "." + String.join(".", path);
+        LOG.warn(
+            "{}: an object arrives empty, because no field of it is selected: select {}", id, all);
+      }
+    }
+  }
+
+  private static boolean startsWith(List<String> path, List<String> start) {
+    return Collections.indexOfSubList(path, start) == 0;
   }
 
   /** {@code ["properties", "a", "items", "properties", "b"]} is {@code a.b}. */
@@ -93,7 +147,7 @@ final class FieldSelection {
     return new Subset(new BsonDocument(), projection);
   }
 
-  List<List<String>> omitted() {
-    return omitted;
+  TapStream.Fields fields(boolean described, Map<String, SingerColumns.Type> declared) {
+    return new TapStream.Fields(described, declared, omitted, only);
   }
 }

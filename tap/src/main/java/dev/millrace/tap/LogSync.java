@@ -60,7 +60,6 @@ final class LogSync implements AutoCloseable {
 
   private @Nullable Open open;
   private long sinceState;
-  private long records;
 
   private record Open(Source source, ReadAhead<Batch> ahead) {}
 
@@ -265,14 +264,14 @@ final class LogSync implements AutoCloseable {
     switch (change) {
       case Change.Upsert upsert -> {
         context.messages().record(stream, upsert.document(), version(stream), extracted);
-        count();
+        sinceState++;
       }
       case Change.Delete delete -> {
         long seconds = ClusterTime.seconds(delete.event().clusterTime());
         context
             .messages()
             .deleted(stream, delete.id(), 1_000 * seconds, version(stream), extracted);
-        count();
+        sinceState++;
       }
       case Change.Dropped dropped -> deleteAllRows(stream);
       case Change.Renamed renamed -> deleteAllRows(stream);
@@ -308,11 +307,6 @@ final class LogSync implements AutoCloseable {
     return context.state().version(stream).orElseThrow();
   }
 
-  private void count() {
-    sinceState++;
-    records++;
-  }
-
   /** Makes the target delete all rows of the stream, by activating an empty version. */
   private void deleteAllRows(TapStream stream) {
     LOG.warn(
@@ -342,10 +336,6 @@ final class LogSync implements AutoCloseable {
       }
     }
     reached = null;
-  }
-
-  long records() {
-    return records;
   }
 
   /** Groups streams by projection, because one change stream has only one. */

@@ -4,6 +4,7 @@ import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.json.SingerColumns;
 import dev.millrace.json.SingerJson;
+import dev.millrace.json.SingerLosses;
 import dev.millrace.json.SingerSchema;
 import dev.millrace.model.Failure;
 import dev.millrace.model.RawValue;
@@ -13,6 +14,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,6 +36,7 @@ final class MessageWriter {
   private final Set<TapStream> changed = new HashSet<>();
   private final Set<TapStream> retyped = new HashSet<>();
   private final Set<TapStream> overfull = new HashSet<>();
+  private final Map<TapStream, SingerLosses> losses = new HashMap<>();
   private long records;
 
   MessageWriter(OutputStream target) {
@@ -87,7 +90,7 @@ final class MessageWriter {
    * @param extracted when the document was read, in milliseconds since 1970
    */
   void record(TapStream stream, RawValue whole, long version, long extracted) {
-    RawValue document = FieldRemover.without(stream.fields().omitted(), whole);
+    RawValue document = FieldRemover.without(stream.fields(), whole);
     SingerSchema schema = schemaOf(stream);
     int line = out.size();
     begin(stream);
@@ -101,7 +104,24 @@ final class MessageWriter {
           e);
     }
     end(version, extracted);
+    check(stream, whole);
     grow(stream, schema, line);
+  }
+
+  /** Warns if a record cannot hold the document's values, or tell its key from an earlier one. */
+  void check(TapStream stream, RawValue document) {
+    BiConsumer<String, String> warn =
+        (field, loss) -> {
+          if (stream.delivers(field)) {
+            LOG.warn(
+                "{}: {} in the target, because of the field {}: {}. To prevent this, correct those documents",
+                stream.id(),
+                field.equals("_id") ? "two documents can become one row" : "values change",
+                field,
+                loss);
+          }
+        };
+    losses.computeIfAbsent(stream, any -> new SingerLosses(warn)).check(document);
   }
 
   /** Writes a RECORD message that marks a document as deleted. */

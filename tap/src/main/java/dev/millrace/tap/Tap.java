@@ -5,6 +5,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Tables;
 import java.io.OutputStream;
@@ -14,6 +15,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -126,6 +128,10 @@ public final class Tap {
             snapshot(stream);
           }
           logged.add(stream);
+          // A later run reads only changes, whose keys must be compared with an existing one.
+          var id = context.retries().answer(() -> context.tables().greatestId(stream.namespace()));
+          id.ifPresent(
+              it -> context.messages().check(stream, RawValue.of(new BsonDocument("_id", it))));
         }
       }
       context.messages().state(context.state());
@@ -156,7 +162,7 @@ public final class Tap {
       boolean isKnown = context.state().hasColumns(stream);
       SingerColumns columns = context.state().columns(stream);
       if (!isKnown) {
-        new TypeScan(context, stream).into(columns);
+        TypeScan.into(columns, context, stream);
       }
       context.messages().describe(stream, columns);
     }

@@ -91,6 +91,7 @@ public final class TapCatalog {
     }
     FieldSelection selection =
         new FieldSelection(
+            id,
             subset(at + ".metadata tap-mongodb.projection", metadata),
             key,
             stream.path("metadata"));
@@ -111,10 +112,8 @@ public final class TapCatalog {
               method.orElseThrow(),
               key,
               selection.subset(),
-              new TapStream.Fields(
-                  config.everyField(),
-                  declared(stream.path("schema").path("properties")),
-                  selection.omitted())));
+              selection.fields(
+                  config.everyField(), declared(stream.path("schema").path("properties")))));
     }
   }
 

@@ -17,10 +17,4 @@ public record TapConfig(
     Optional<String> login,
     boolean databaseInNames,
     boolean everyField,
-    Secondaries secondaries) {
-  /** Reads from the primary. */
-  public TapConfig(
-      Secret uri, Optional<String> login, boolean databaseInNames, boolean everyField) {
-    this(uri, login, databaseInNames, everyField, Secondaries.NONE);
-  }
-}
+    Secondaries secondaries) {}

@@ -85,20 +85,13 @@ public final class TapConfigReader {
     for (String key : URIS) {
       Optional<String> uri = text(key);
       if (uri.isPresent()) {
-        return new TapConfig(
-            new Secret(validated(key, uri.get())),
-            text("database"),
-            inNames,
-            everyField,
-            secondaries());
+        Secret secret = new Secret(validated(key, uri.get()));
+        return new TapConfig(secret, text("database"), inNames, everyField, secondaries());
       }
     }
-    return new TapConfig(
-        new Secret(ofParts()),
-        text("auth_database").or(() -> text("database")),
-        inNames,
-        everyField,
-        secondaries());
+    Secret secret = new Secret(ofParts());
+    Optional<String> login = text("auth_database").or(() -> text("database"));
+    return new TapConfig(secret, login, inNames, everyField, secondaries());
   }
 
   /**

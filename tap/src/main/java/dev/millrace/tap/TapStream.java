@@ -6,6 +6,7 @@ import dev.millrace.source.Subset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * One collection that a catalog selects.
@@ -29,18 +30,17 @@ public record TapStream(
    * @param described whether the schema has one type for every field
    * @param declared the types in the catalog's schema, by field
    * @param omitted paths that the tap removes itself, because no projection can
+   * @param only by the path of an object: the only fields that it may keep
    */
   public record Fields(
-      boolean described, Map<String, SingerColumns.Type> declared, List<List<String>> omitted) {
-    /** Schemas as tap-mongodb writes them. */
-    public static final Fields PLAIN = new Fields(false, Map.of(), List.of());
-
-    /** Schemas with one type for every field. */
-    public static final Fields DESCRIBED = new Fields(true, Map.of(), List.of());
-
+      boolean described,
+      Map<String, SingerColumns.Type> declared,
+      List<List<String>> omitted,
+      Map<List<String>, Set<String>> only) {
     public Fields {
       declared = Map.copyOf(declared);
       omitted = List.copyOf(omitted);
+      only = Map.copyOf(only);
     }
   }
 
@@ -50,7 +50,8 @@ public record TapStream(
 
   /** Whether records can have this field. */
   boolean delivers(String field) {
-    if (fields.omitted().contains(List.of(field))) {
+    Set<String> only = fields.only().get(List.<String>of());
+    if (fields.omitted().contains(List.of(field)) || (only != null && !only.contains(field))) {
       return false;
     }
     if (!subset.isProjecting() || field.equals("_id")) {

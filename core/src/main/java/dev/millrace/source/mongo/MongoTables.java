@@ -11,6 +11,7 @@ import com.mongodb.client.MongoDatabase;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
@@ -27,8 +28,9 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -41,16 +43,10 @@ public final class MongoTables implements Tables {
   private static final BsonDocument BY_ID_DOWN = new BsonDocument("_id", new BsonInt32(-1));
   private static final BsonDocument ID_ALONE = new BsonDocument("_id", new BsonInt32(1));
 
-  /** Lists the distinct top-level field names in a sample of documents. */
-  private static final List<BsonDocument> FIELDS =
-      Stream.of(
-              "{$sample: {size: 1000}}",
-              "{$project: {_id: 0, field: {$objectToArray: '$$ROOT'}}}",
-              "{$unwind: '$field'}",
-              "{$group: {_id: '$field.k'}}",
-              "{$limit: 1500}")
-          .map(BsonDocument::parse)
-          .toList();
+  private static final int MAX_UNSAMPLED = 100_000;
+
+  /** Less than 5% of a sampled collection, so MongoDB neither scans nor sorts it. */
+  private static final BsonDocument SAMPLE = BsonDocument.parse("{$sample: {size: 4000}}");
 
   private final String uri;
   private final MongoClient client;
@@ -165,18 +161,27 @@ public final class MongoTables implements Tables {
 
   @Override
   public List<String> fields(Namespace namespace) {
-    return translatingErrors(
+    Set<String> names = new TreeSet<>();
+    sample(namespace, document -> names.addAll(document.keySet()));
+    return List.copyOf(names);
+  }
+
+  @Override
+  public void sample(Namespace namespace, Consumer<BsonDocument> each) {
+    MongoCollection<RawBsonDocument> collection =
+        reads
+            .database(namespace.database())
+            .getCollection(namespace.collection(), RawBsonDocument.class);
+    translatingErrors(
         "reading the field names of " + namespace,
-        () ->
-            reads
-                .database(namespace.database())
-                .getCollection(namespace.collection(), BsonDocument.class)
-                .aggregate(FIELDS)
-                .map(found -> found.getString("_id").getValue())
-                .into(new ArrayList<>())
-                .stream()
-                .sorted()
-                .toList());
+        () -> {
+          boolean isLarge = collection.estimatedDocumentCount() > MAX_UNSAMPLED;
+          collection
+              .aggregate(isLarge ? List.of(SAMPLE) : List.of())
+              .allowDiskUse(true)
+              .forEach(raw -> each.accept(RawValue.of(raw).toDocument()));
+          return isLarge;
+        });
   }
 
   @Override
