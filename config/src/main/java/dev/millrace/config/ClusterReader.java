@@ -16,9 +16,6 @@ import java.util.stream.Stream;
 
 /** Reads the cluster settings from the configuration file or from environment variables. */
 final class ClusterReader {
-  /** The default cluster size of mongodb-nats-connector, whose variables Millrace accepts. */
-  static final int CONNECTOR_DEFAULT_SIZE = 3;
-
   private static final String SIZE =
       "the number of instances: 1, or from 3 to 9 (with 2, both stop if one fails)";
   private static final String ADDRESS =

@@ -14,6 +14,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -199,15 +200,9 @@ final class Section implements Settings {
       }
       return values;
     }
+    BiConsumer<String, String> fault = (found, wanted) -> fault(key, found, wanted);
     return scalar(path(key), child, secret, Optional::of, expected)
-        .map(text ->
-            ValueList.parse(
-                text,
-                secret,
-                namesFile(child),
-                parser,
-                expected,
-                (found, wanted) -> fault(key, found, wanted)))
+        .map(it -> AddressMistakes.parseList(it, secret, namesFile(child), parser, expected, fault))
         .orElse(values);
   }
 

@@ -11,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import java.util.function.Function;
 
 /**
@@ -79,10 +80,9 @@ public final class Variables {
 
   /** Reads addresses that are separated by commas, as {@link #secret}; empty if none is set. */
   public <T> List<T> addresses(String key, Function<String, Optional<T>> parser, String expected) {
+    BiConsumer<String, String> fault = (found, fix) -> fault(key, found, fix);
     return secret(key)
-        .map(it ->
-            ValueList.parse(
-                it, true, false, parser, expected, (found, fix) -> fault(key, found, fix)))
+        .map(it -> AddressMistakes.parseList(it, true, false, parser, expected, fault))
         .orElse(List.of());
   }
 
