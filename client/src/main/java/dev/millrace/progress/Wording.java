@@ -54,4 +54,9 @@ public final class Wording {
   public static String number(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }
+
+  /** {@code 1 row}, {@code 1,200 rows}. */
+  public static String counted(long count, String noun) {
+    return number(count) + " " + noun + (count == 1 ? "" : "s");
+  }
 }

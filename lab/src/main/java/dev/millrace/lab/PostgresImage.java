@@ -54,7 +54,7 @@ public final class PostgresImage {
     return image;
   }
 
-  private static Map<String, MongoNamespace> tables(Connection connection) throws SQLException {
+  static Map<String, MongoNamespace> tables(Connection connection) throws SQLException {
     Map<String, MongoNamespace> tables = new LinkedHashMap<>();
     try (Statement statement = connection.createStatement();
         ResultSet row =

@@ -10,7 +10,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.util.LinkedHashMap;
 import java.util.Map;
 import org.bson.BsonDocument;
 
@@ -38,25 +37,12 @@ public final class SqliteImage {
     SinkImage image = new SinkImage();
     try (Connection connection = DriverManager.getConnection("jdbc:sqlite:" + file)) {
       connection.setAutoCommit(false);
-      for (Map.Entry<String, MongoNamespace> table : tables(connection).entrySet()) {
+      for (Map.Entry<String, MongoNamespace> table : PostgresImage.tables(connection).entrySet()) {
         readTable(connection, table.getKey(), table.getValue(), image);
       }
       connection.rollback();
     }
     return image;
-  }
-
-  private static Map<String, MongoNamespace> tables(Connection connection) throws SQLException {
-    Map<String, MongoNamespace> tables = new LinkedHashMap<>();
-    try (Statement statement = connection.createStatement();
-        ResultSet row =
-            statement.executeQuery(
-                "SELECT table_name, database_name, collection_name FROM millrace_collections")) {
-      while (row.next()) {
-        tables.put(row.getString(1), new MongoNamespace(row.getString(2), row.getString(3)));
-      }
-    }
-    return tables;
   }
 
   private static void readTable(

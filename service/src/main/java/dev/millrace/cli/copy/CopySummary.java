@@ -57,8 +57,8 @@ record CopySummary(
     out.printf(
         Locale.ROOT,
         "Copied %s and %s in %.1f s.%s%n",
-        counted(view.collections().stream().mapToLong(this::documents).sum(), "document"),
-        counted(view.collections().stream().mapToLong(this::changes).sum(), "change"),
+        Wording.counted(view.collections().stream().mapToLong(this::documents).sum(), "document"),
+        Wording.counted(view.collections().stream().mapToLong(this::changes).sum(), "change"),
         took.toMillis() / 1000.0,
         gaps().isEmpty() && missingValues.isEmpty() ? " The target is up to date." : "");
     new MissingValueReport(missingValues).lines().forEach(out::println);
@@ -137,13 +137,9 @@ record CopySummary(
         .map(its ->
             "the target rejected %s, such as _id %s: %s: %s"
                 .formatted(
-                    counted(its.count(), "document"),
+                    Wording.counted(its.count(), "document"),
                     its.example().id(),
                     its.example().code(),
                     its.example().reason()));
-  }
-
-  private static String counted(long count, String noun) {
-    return Wording.number(count) + " " + noun + (count == 1 ? "" : "s");
   }
 }

@@ -40,8 +40,4 @@ final class DeadLetterText {
   private static String abbreviated(String id) {
     return id.length() <= WIDEST_ID ? id : id.substring(0, WIDEST_ID - 1) + "…";
   }
-
-  static String counted(long count) {
-    return count == 1 ? "1 dead letter" : "%,d dead letters".formatted(count);
-  }
 }

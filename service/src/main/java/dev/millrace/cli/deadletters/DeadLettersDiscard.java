@@ -13,6 +13,7 @@ import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.progress.Wording;
 import dev.millrace.wiring.Wiring;
 import java.util.List;
 import java.util.Optional;
@@ -78,7 +79,7 @@ final class DeadLettersDiscard implements Callable<Integer> {
       if (!yes && (count > 1 || (mayBeLastCopy && Confirmation.isRefused()))) {
         throw CommandFailure.usage(
             "this permanently deletes %s: add --yes to confirm"
-                .formatted(DeadLetterText.counted(count)));
+                .formatted(Wording.counted(count, "dead letter")));
       }
       console.out().println("%,d discarded".formatted(discard(store, filter)));
     }

@@ -14,6 +14,7 @@ import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.http.DeadLetterViews;
+import dev.millrace.progress.Wording;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,7 +122,8 @@ final class DeadLettersList implements Callable<Integer> {
     if (count > letters.size()) {
       console
           .out()
-          .println("showing %,d of %s".formatted(letters.size(), DeadLetterText.counted(count)));
+          .println(
+              "showing %,d of %s".formatted(letters.size(), Wording.counted(count, "dead letter")));
       cursor.ifPresent(last ->
           console
               .out()
@@ -129,7 +131,7 @@ final class DeadLettersList implements Callable<Integer> {
                   "for the next ones, add: --after '%s'"
                       .formatted(last.toText().replace("'", "'\\''"))));
     } else {
-      console.out().println(count == 0 ? "no dead letters" : DeadLetterText.counted(count));
+      console.out().println(count == 0 ? "no dead letters" : Wording.counted(count, "dead letter"));
     }
   }
 }

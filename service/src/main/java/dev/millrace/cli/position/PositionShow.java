@@ -3,7 +3,6 @@ package dev.millrace.cli.position;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -14,7 +13,6 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.wiring.Wiring;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -37,11 +35,7 @@ final class PositionShow implements Callable<Integer> {
   @Override
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    List<PipelineConfig> shown =
-        pipelineOption.pipeline() == null
-            ? config.pipelines()
-            : List.of(ConfigFileOptions.one(config, pipelineOption.pipeline()));
-    for (PipelineConfig pipeline : shown) {
+    for (PipelineConfig pipeline : ConfigOptions.selected(config, pipelineOption.pipeline())) {
       try (CheckpointStore store = new Wiring(config).store(pipeline)) {
         print(pipeline, store.read(), new PipelineOwners(config.http()));
       }

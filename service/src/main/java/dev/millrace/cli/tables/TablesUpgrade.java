@@ -15,6 +15,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.progress.Wording;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
@@ -173,7 +174,7 @@ final class TablesUpgrade implements Callable<Integer> {
           List.of(
               part.table(),
               "%,d".formatted(part.rows()),
-              "about " + time(seconds),
+              "about " + Wording.time(Math.max(1, seconds)),
               "up to %,d MB more".formatted(Math.ceilDiv(2 * part.bytes(), 1_000_000))));
     }
     Table.print(rows, console.out());
@@ -186,10 +187,6 @@ final class TablesUpgrade implements Callable<Integer> {
           .out()
           .println("-- Then Millrace fills the columns. Documents with further fields add more.");
     }
-  }
-
-  private static String time(long seconds) {
-    return seconds < 120 ? Math.max(1, seconds) + " s" : Math.ceilDiv(seconds, 60) + " min";
   }
 
   private void upgrade(TableUpgrade upgrade, Term term, Part part) {
@@ -206,7 +203,7 @@ final class TablesUpgrade implements Callable<Integer> {
             .err()
             .println(
                 "%s: %,d of %,d rows, %s left"
-                    .formatted(part.table(), done, part.rows(), time(left)));
+                    .formatted(part.table(), done, part.rows(), Wording.time(left)));
       }
     }
     console
