@@ -163,8 +163,8 @@ public class ConfigFileOptions extends LogOptions {
   }
 
   /**
-   * For a command that changes a stopped pipeline. Addresses must not stand in for a file that has
-   * private fields or a filter, because the change would store their absence.
+   * Addresses must not stand in for a file that has another database, private fields or a filter. A
+   * status would describe other documents, and a change would store the absence of these rules.
    */
   public void refuseOtherDocuments(MillraceConfig config) {
     if (hasAddresses()) {

@@ -4,6 +4,9 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.client.RunningInstance;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.source.StartFrom.Now;
 import dev.millrace.wiring.Wiring;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +14,6 @@ import java.util.Optional;
 
 /** Finds the instance that runs a pipeline. */
 public final class Instances {
-
   private Instances() {}
 
   /**
@@ -24,6 +26,20 @@ public final class Instances {
           .read()
           .flatMap(new PipelineOwners(config.http())::running)
           .map(owner -> RunningInstance.patient(owner.address(), config.http()));
+    }
+  }
+
+  /** Fails if the resume position is from another MongoDB, or if that cannot be checked. */
+  public static void requireSameSource(MillraceConfig config, PipelineConfig pipeline) {
+    Wiring wiring = new Wiring(config);
+    try (CheckpointStore store = wiring.store(pipeline)) {
+      var stored = store.read().flatMap(CheckpointStore.Stored::checkpoint);
+      stored.ifPresent(
+          it -> wiring.source(pipeline).open(stored, new Now(), it.copy().edits()).close());
+    } catch (MillraceException e) {
+      if (!(e.failure() instanceof Failure.PositionLost)) {
+        throw e;
+      }
     }
   }
 

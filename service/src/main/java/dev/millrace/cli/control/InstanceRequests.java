@@ -39,7 +39,9 @@ public final class InstanceRequests implements AutoCloseable {
     }
     PipelineConfig pipeline = config.pipelines().getFirst();
     Optional<RunningInstance> owner = Instances.owner(config, pipeline);
-    if (owner.isEmpty() && temporary == null) {
+    if (owner.isPresent() && temporary == null) {
+      Instances.requireSameSource(config, pipeline);
+    } else if (temporary == null) {
       temporary = TemporaryInstance.start(config, true, console);
       owner = Instances.owner(config, pipeline);
     }

@@ -29,7 +29,7 @@ import picocli.CommandLine.Mixin;
     },
     exitCodeList = {
       "0:every pipeline has `snapshot: only`, and all snapshots are complete",
-      "1:a pipeline failed, and every pipeline has `snapshot: only` or writes to stdout",
+      "1:a pipeline failed or a collection does not exist, and every pipeline has `snapshot: only` or writes to stdout",
       ExitCode.HELP_USAGE,
       ExitCode.HELP_OUT_OF_MEMORY,
       ExitCode.HELP_SIGNAL

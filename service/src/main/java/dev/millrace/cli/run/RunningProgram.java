@@ -7,6 +7,8 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Relief;
 import dev.millrace.engine.Supervisor;
@@ -16,8 +18,10 @@ import dev.millrace.http.ControlServer;
 import dev.millrace.http.GeneratedToken;
 import dev.millrace.http.Instance;
 import dev.millrace.http.Listener;
+import dev.millrace.http.PipelineHandle;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.model.MillraceException;
+import dev.millrace.source.CopySource.Entry.NotCopyable;
 import dev.millrace.wiring.Wiring;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,8 +201,17 @@ public final class RunningProgram implements AutoCloseable {
     while (!closed.isDone() && !pipelines.isOver()) {
       CompletableFuture.anyOf(closed, pipelines.nextEndOrReload()).join();
     }
-    return pipelines.supervisors().stream()
-        .noneMatch(supervisor -> supervisor.state() instanceof PipelineState.Stopped);
+    return pipelines.handles().stream()
+        .noneMatch(it -> it.state() instanceof PipelineState.Stopped || lacksCollections(it));
+  }
+
+  /** Whether a pipeline has ended its only snapshot without a collection that it names. */
+  private static boolean lacksCollections(PipelineHandle pipeline) {
+    List<CopyView.Collection> all = pipeline.copy().collections();
+    return pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
+        && pipeline.copy().listed()
+        && (all.isEmpty()
+            || all.stream().anyMatch(it -> it.reason().equals(NotCopyable.ABSENT.reason())));
   }
 
   /**

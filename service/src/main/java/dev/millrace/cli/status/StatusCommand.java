@@ -67,6 +67,8 @@ public final class StatusCommand implements Callable<Integer> {
     List<PipelineConfig> selected = ConfigOptions.selected(config, pipelineOption.pipeline());
     RunningInstance instance;
     if (options.hasAddresses()) {
+      options.refuseOtherDocuments(config);
+      Instances.requireSameSource(config, selected.getFirst());
       Optional<RunningInstance> owner = Instances.owner(config, selected.getFirst());
       if (owner.isEmpty()) {
         return printCopy(config, selected.getFirst());
@@ -82,6 +84,8 @@ public final class StatusCommand implements Callable<Integer> {
             .flatMap(all -> all.values().stream())
             .filter(it -> name == null || it.path("name").asString("").equals(name))
             .toList();
+    List<String> missing = new ArrayList<>(selected.stream().map(PipelineConfig::name).toList());
+    live.forEach(it -> missing.remove(it.path("name").asString("")));
     if (answer.isEmpty() || (live.isEmpty() && name != null)) {
       if (!json) {
         console.out().println(whyNoLiveStatus(instance, answer.isPresent()) + ". Stored state:");
@@ -111,7 +115,11 @@ public final class StatusCommand implements Callable<Integer> {
         }
       }
     }
-    return live.stream().allMatch(it -> it.path("state").asString("").equals("running"))
+    for (String it : missing) {
+      console.err().printf("The instance does not run pipeline %s: run `millrace reload`.%n", it);
+    }
+    return missing.isEmpty()
+            && live.stream().allMatch(it -> it.path("state").asString("").equals("running"))
         ? ExitCode.OK
         : ExitCode.FAILED;
   }

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
+import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.client.RunningInstance;
@@ -11,6 +12,7 @@ import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Values;
 import dev.millrace.source.ScanLimit;
@@ -167,6 +169,11 @@ public final class VerifyCommand implements Callable<Integer> {
   /** The result is the last line, after all that a stopping pipeline logs. */
   private int print(VerifyReport report) {
     console.printJson(report.json());
+    if (report.exitCode() == ExitCode.OK && report.found().collections() == 0) {
+      throw Failure.fatal(
+          "MR-VERIFY-NOTHING",
+          "MongoDB has no collection of this pipeline to compare: check the names with `millrace check`");
+    }
     return report.exitCode();
   }
 
@@ -191,6 +198,10 @@ public final class VerifyCommand implements Callable<Integer> {
         Verification verification = comparison.verification();
         Findings found = verification.run();
         progress.end();
+        if (found.undelivered() > 0) {
+          // Changes of another server would count as undelivered, although none will ever arrive.
+          Instances.requireSameSource(config, one);
+        }
         VerifyReport report = new VerifyReport(one.name(), found, begun);
         report.examples(console.err());
         if (repair) {

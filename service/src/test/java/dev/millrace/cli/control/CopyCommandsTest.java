@@ -29,6 +29,8 @@ import org.bson.Document;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is copied is changed while it runs, by command line, against real servers. */
 @NeedsServers
@@ -157,6 +159,15 @@ class CopyCommandsTest {
       assertThat(running.await()).isTrue();
     }
     assertSame("orders", "users");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"orders, ordres", "ordres", "'nothing_*'"})
+  void snapshotOnlyFailsIfANameMatchesNothing(String names) throws Exception {
+    configure(names, "snapshot: only");
+    try (RunningProgram running = start()) {
+      assertThat(running.await()).isFalse();
+    }
   }
 
   private RunningProgram start() {

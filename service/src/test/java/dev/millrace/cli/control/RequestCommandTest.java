@@ -3,6 +3,7 @@ package dev.millrace.cli.control;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.Main;
+import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.config.HttpConfig;
@@ -359,5 +360,20 @@ class RequestCommandTest {
 
   private static String text(ByteArrayOutputStream stream) {
     return stream.toString(StandardCharsets.UTF_8).replace(System.lineSeparator(), "\n");
+  }
+
+  @Test
+  void statusFailsIfTheInstanceLacksAPipelineOfTheFile() throws IOException {
+    Files.writeString(
+        file,
+        Files.readString(file)
+            + "  - {name: q, source: {uri: 'mongodb://h/b'}, sink: {type: sqlite, file: '%s'}}\n"
+                .formatted(folder.resolve("q.db")));
+
+    Ran all = Ran.of(List.of("status"), file.toString());
+
+    assertThat(all.code()).isEqualTo(ExitCode.FAILED);
+    assertThat(all.err()).contains("does not run pipeline q");
+    done("status", "--pipeline", "p");
   }
 }

@@ -11,6 +11,8 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
@@ -189,5 +191,48 @@ class AddressCommandsTest extends CopyFixture {
 
     assertThat(Ran.with(exported, List.of("position", "set", "--now")).code()).isZero();
     assertThat(Ran.with(exported, List.of("status")).out()).containsPattern("cs +not running");
+  }
+
+  @Test
+  void commandsNoticeAnotherServerWithTheSameDatabase() throws Exception {
+    copied();
+    String own = uri;
+    try (MongoServers other = MongoServers.builder().start()) {
+      fill(other.client().getDatabase(database));
+      change(other.client().getDatabase(database));
+      uri = other.uri(database);
+      assertRefused("MR-POSITION-FOREIGN", "status", "status --json", "verify");
+
+      uri = own;
+      RunningProgram running = following();
+      try (running) {
+        uri = other.uri(database);
+        assertRefused("MR-POSITION-FOREIGN", "status", "snapshot", "pause", "restart");
+      }
+    }
+  }
+
+  @Test
+  void statusNoticesAnotherDatabaseWithTheSamePipelineName() {
+    copied();
+    uri = Lab.mongo().uri(database + "_other");
+
+    assertRefused("another database", "status --pipeline " + database);
+  }
+
+  @Test
+  void verifyFailsIfThereIsNoCollectionToCompare() throws Exception {
+    source.drop();
+    following().close();
+
+    assertRefused("MR-VERIFY-NOTHING", "verify");
+  }
+
+  private void assertRefused(String reason, String... lines) {
+    for (String line : lines) {
+      Ran ran = typed(line);
+      assertThat(ran.code()).as("%s: %s", line, ran).isNotZero();
+      assertThat(ran.err()).as(line).contains(reason);
+    }
   }
 }
