@@ -170,6 +170,20 @@ class CopyCommandsTest {
     }
   }
 
+  @Test
+  void removeRefusesAMisspelledName() throws Exception {
+    configure("orders, users, later", "");
+    try (RunningProgram running = start()) {
+      awaitCopied(running, "orders");
+      Ran misspelled = Ran.of(List.of("collections", "remove", "ordres", "-f", file().toString()));
+      assertThat(misspelled.err()).contains("ordres (did you mean orders?)");
+      assertThat(misspelled.code()).isEqualTo(ExitCode.USAGE);
+
+      Ran absent = Ran.of(List.of("collections", "remove", "later", "-f", file().toString()));
+      assertThat(absent.code()).as("%s", absent).isZero();
+    }
+  }
+
   private RunningProgram start() {
     return RunningProgram.start(config(), () -> new ConfigReader(Map.of()).file(file()));
   }

@@ -162,12 +162,7 @@ public final class OperatorRequests {
             it,
             true);
       }
-      case CopyRequest.Remove remove ->
-          edit(
-              new Edits(
-                  without(edits.added(), names), with(edits.removed(), names), edits.paused()),
-              it,
-              true);
+      case CopyRequest.Remove remove -> ifAllExist(it, known -> edit(removing(names), it, true));
       case CopyRequest.Reload reload -> {
         snapshotAddedBack(edits.removed(), edits.removed());
         edit(new Edits(new TreeSet<>(), new TreeSet<>(), edits.paused()), it, true);
@@ -192,6 +187,11 @@ public final class OperatorRequests {
         catalog.requestNewSnapshot(each);
       }
     }
+  }
+
+  private Edits removing(List<String> names) {
+    Edits now = progress.edits();
+    return new Edits(without(now.added(), names), with(now.removed(), names), now.paused());
   }
 
   private void pause(Submission it) {
@@ -228,7 +228,7 @@ public final class OperatorRequests {
   }
 
   /**
-   * Runs {@code then} if all collections that the request names exist or are paused already, and
+   * Runs {@code then} if all collections that the request names exist or were named before, and
    * fails the request otherwise. Unknown names are looked up in the source, so {@code then} may run
    * later. This lets an operator pause a collection before adding it to the pipeline.
    *
@@ -273,8 +273,13 @@ public final class OperatorRequests {
   }
 
   private List<String> unknownNames(Submission it, Set<Namespace> known) {
+    Edits edits = progress.edits();
+    Set<String> named =
+        it.request() instanceof CopyRequest.Remove
+            ? with(edits.added(), List.copyOf(edits.removed()))
+            : edits.paused();
     return it.request().names().stream()
-        .filter(name -> !progress.edits().paused().contains(name))
+        .filter(name -> !named.contains(name))
         .filter(name -> known.stream().noneMatch(one -> isNamed(one, name)))
         .toList();
   }
