@@ -127,7 +127,8 @@ final class FaultScenario implements AutoCloseable {
     assertThat(chunksOfOrders()).as("chunks of snapshots").isEqualTo(chunks);
     supervisor.close();
     assertHas("orders", purpose == Purpose.ARCHIVE ? List.of(order(1)) : List.of());
-    assertHas("report", List.of());
+    boolean keepsReplaced = purpose == Purpose.ARCHIVE && target.mergesRenamedRows();
+    assertHas("report", keepsReplaced ? List.of(order(9)) : List.of());
     Optional<DeadLetterStore> deadLetters = target.target().deadLetters(name);
     if (deadLetters.isPresent()) {
       try (DeadLetterStore store = deadLetters.get()) {

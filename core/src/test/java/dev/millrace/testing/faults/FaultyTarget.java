@@ -16,6 +16,11 @@ public interface FaultyTarget extends AutoCloseable {
    */
   Collection<BsonDocument> documents(Namespace collection) throws Exception;
 
+  /** Whether a rename onto an archive adds to its table, instead of keeping that elsewhere. */
+  default boolean mergesRenamedRows() {
+    return false;
+  }
+
   @Override
   void close();
 }

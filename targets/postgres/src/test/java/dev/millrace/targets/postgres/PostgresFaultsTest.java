@@ -45,6 +45,11 @@ class PostgresFaultsTest extends FaultContractTest {
     WireFaults proxy = new WireFaults(Lab.postgres().port(), trigger);
     return new FaultyTarget() {
       @Override
+      public boolean mergesRenamedRows() {
+        return true;
+      }
+
+      @Override
       public Target target() {
         return new PostgresTarget(
             new Secret(proxy.url()), Optional.empty(), schema.name(), ColumnSetup.settings("{}"));

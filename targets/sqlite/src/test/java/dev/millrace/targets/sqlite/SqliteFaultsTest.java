@@ -48,6 +48,11 @@ class SqliteFaultsTest extends FaultContractTest {
     SqliteFolder place = new SqliteFolder(Files.createDirectory(folder.resolve(name)));
     return new FaultyTarget() {
       @Override
+      public boolean mergesRenamedRows() {
+        return true;
+      }
+
+      @Override
       public Target target() {
         return new FaultyFile(place, new JdbcFaults(trigger));
       }
