@@ -28,7 +28,7 @@ import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;

@@ -25,7 +25,7 @@ import dev.millrace.sql.table.TableRows;
 import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableStep;
-import dev.millrace.table.internal.DropAction;
+import dev.millrace.table.internal.rules.DropAction;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package dev.millrace.sql.database;
 
 import dev.millrace.sql.columns.FieldColumn;
 import dev.millrace.sql.columns.TableShape;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -12,7 +12,7 @@ import dev.millrace.sql.database.StatementQueue.Task;
 import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;

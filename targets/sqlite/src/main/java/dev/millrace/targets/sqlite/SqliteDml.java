@@ -5,7 +5,7 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.ElementWriter;
 import dev.millrace.sql.database.RowWriter;
 import dev.millrace.sql.database.SqlDml;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -9,7 +9,7 @@ import dev.millrace.sql.database.RowWriter;
 import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

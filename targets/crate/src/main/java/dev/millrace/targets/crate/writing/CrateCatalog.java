@@ -5,7 +5,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableStep;
-import dev.millrace.table.internal.DropAction;
+import dev.millrace.table.internal.rules.DropAction;
 import dev.millrace.targets.crate.client.Blame;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateFailures;

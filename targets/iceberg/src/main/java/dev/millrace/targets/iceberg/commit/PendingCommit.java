@@ -3,7 +3,7 @@ package dev.millrace.targets.iceberg.commit;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;

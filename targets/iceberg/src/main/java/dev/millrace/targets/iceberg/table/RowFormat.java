@@ -10,7 +10,7 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;

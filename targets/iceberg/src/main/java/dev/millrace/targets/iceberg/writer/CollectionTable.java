@@ -4,7 +4,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Cell;
 import dev.millrace.table.Row;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.Contents;

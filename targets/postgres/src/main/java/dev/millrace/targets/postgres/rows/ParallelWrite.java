@@ -5,7 +5,7 @@ import dev.millrace.sql.columns.TableShape;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
 import dev.millrace.targets.postgres.transaction.SideConnection;
 import dev.millrace.targets.postgres.transaction.SideConnections;

@@ -10,7 +10,7 @@ import dev.millrace.sql.database.RowTimes;
 import dev.millrace.sql.database.RowWriter;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;

@@ -2,7 +2,7 @@ package dev.millrace.targets.postgres.rows;
 
 import dev.millrace.sql.columns.FieldValues;
 import dev.millrace.table.RowVersion;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.IntPredicate;

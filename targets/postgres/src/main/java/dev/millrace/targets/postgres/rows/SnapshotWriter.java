@@ -6,7 +6,7 @@ import dev.millrace.sql.database.EarlyWrites;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.table.RowVersion;
-import dev.millrace.table.internal.ChangeClock;
+import dev.millrace.table.internal.rules.ChangeClock;
 import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import dev.millrace.targets.postgres.transaction.SideConnections;
 import java.sql.Connection;

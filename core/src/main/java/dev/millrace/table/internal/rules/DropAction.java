@@ -1,4 +1,4 @@
-package dev.millrace.table.internal;
+package dev.millrace.table.internal.rules;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;

@@ -1,4 +1,4 @@
-package dev.millrace.table.internal;
+package dev.millrace.table.internal.rules;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -81,7 +81,7 @@ public final class ChangeClock {
   }
 
   /**
-   * Returns a time for {@link EarlyRows}: above all earlier ones, and below those of the open
+   * Returns a time for {@code EarlyRows}: above all earlier ones, and below those of the open
    * commit. Their transactions must commit in the order of these times.
    */
   public long reserveEarly() {
