@@ -207,6 +207,8 @@ final class Oracle {
       Set<String> names = new TreeSet<>(existing);
       image.namespaces().forEach(namespace -> names.add(namespace.getCollectionName()));
       names.removeIf(name -> name.startsWith("system.") || !setup.includes(name));
+      // A cluster keeps its list of instances there.
+      names.remove("cs_resume_tokens");
       for (String name : names) {
         List<BsonDocument> expected = new ArrayList<>();
         if (existing.contains(name)) {

@@ -107,7 +107,9 @@ class SnapshotCopyTest {
   }
 
   private List<String> copied() {
-    return reading.lines("SELECT orders::text FROM orders WHERE statement = 'COPY' ORDER BY id");
+    // Each commit has its own changed_at.
+    return reading.lines(
+        "SELECT replace(orders::text, changed_at::text, '') FROM orders WHERE statement = 'COPY' ORDER BY id");
   }
 
   @Test
