@@ -208,6 +208,16 @@ class TapFieldsTest extends TapFixture {
     assertThat(told.bookmark(stream).path("replication_key_value").asString()).isEqualTo("7");
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"{_id: 2, at: 1.5} | 0", "{_id: 2, at: \"1\"} | 1", "{_id: 2} | 1"})
+  void warnsIfLaterRunsWillMissDocumentsByTheirReplicationKey(String second, int expected) {
+    insert("a", "{_id: 1, at: 1}", second);
+    run(null, select(discover(), "INCREMENTAL", "at", "*"));
+    assertThat(warnings()).filteredOn(it -> it.contains("will miss documents")).hasSize(expected);
+  }
+
   @Test
   void warnsOnceOfAChangedValueWithoutNestedNames() {
     String far = "{secret: {$date: {$numberLong: '300000000000000'}}}";

@@ -31,6 +31,9 @@ final class IncrementalSync {
   /** The ids of the emitted documents that have the newest key value. */
   private final Set<String> emitted = new HashSet<>();
 
+  /** The BSON types of the keys that were read. A missing key counts as null. */
+  private final Set<Byte> keyTypes = new HashSet<>();
+
   private String newest = "";
   private long version;
   private long rows;
@@ -62,6 +65,11 @@ final class IncrementalSync {
     if (rows > 0 && state.keyValue(stream).isEmpty()) {
       LOG.warn(
           "{}: no document has a value in the replication key {}, so the next run will read all documents again",
+          stream.id(),
+          field);
+    } else if (keyTypes.size() > 1) {
+      LOG.warn(
+          "{}: later runs will miss documents, because the replication key {} is absent or has another type in some. They read only those with the type of the bookmark. Give all documents a key of one type, or use LOG_BASED",
           stream.id(),
           field);
     }
@@ -120,6 +128,7 @@ final class IncrementalSync {
 
   private boolean isNew(Row row) {
     RawValue key = BsonBytes.valueAt(row.document(), field);
+    keyTypes.add(key == null ? BsonBytes.NULL : comparedAs(key.type()));
     // MongoDB sorts a missing key and null as equal.
     String value = key == null || key.isNull() ? "" : CanonicalKey.of(key);
     if (!value.equals(newest)) {
@@ -127,6 +136,13 @@ final class IncrementalSync {
       emitted.clear();
     }
     return emitted.size() >= MOST_REMEMBERED || emitted.add(CanonicalKey.of(row.id()));
+  }
+
+  private static byte comparedAs(byte type) {
+    return switch (type) {
+      case BsonBytes.INT64, BsonBytes.DOUBLE, BsonBytes.DECIMAL128 -> BsonBytes.INT32;
+      default -> type;
+    };
   }
 
   private void reached(Row row) {

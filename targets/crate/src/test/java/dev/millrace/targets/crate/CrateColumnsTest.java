@@ -8,6 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
@@ -111,7 +112,8 @@ class CrateColumnsTest extends CrateFixture {
     assertThat(select("data['a%2Eb']")).endsWith("1.0");
     assertThat(select("data_misfit IS NULL")).containsExactly("true", "false", "false");
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking).containsExactly("items.price", "n", "nan", "rough", "small");
+    assertThat(lacking)
+        .containsExactly("items.price", "n", MissingValues.ofRightType("nan"), "rough", "small");
     assertThat(sink.missingValues().get(ORDERS)).containsOnlyKeys(lacking);
     assertThat(sink.mismatches()).isEqualTo(5);
 

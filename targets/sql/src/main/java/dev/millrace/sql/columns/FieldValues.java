@@ -143,7 +143,9 @@ public final class FieldValues {
       stored[index] = stored(column, cell);
       if (stored[index] == null) {
         mismatches = withMismatch(mismatches, column);
-        if (cell.value() != null && column.type().accepts(cell.type())) {
+        // A date beyond the years that databases know has no value.
+        if ((cell.value() != null || cell.type() == ColumnType.TIMESTAMP)
+            && column.type().accepts(cell.type())) {
           ofRightType = Stream.concat(ofRightType.stream(), Stream.of(column.field())).toList();
         }
       }
