@@ -53,7 +53,7 @@ final class SqliteDeclarations {
             .ifPresent(present -> types.put(column, present.with(need).sql())));
     if (types.containsValue(NumberDeclaration.MIXED.sql())) {
       LOG.warn(
-          "a column of table {} has both doubles and integers beyond 2^53, so it loses its declared type: {}. SQLite keeps all values exact, but in DuckDB you must write decode(COLUMN)::DOUBLE",
+          "MR-SQLITE-MISMATCH: a column of table {} has both doubles and integers beyond 2^53, so it loses its declared type: {}. SQLite keeps all values exact, but in DuckDB you must write decode(COLUMN)::DOUBLE",
           table,
           types.keySet().stream().filter(it -> "".equals(types.get(it))).toList());
     }
