@@ -28,7 +28,8 @@ record AuditContext(
   void save() {
     boolean wasSaving = ledger.saveError().isEmpty();
     store.ifPresent(ledger::saveTo);
-    if (wasSaving && !ledger.saveError().isEmpty()) {
+    // A stop interrupts the save, which is no failure.
+    if (wasSaving && !ledger.saveError().isEmpty() && !Thread.currentThread().isInterrupted()) {
       log.failed("cannot save its progress", ledger.saveError());
     }
   }
