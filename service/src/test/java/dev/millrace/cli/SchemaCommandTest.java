@@ -73,7 +73,8 @@ class SchemaCommandTest {
     return Repository.manual().stream()
         .flatMap(page -> BLOCK.matcher(Repository.read(page)).results())
         .map(block -> block.group(1))
-        .filter(yaml -> !yaml.startsWith("spec:") && !yaml.startsWith("default_environment:"));
+        // The others are for Kubernetes and Meltano.
+        .filter(yaml -> !yaml.matches("(?s)(spec|default_environment|schema):.*"));
   }
 
   @ParameterizedTest
