@@ -215,7 +215,7 @@ public abstract class SinkContractTest extends ParcelContractTest {
   @Test
   void keepsTheRowsOfAnArchiveThatARenameReplaces() {
     Sink sink = started();
-    assumeTrue(sink.handlesKeptRows());
+    assumeTrue(sink.handlesKeptRows(), "the sink declines kept rows");
     deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(2, "old")));
     deliver(sink, FIRST, new Change.Renamed(source.rename(ORDERS, ITEMS).event(), ITEMS, true));
     assertHolds(ORDERS);

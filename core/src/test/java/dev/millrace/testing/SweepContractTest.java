@@ -48,7 +48,9 @@ public abstract class SweepContractTest extends CopyContractTest {
 
   @Test
   void keepsTheRowOfARejectedDocumentUntilASnapshotLacksIt() {
-    assumeTrue(kind() == Kind.TABLES && has(Trait.KEEPS_MISFITS) && has(Trait.COPIES_BESIDE));
+    assumeTrue(
+        kind() == Kind.TABLES && has(Trait.KEEPS_MISFITS) && has(Trait.COPIES_BESIDE),
+        "the sink declines tables with dead letters and versions");
     BsonDocument accepted = doc(0, "a").append("_id", new BsonString("malformed"));
     Sink sink = started();
     deliverCopy(sink, COPYING, source.insert(ORDERS, accepted), source.insert(ORDERS, doc(1, "a")));

@@ -61,7 +61,7 @@ class NamesInOutputTest extends CopyFixture {
   @Test
   void listsTheNamesThatCrateDbCannotHave() throws Exception {
     target = System.getenv().getOrDefault("CRATEDB_URL", "").replaceFirst("^http:", "crate:");
-    assumeTrue(target.startsWith("crate:"));
+    assumeTrue(target.startsWith("crate:"), "needs a CrateDB: set CRATEDB_URL");
     insert("fs.files", "{meta: {'a.b': 1, 'c%': 2}}");
     String[] schema = {"--set", "schema=" + database};
     String table = "collection %s.fs.files is in table fs_files".formatted(database);
