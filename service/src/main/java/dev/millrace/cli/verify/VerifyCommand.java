@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Compares every document in the source with its row in the target.",
-      "Works while both sides change. Only reads, unless you add --repair. Prints the result as one line of JSON on stdout, and examples of differences on stderr."
+      "Works while both sides change. Only reads, unless you add --repair. Prints the result as one line of JSON on stdout, and as a sentence on stderr, after examples of differences."
     },
     exitCodeList = {
       "0:no difference beside dead letters, undelivered changes and values that columns cannot hold; with --repair, all differences are repaired",
@@ -173,14 +173,16 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  /** The result is the last line, after all that a stopping pipeline logs. */
+  /** The result comes last, after all that a stopping pipeline logs. */
   private int print(VerifyReport report) {
-    console.printJson(report.json());
     if (report.exitCode() == ExitCode.OK && report.found().collections() == 0) {
+      console.printJson(report.json());
       throw Failure.fatal(
           "MR-VERIFY-NOTHING",
           "MongoDB has no collection of this pipeline to compare: check the names with `millrace check`");
     }
+    // The launcher sets the property if stderr is a terminal.
+    report.printResult(console, Boolean.getBoolean("millrace.terminal"));
     return report.exitCode();
   }
 
@@ -252,11 +254,6 @@ public final class VerifyCommand implements Callable<Integer> {
       console.printJson(report.json());
       throw refusal;
     }
-    long repaired = verification.countRepaired(report.found().differing());
-    report.repaired(repaired);
-    int differing = report.found().differing().size();
-    if (differing > 0) {
-      console.err().printf("rows repaired: %,d of %,d%n", repaired, differing);
-    }
+    report.repaired(verification.countRepaired(report.found().differing()));
   }
 }

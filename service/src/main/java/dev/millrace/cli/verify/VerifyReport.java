@@ -1,5 +1,8 @@
 package dev.millrace.cli.verify;
 
+import static dev.millrace.progress.Wording.counted;
+
+import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.verify.Difference;
@@ -87,6 +90,65 @@ public final class VerifyReport {
 
   private static String abbreviated(String key) {
     return key.length() <= MAX_KEY_LENGTH ? key : key.substring(0, MAX_KEY_LENGTH) + "…";
+  }
+
+  /**
+   * Prints the result as JSON on stdout, and as a sentence on stderr. A person at a terminal sees
+   * the sentence last. Otherwise the JSON is last, because a script may merge both streams and
+   * parse the last line.
+   *
+   * @param terminal whether stderr is a terminal
+   */
+  void printResult(Console console, boolean terminal) {
+    if (terminal) {
+      console.printJson(json());
+      console.err().println(sentence());
+    } else {
+      console.err().println(sentence());
+      console.printJson(json());
+    }
+  }
+
+  /**
+   * Calls the target equal only if nothing speaks against that. The exit code is less strict: it is
+   * also 0 with dead letters, undelivered changes and missing values.
+   */
+  private String sentence() {
+    List<String> clauses = new ArrayList<>();
+    long remaining = found.differing().size() - repaired;
+    if (repaired > 0) {
+      clauses.add(rows(repaired, "was repaired", "were repaired"));
+    }
+    if (remaining > 0) {
+      String still = repaired > 0 ? "still " : "";
+      clauses.add(rows(remaining, still + "differs", still + "differ"));
+    }
+    if (found.deadLetters() > 0) {
+      clauses.add(rows(found.deadLetters(), "has a dead letter", "have dead letters"));
+    }
+    if (found.undelivered() > 0) {
+      clauses.add(rows(found.undelivered(), "is", "are") + " not delivered yet");
+    }
+    if (!new MissingValueReport(found.missingValues()).entries().isEmpty()) {
+      clauses.add("some values do not fit their type in the target");
+    }
+    if (!found.isDecided()) {
+      clauses.add("the comparison is incomplete");
+    } else if (clauses.isEmpty()) {
+      clauses.add("the target equals the source");
+    } else if (remaining == 0) {
+      clauses.add("nothing else differs");
+    }
+    String last = clauses.removeLast();
+    return "Compared %s in %s: %s."
+        .formatted(
+            counted(found.documents(), "document"),
+            counted(found.collections(), "collection"),
+            clauses.isEmpty() ? last : String.join(", ", clauses) + ", and " + last);
+  }
+
+  private static String rows(long count, String singular, String plural) {
+    return counted(count, "row") + " " + (count == 1 ? singular : plural);
   }
 
   /** Returns the findings as one line of JSON. */

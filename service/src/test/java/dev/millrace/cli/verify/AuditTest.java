@@ -194,7 +194,8 @@ class AuditTest {
       Ran repair = command("verify", "--repair");
 
       assertThat(repair.code()).as(repair.out() + repair.err()).isZero();
-      assertThat(repair.err()).contains("rows repaired: %1$,d of %1$,d".formatted(DOCUMENTS));
+      assertThat(repair.err())
+          .contains(": %,d rows were repaired, and nothing else differs.".formatted(DOCUMENTS));
       assertThat(number("SELECT sum(position) FROM orders__items")).isEqualTo(DOCUMENTS);
     }
     awaitVerdict("orders", "equal");

@@ -83,9 +83,11 @@ class VerifyRepairTest extends VerifyFixture {
     Outcome repaired = verify("--repair");
 
     assertThat(repaired.code()).as(repaired.err()).isZero();
-    assertThat(repaired.err()).endsWith("rows repaired: 2 of 2\n");
+    assertThat(repaired.err()).endsWith(": 2 rows were repaired, and nothing else differs.\n");
     Outcome after = verify();
     assertThat(after.code()).isZero();
+    assertThat(after.err())
+        .endsWith("Compared 2,999 documents in 1 collection: the target equals the source.\n");
     assertThat(after.json().getNumber("undelivered").intValue()).isZero();
   }
 
