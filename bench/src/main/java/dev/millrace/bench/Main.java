@@ -2,6 +2,8 @@ package dev.millrace.bench;
 
 import dev.millrace.bench.benchmarks.AllBench;
 import dev.millrace.bench.benchmarks.AuditBench;
+import dev.millrace.bench.benchmarks.Benchmark;
+import dev.millrace.bench.benchmarks.BenchmarkCommand;
 import dev.millrace.bench.benchmarks.CollectionsBench;
 import dev.millrace.bench.benchmarks.CopyBench;
 import dev.millrace.bench.benchmarks.CutoverBench;
@@ -14,7 +16,6 @@ import dev.millrace.bench.benchmarks.StreamBench;
 import dev.millrace.bench.benchmarks.TapBench;
 import dev.millrace.bench.iceberg.IcebergBench;
 import dev.millrace.bench.postgres.PostgresBench;
-import dev.millrace.bench.report.Report;
 import dev.millrace.bench.rounds.Child;
 import dev.millrace.bench.search.SearchBench;
 import dev.millrace.bench.setup.UsageException;
@@ -42,30 +43,31 @@ public final class Main {
     String command = args.contains("--help") ? "help" : args.isEmpty() ? "" : args.getFirst();
     try {
       return switch (command) {
-        case "all" -> print(AllBench.main(rest(args)));
-        case "stream" -> print(StreamBench.main(rest(args)));
-        case "copy" -> print(CopyBench.main(rest(args), false));
-        case "copy-while-writing" -> print(CopyBench.main(rest(args), true));
-        case "growth" -> print(GrowthBench.main(rest(args)));
-        case "collections" -> print(CollectionsBench.main(rest(args)));
-        case "distance" -> print(DistanceBench.main(rest(args)));
-        case "audit" -> print(AuditBench.main(rest(args)));
-        case "cutover" -> print(CutoverBench.main(rest(args)));
-        case "views" -> print(ViewsBench.main(rest(args)));
-        case "search" -> print(SearchBench.main(rest(args)));
-        case "iceberg" -> print(IcebergBench.main(rest(args)));
-        case "postgres" -> print(PostgresBench.main(rest(args)));
-        case "sql" -> print(SqlBench.main(rest(args)));
+        case "all" -> measure(AllBench::main, args);
+        case "stream" -> measure(StreamBench::main, args);
+        case "copy" -> measure(own -> CopyBench.main(own, false), args);
+        case "copy-while-writing" -> measure(own -> CopyBench.main(own, true), args);
+        case "growth" -> measure(GrowthBench::main, args);
+        case "collections" -> measure(CollectionsBench::main, args);
+        case "distance" -> measure(DistanceBench::main, args);
+        case "audit" -> measure(AuditBench::main, args);
+        case "cutover" -> measure(CutoverBench::main, args);
+        case "views" -> measure(ViewsBench::main, args);
+        case "search" -> measure(SearchBench::main, args);
+        case "iceberg" -> measure(IcebergBench::main, args);
+        case "postgres" -> measure(PostgresBench::main, args);
+        case "sql" -> measure(SqlBench::main, args);
         // Called by repro/session-timeout.
         case "session-timeout" -> SessionTimeout.main(rest(args));
-        case "failover" -> print(FailoverBench.main(rest(args)));
-        case "kafka" -> print(KafkaBench.main(rest(args)));
-        case "tap" -> print(TapBench.main(rest(args)));
+        case "failover" -> measure(FailoverBench::main, args);
+        case "kafka" -> measure(KafkaBench::main, args);
+        case "tap" -> measure(TapBench::main, args);
         case "soak" -> Soak.main(rest(args)) ? 0 : 1;
         default -> {
           System.err.print(
               String.join(
                   "\n",
+                  BenchmarkCommand.USAGE,
                   AllBench.USAGE,
                   StreamBench.usage(),
                   CopyBench.usage(),
@@ -93,10 +95,8 @@ public final class Main {
   }
 
   /** Returns the exit code. */
-  private static int print(Report report) {
-    System.err.println();
-    System.out.println(report.plain());
-    return report.met() ? 0 : 1;
+  private static int measure(Benchmark benchmark, List<String> args) {
+    return BenchmarkCommand.parse(rest(args)).run(benchmark, System.out, System.err);
   }
 
   private static List<String> rest(List<String> args) {

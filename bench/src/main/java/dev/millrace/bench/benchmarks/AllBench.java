@@ -1,6 +1,7 @@
 package dev.millrace.bench.benchmarks;
 
 import dev.millrace.bench.contenders.BareCrate;
+import dev.millrace.bench.report.Goals;
 import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
 import dev.millrace.bench.rounds.Rounds;
@@ -16,18 +17,12 @@ import java.util.Set;
 public final class AllBench {
   public static final String USAGE =
       """
-      bench/run all [--rounds R] [--markdown FILE]
+      bench/run all [--rounds R]
         --rounds R      runs of each program (default: 1 to 12, by what a run takes)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
       "measured: medians, in the order of the first column. result: of two rates, the median of the ratios of all rounds, ± its standard error.";
-
-  @FunctionalInterface
-  private interface Benchmark {
-    Report run(List<String> args) throws Exception;
-  }
 
   private record Part(Benchmark benchmark, String args) {}
 
@@ -61,19 +56,19 @@ public final class AllBench {
   private AllBench() {}
 
   public static Report main(List<String> args) throws Exception {
-    Options options = new Options(args, Set.of("--rounds", "--markdown"), Set.of());
+    Options options = new Options(args, Set.of("--rounds"), Set.of());
     Rounds rounds = new Rounds(options, 1, 1);
     Report all = new Report(new Results(), "", "", LEGEND);
     long start = System.nanoTime();
     for (Part part : PARTS) {
       String line = part.args() + (options.has("--rounds") ? " --rounds " + rounds.rounds() : "");
       Report report = part.benchmark().run(List.of(line.split(" ")));
-      System.err.println(report.plain());
+      System.err.println(report.plain(Goals.IGNORED));
       all.include(report);
       Rounds.say(minutesSince(start) + " so far");
     }
     all.head(List.of(minutesSince(start)));
-    return rounds.conclude(all);
+    return all;
   }
 
   private static String minutesSince(long start) {

@@ -32,7 +32,6 @@ public final class AuditBench {
         --documents N   documents of 1 KB in the smaller collection (default 50,000)
         --changes N     changes in each run of delivery, half of them updates (default 120,000)
         --rounds R      runs of delivery with and without the audit (default 5)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -68,8 +67,7 @@ public final class AuditBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued =
-        Set.of("--documents", "--changes", "--rounds", "--markdown", "--json-lines");
+    Set<String> valued = Set.of("--documents", "--changes", "--rounds", "--json-lines");
     return new AuditBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -96,7 +94,7 @@ public final class AuditBench {
         delivery(mongo, postgres, small);
       }
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void verify(String target, ComparedPipeline small, ComparedPipeline large)

@@ -25,7 +25,6 @@ public final class CollectionsBench {
         --collections N compare ten collections with so many (default: 2,000, then 5,000)
         --inserts N     documents of 1 KB that are inserted while Millrace runs (default 100,000)
         --rounds R      runs with each number of collections (default 3)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -58,8 +57,7 @@ public final class CollectionsBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued =
-        Set.of("--collections", "--inserts", "--rounds", "--markdown", "--json-lines");
+    Set<String> valued = Set.of("--collections", "--inserts", "--rounds", "--json-lines");
     return new CollectionsBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -88,7 +86,7 @@ public final class CollectionsBench {
         bars(count, name(MANY, count), name(FEW, count));
       }
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   /**

@@ -100,7 +100,7 @@ public final class CopyBench {
         runContenders(mongo, nats, broker);
       }
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private List<String> setting() {

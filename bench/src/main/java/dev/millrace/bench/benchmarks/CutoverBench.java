@@ -28,7 +28,6 @@ public final class CutoverBench {
         --documents N   documents of 1 KB in the smaller database (default 100,000)
         --changes N     changes between the dry run and the cut-over (default 2,000)
         --rounds R      moves of each database (default 1)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -54,8 +53,7 @@ public final class CutoverBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued =
-        Set.of("--documents", "--changes", "--rounds", "--markdown", "--json-lines");
+    Set<String> valued = Set.of("--documents", "--changes", "--rounds", "--json-lines");
     return new CutoverBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -77,7 +75,7 @@ public final class CutoverBench {
         Bar.atMost("the stop " + large, results.typical(LARGE, "seconds"), FEW_SECONDS, " s"));
     report.bar(
         Bar.withoutGoal("the first dry run " + large, results.typical(LARGE, "dryRun"), " s"));
-    return rounds.conclude(report);
+    return report;
   }
 
   private Bar flat(String what, String field, String unit) {

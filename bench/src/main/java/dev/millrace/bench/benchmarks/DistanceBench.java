@@ -100,7 +100,7 @@ public final class DistanceBench {
     if (only.contains(SHARDS)) {
       onShards();
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void onReplicaSet(MongoServers mongo, TcpProxy proxy) throws Exception {

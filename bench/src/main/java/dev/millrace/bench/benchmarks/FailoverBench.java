@@ -36,7 +36,6 @@ public final class FailoverBench {
         --fault KIND    kill: SIGKILL, then restart; stop: SIGSTOP for 6 s (default kill)
         --sink NAME     target: nats or postgres (default nats)
         --rate N        writes per second (default 2,000)
-        --markdown FILE also write the tables to this file
       """;
 
   private static final String LEGEND =
@@ -76,7 +75,7 @@ public final class FailoverBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued = Set.of("--rounds", "--fault", "--sink", "--rate", "--markdown");
+    Set<String> valued = Set.of("--rounds", "--fault", "--sink", "--rate");
     return new FailoverBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -114,7 +113,7 @@ public final class FailoverBench {
       instances.awaitAllDelivered();
       judge(mongo.client(), receiver, millis);
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   @SuppressWarnings("try") // watched until its end, and asked nothing
@@ -160,12 +159,17 @@ public final class FailoverBench {
     found.examples().forEach(Rounds::say);
     report.bar(Bar.atMost("gap, median", Results.median(millis), 1_000, " ms"));
     report.bar(Bar.atMost("gap, worst", Arrays.stream(millis).max().orElseThrow(), 2_000, " ms"));
-    report.bar(Bar.atLeast("documents", (double) found.documents(), 1, ""));
-    report.bar(Bar.atMost("missing", (double) found.missing(), 0, ""));
-    report.bar(Bar.atMost("stale", (double) found.stale(), 0, ""));
-    report.bar(Bar.atMost("extra", (double) found.extra(), 0, ""));
-    report.bar(Bar.atMost("duplicates", (double) found.duplicates(), 0, ""));
-    report.bar(Bar.atMost("out of order", (double) found.outOfOrder(), 0, ""));
-    report.bar(Bar.atMost("late", (double) receiver.terms().late(), 0, ""));
+    correctness(found, receiver.terms().late()).forEach(report::bar);
+  }
+
+  static List<Bar> correctness(Comparison found, long lateBatches) {
+    return List.of(
+        Bar.mustBePositive("documents", found.documents()),
+        Bar.mustBeZero("missing", found.missing()),
+        Bar.mustBeZero("stale", found.stale()),
+        Bar.mustBeZero("extra", found.extra()),
+        Bar.mustBeZero("duplicates", found.duplicates()),
+        Bar.mustBeZero("out of order", found.outOfOrder()),
+        Bar.mustBeZero("late", lateBatches));
   }
 }

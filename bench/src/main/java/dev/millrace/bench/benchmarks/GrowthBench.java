@@ -29,7 +29,6 @@ public final class GrowthBench {
       bench/run growth [--documents N] [--rounds R] …
         --documents N   documents of 1 KB in the smallest collection (default 100,000)
         --rounds R      snapshots of each collection (default 3)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -57,7 +56,7 @@ public final class GrowthBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued = Set.of("--documents", "--rounds", "--markdown", "--json-lines");
+    Set<String> valued = Set.of("--documents", "--rounds", "--json-lines");
     return new GrowthBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -79,7 +78,7 @@ public final class GrowthBench {
       double seconds = Math.max(planning(mongo, MORE), planning(mongo, LARGER));
       report.bar(Bar.atMost("planning %d ranges of either".formatted(RANGES), seconds, 10, " s"));
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private BsonDocument snapshot(MongoServers mongo, String database) throws Exception {

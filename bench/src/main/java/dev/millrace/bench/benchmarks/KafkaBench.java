@@ -52,7 +52,6 @@ public final class KafkaBench {
         --only NAMES    some of %s
         --at-least-once the worker has no exactly-once support: no connector writes transactions
         --jvm FLAGS     more flags for the worker's JVM
-        --markdown FILE also write the tables to this file
         --json-lines FILE  append every run to this file
       """
           .formatted(String.join(",", names()));
@@ -150,7 +149,7 @@ public final class KafkaBench {
     }
     bars();
     report.table(table());
-    return rounds.conclude(report);
+    return report;
   }
 
   /** Each connector takes its snapshot. Then the changes are written, and each delivers them. */

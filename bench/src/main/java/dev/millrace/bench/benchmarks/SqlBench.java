@@ -86,7 +86,7 @@ public final class SqlBench {
           entries, scenario(mongo, postgres), stream -> removeSchema(postgres, stream), results);
       bars();
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void bars() {

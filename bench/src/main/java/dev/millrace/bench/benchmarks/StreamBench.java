@@ -91,7 +91,7 @@ public final class StreamBench {
         latency(mongo, nats);
       }
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void bars() {

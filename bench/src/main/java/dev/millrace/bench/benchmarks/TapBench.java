@@ -43,7 +43,6 @@ public final class TapBench {
         --size BYTES    approximate size of a document (default 1,024)
         --rounds R      runs of each tap (default 3)
         --only NAMES    some of ours,tap-mongodb (default: both)
-        --markdown FILE also write the tables to this file
         --json-lines FILE  append every run to this file
       """;
 
@@ -85,8 +84,7 @@ public final class TapBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued =
-        Set.of("--documents", "--size", "--rounds", "--only", "--markdown", "--json-lines");
+    Set<String> valued = Set.of("--documents", "--size", "--rounds", "--only", "--json-lines");
     return new TapBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -102,7 +100,7 @@ public final class TapBench {
     } finally {
       Folders.delete(folder);
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void compare(MongoServers mongo, Path folder) throws Exception {

@@ -48,7 +48,6 @@ public final class IcebergBench {
       bench/run iceberg [--documents N] [--only snapshot,inserts,updates,collections,busy,scan] …
 
         --documents N   the size that all parts derive theirs from (default 500,000)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -73,8 +72,7 @@ public final class IcebergBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Options options =
-        new Options(args, Set.of("--documents", "--only", "--markdown", "--json-lines"), Set.of());
+    Options options = new Options(args, Set.of("--documents", "--only", "--json-lines"), Set.of());
     try (MongoServers mongo = MeasuredMongo.start(MongoServers.builder().oplogMegabytes(8_192))) {
       return new IcebergBench(mongo, options).run();
     }
@@ -101,7 +99,7 @@ public final class IcebergBench {
         default -> scan();
       }
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void snapshot() throws Exception {

@@ -27,7 +27,6 @@ public final class PostgresBench {
         --limit N       bytes a second for each connection through the proxy (default 3,000,000)
         --sling FILE    the program sling (default: on the PATH, if it is installed)
         --dlt FILE      a Python with dlt[postgres] and pymongo (default: python3, if it has them)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -80,15 +79,7 @@ public final class PostgresBench {
 
   public static Report main(List<String> args) throws Exception {
     Set<String> valued =
-        Set.of(
-            "--documents",
-            "--rounds",
-            "--only",
-            "--limit",
-            "--sling",
-            "--dlt",
-            "--markdown",
-            "--json-lines");
+        Set.of("--documents", "--rounds", "--only", "--limit", "--sling", "--dlt", "--json-lines");
     Path folder = Files.createTempDirectory("millrace-bench-");
     try {
       return new PostgresBench(new Options(args, valued, Set.of()), folder).run();
@@ -154,7 +145,7 @@ public final class PostgresBench {
         jobs.collections(peers);
       }
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void speed(OrdersDatabase source, TargetSchema target) throws Exception {
@@ -189,11 +180,12 @@ public final class PostgresBench {
       measure("rest-snapshot", round, snapshots.withRest(), source, target);
     }
     snapshots.verify();
-    report.ratioBar(
-        "snapshot of %s with `document: rest` ÷ a load by sling".formatted(orders(source)),
-        "rest-snapshot",
-        "rest-sling",
-        3);
+    String what = "snapshot of %s with `document: rest`".formatted(orders(source));
+    if (sling.isPresent()) {
+      report.ratioBar(what + " ÷ a load by sling", "rest-snapshot", "rest-sling", 3);
+    } else {
+      report.bar(Bar.withoutGoal(what, results.rate("rest-snapshot"), "/s"));
+    }
   }
 
   /** Compares a table with {@code document: rest} and one with the default settings. */

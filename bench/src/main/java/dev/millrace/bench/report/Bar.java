@@ -1,9 +1,10 @@
 package dev.millrace.bench.report;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
- * A measured figure and its goal.
+ * A measured figure. It can have a goal, or be a count that shows whether the data is right.
  *
  * @param compared the two measurements that the figure is computed from; empty if it was measured
  *     directly
@@ -20,7 +21,9 @@ public record Bar(
   enum Kind {
     AT_LEAST,
     AT_MOST,
-    NO_GOAL
+    NO_GOAL,
+    MUST_BE_ZERO,
+    MUST_BE_POSITIVE
   }
 
   public static Bar atLeast(String what, double figure, double bound, String unit) {
@@ -33,6 +36,16 @@ public record Bar(
 
   public static Bar withoutGoal(String what, double figure, String unit) {
     return new Bar(what, "", figure, Double.NaN, Kind.NO_GOAL, 0, unit);
+  }
+
+  /** A count of errors in the data, such as lost documents. */
+  public static Bar mustBeZero(String what, long count) {
+    return new Bar(what, "", (double) count, Double.NaN, Kind.MUST_BE_ZERO, 0, "");
+  }
+
+  /** A count of what was checked. If it is 0, the absence of errors proves nothing. */
+  public static Bar mustBePositive(String what, long count) {
+    return new Bar(what, "", (double) count, Double.NaN, Kind.MUST_BE_POSITIVE, 0, "");
   }
 
   public Bar comparing(double one, double other, String theirUnit) {
@@ -49,15 +62,34 @@ public record Bar(
       case AT_LEAST -> figure >= bound;
       case AT_MOST -> figure <= bound;
       case NO_GOAL -> true;
+      case MUST_BE_ZERO -> figure == 0;
+      case MUST_BE_POSITIVE -> figure > 0;
     };
   }
 
-  static Table table(List<Bar> bars) {
+  /** Says why this figure fails the run, if it does. */
+  Optional<String> failure(Goals goals) {
+    return verdict(goals)
+        .map(it -> "%s: %s: found %s; expected %s".formatted(it, what, result(), goal()));
+  }
+
+  private Optional<String> verdict(Goals goals) {
+    if (met()) {
+      return Optional.empty();
+    }
+    if (kind == Kind.MUST_BE_ZERO || kind == Kind.MUST_BE_POSITIVE) {
+      return Optional.of("WRONG");
+    }
+    return goals == Goals.CHECKED ? Optional.of("MISSED") : Optional.empty();
+  }
+
+  static Table table(List<Bar> bars, Goals goals) {
     Table table = new Table("work", "measured", "result", "goal", "");
     for (Bar bar : bars) {
-      table.row(bar.what, bar.compared, bar.result(), bar.goal(), bar.met() ? "" : "MISSED");
+      String goal = goals == Goals.CHECKED ? bar.goal() : "";
+      table.row(bar.what, bar.compared, bar.result(), goal, bar.verdict(goals).orElse(""));
     }
-    return table;
+    return table.withoutEmptyColumns();
   }
 
   private String result() {
@@ -69,6 +101,8 @@ public record Bar(
       case AT_LEAST -> "≥ " + number(bound) + unit;
       case AT_MOST -> "≤ " + number(bound) + unit;
       case NO_GOAL -> "";
+      case MUST_BE_ZERO -> "0";
+      case MUST_BE_POSITIVE -> "≥ 1";
     };
   }
 

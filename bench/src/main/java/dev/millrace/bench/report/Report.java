@@ -15,7 +15,7 @@ import java.util.function.DoubleFunction;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-/** Formats the measurements as tables, and shows which goals they meet. */
+/** Formats the measurements as tables, with or without their {@link Goals}. */
 public final class Report {
   private final Results results;
   private final String unit;
@@ -230,17 +230,18 @@ public final class Report {
     return table;
   }
 
-  public boolean met() {
-    return bars.stream().allMatch(Bar::met);
+  /** Returns a line for each figure that fails the run. */
+  public List<String> failures(Goals goals) {
+    return bars.stream().flatMap(bar -> bar.failure(goals).stream()).toList();
   }
 
-  private List<Table> tables() {
+  private List<Table> tables(Goals goals) {
     List<Table> tables = new ArrayList<>();
     tables.add(contenders());
     tables.addAll(more);
     tables.add(writers);
     tables.add(times);
-    tables.add(Bar.table(bars));
+    tables.add(Bar.table(bars, goals));
     tables.removeIf(Table::isEmpty);
     return tables;
   }
@@ -255,17 +256,17 @@ public final class Report {
     return lines;
   }
 
-  public String plain() {
+  public String plain(Goals goals) {
     StringBuilder text = new StringBuilder();
     heading().forEach(line -> text.append(line).append('\n'));
-    tables().forEach(table -> text.append('\n').append(table.plain()));
+    tables(goals).forEach(table -> text.append('\n').append(table.plain()));
     return text.append('\n').append(legend).toString();
   }
 
-  public String markdown() {
+  public String markdown(Goals goals) {
     StringBuilder text = new StringBuilder();
     heading().forEach(line -> text.append("- ").append(line).append('\n'));
-    tables().forEach(table -> text.append('\n').append(table.markdown()));
+    tables(goals).forEach(table -> text.append('\n').append(table.markdown()));
     return text.append('\n').append(legend).append('\n').toString();
   }
 

@@ -2,6 +2,7 @@ package dev.millrace.bench.report;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 
 /** Rows of text, for a terminal or as Markdown; the first column is words, the others figures. */
 public final class Table {
@@ -18,6 +19,20 @@ public final class Table {
 
   boolean isEmpty() {
     return rows.isEmpty();
+  }
+
+  Table withoutEmptyColumns() {
+    int[] filled =
+        IntStream.range(0, head.length)
+            .filter(column -> rows.stream().anyMatch(row -> !row[column].isEmpty()))
+            .toArray();
+    Table table = new Table(select(head, filled));
+    rows.forEach(row -> table.row(select(row, filled)));
+    return table;
+  }
+
+  private static String[] select(String[] cells, int[] columns) {
+    return IntStream.of(columns).mapToObj(column -> cells[column]).toArray(String[]::new);
   }
 
   String plain() {

@@ -4,7 +4,6 @@ import dev.millrace.bench.contenders.Contender;
 import dev.millrace.bench.contenders.Contenders.Entry;
 import dev.millrace.bench.contenders.PlainRelay;
 import dev.millrace.bench.process.Jvm;
-import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
 import dev.millrace.bench.setup.Options;
 import dev.millrace.bench.setup.Scenario;
@@ -29,14 +28,7 @@ import org.jspecify.annotations.Nullable;
 public final class Rounds {
   /** The options that take a value; see {@link #USAGE}. */
   public static final Set<String> VALUED =
-      Set.of(
-          "--rounds",
-          "--rounds-per-jvm",
-          "--only",
-          "--warm-up",
-          "--markdown",
-          "--jvm",
-          "--json-lines");
+      Set.of("--rounds", "--rounds-per-jvm", "--only", "--warm-up", "--jvm", "--json-lines");
 
   public static final String USAGE =
       """
@@ -44,7 +36,6 @@ public final class Rounds {
         --rounds-per-jvm N  keep each process for so many rounds, which saves warm-ups (default 1)
         --only NAMES    run only some of %s
         --warm-up N     %s that each process handles before it is measured (default %s)
-        --markdown FILE also write the tables to this file
         --json-lines FILE  append every run to this file
         --jvm FLAGS     more flags for the JVMs; NAME in them is replaced by the name of the run
       """;
@@ -54,7 +45,6 @@ public final class Rounds {
   private final long warmUp;
   private final List<String> flags;
   private final @Nullable String only;
-  private final @Nullable Path markdown;
   private final @Nullable Path jsonLines;
 
   /**
@@ -67,7 +57,6 @@ public final class Rounds {
     String jvm = options.text("--jvm");
     this.flags = jvm == null ? List.of() : List.of(jvm.strip().split("\\s+"));
     this.only = options.text("--only");
-    this.markdown = options.path("--markdown");
     this.jsonLines = options.path("--json-lines");
   }
 
@@ -207,14 +196,6 @@ public final class Rounds {
           StandardOpenOption.CREATE,
           StandardOpenOption.APPEND);
     }
-  }
-
-  /** Writes the report to the file of {@code --markdown}, if one was given. */
-  public Report conclude(Report report) throws IOException {
-    if (markdown != null) {
-      Files.writeString(markdown, report.markdown());
-    }
-    return report;
   }
 
   public static void say(String line) {

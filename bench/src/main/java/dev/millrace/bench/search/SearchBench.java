@@ -36,7 +36,6 @@ public final class SearchBench {
         --seconds S     of each run of `live` (default 30)
         --rounds R      runs of `speed` and `live` (default 3)
         --only NAMES    run only some of speed,live,size,memory
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -60,8 +59,7 @@ public final class SearchBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued =
-        Set.of("--documents", "--seconds", "--rounds", "--only", "--markdown", "--json-lines");
+    Set<String> valued = Set.of("--documents", "--seconds", "--rounds", "--only", "--json-lines");
     return new SearchBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -104,7 +102,7 @@ public final class SearchBench {
     } finally {
       Folders.delete(folder);
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void speed(MongoServers mongo, SearchServer server, ReadyBulks ready) throws Exception {

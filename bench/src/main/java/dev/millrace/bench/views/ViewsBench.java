@@ -29,7 +29,6 @@ public final class ViewsBench {
         --changes N     renamed customers, or new orders, in each round, for each pipeline (default 100)
         --rounds R      rounds of snapshots, and of changes (default 3)
         --only PART     joins or groups (default both)
-        --markdown FILE also write the table to this file
       """;
 
   private static final String LEGEND =
@@ -62,8 +61,7 @@ public final class ViewsBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued =
-        Set.of("--orders", "--changes", "--rounds", "--only", "--markdown", "--json-lines");
+    Set<String> valued = Set.of("--orders", "--changes", "--rounds", "--only", "--json-lines");
     return new ViewsBench(new Options(args, valued, Set.of())).run();
   }
 
@@ -75,7 +73,7 @@ public final class ViewsBench {
     if (parts.contains("groups")) {
       groups();
     }
-    return rounds.conclude(report);
+    return report;
   }
 
   private void groups() throws Exception {

@@ -27,7 +27,7 @@ final class ResultsTest {
 
   private static String shown(Ratio ratio) {
     Bar bar = Bar.withoutGoal("x", ratio.median(), " ×").within(ratio.error());
-    return Bar.table(List.of(bar.comparing(1, 1, ""))).plain();
+    return Bar.table(List.of(bar.comparing(1, 1, "")), Goals.IGNORED).plain();
   }
 
   @Test
