@@ -44,7 +44,7 @@ public record ColumnOptions(
   private static final Setting<Choice> COLUMNS =
       Setting.choice(
               "columns",
-              "`typed` gives each field of the documents a column, and `document` is plain JSON unless `json` is set; `none` stores documents alone. Pipelines that began without columns stay without.",
+              "`typed` gives each field of the documents a column; `none` stores documents alone. Pipelines that began without columns stay without.",
               Choice.class)
           .defaultsTo("typed");
 

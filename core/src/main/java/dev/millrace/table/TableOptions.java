@@ -67,6 +67,16 @@ public record TableOptions(
   public static final List<Setting<?>> SETTINGS =
       List.of(TABLE, JSON, KEEP_ON_DROP, SOFT_DELETES, MisfitPolicy.SETTING);
 
+  /**
+   * As {@link #SETTINGS}, for a target that also offers typed columns. These change the default of
+   * {@link #JSON}, which the manual and the JSON Schema take from this list.
+   */
+  public static final List<Setting<?>> SETTINGS_WITH_COLUMNS =
+      SETTINGS.stream()
+          .<Setting<?>>map(
+              it -> it == JSON ? JSON.defaultsTo("plain; relaxed without typed columns") : it)
+          .toList();
+
   public TableOptions(JsonMode json, TableName name, boolean keepOnDrop, boolean softDeletes) {
     this(json, name, keepOnDrop, softDeletes, MisfitPolicy.DEAD_LETTER);
   }

@@ -43,6 +43,14 @@ class TargetPagesTest {
     }
   }
 
+  @Test
+  void aTargetWithTypedColumnsNamesPlainJsonAsItsDefault() {
+    assertThat(TargetTypes.all())
+        .filteredOn(type -> settings(type).contains("- `columns` (typed)"))
+        .isNotEmpty()
+        .allSatisfy(type -> assertThat(settings(type)).contains("- `json` (plain;"));
+  }
+
   private static String settings(TargetType type) {
     StringBuilder list = new StringBuilder();
     for (Setting<?> setting : type.settings()) {

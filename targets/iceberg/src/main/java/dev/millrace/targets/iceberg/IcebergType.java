@@ -47,7 +47,7 @@ public final class IcebergType implements TargetType {
             CatalogSettings.SETTINGS,
             LakeOptions.SETTINGS,
             ColumnOptions.SETTINGS_WITHOUT_RELATED_TABLES,
-            TableOptions.SETTINGS)
+            TableOptions.SETTINGS_WITH_COLUMNS)
         .flatMap(List::stream)
         .toList();
   }

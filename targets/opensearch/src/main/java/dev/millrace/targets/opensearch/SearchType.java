@@ -81,7 +81,7 @@ public final class SearchType implements TargetType {
               "index name; may contain `{database}` and `{collection}`.",
               TableName::parse,
               "an index name, which can contain {database} and {collection}")
-          .defaultsTo("{collection}");
+          .defaultsTo("{collection}; with `monstache`, {database}.{collection}");
   private static final Setting<Map<String, String>> INDEXES =
       Setting.section(
           "indexes",

@@ -74,7 +74,7 @@ public final class PostgresType implements TargetType {
     all.add(SCHEMA);
     all.add(SNAPSHOT_CONNECTIONS);
     all.addAll(ColumnOptions.SETTINGS);
-    all.addAll(TableOptions.SETTINGS);
+    all.addAll(TableOptions.SETTINGS_WITH_COLUMNS);
     return all;
   }
 

@@ -45,7 +45,7 @@ public final class SqliteType implements TargetType {
   public List<Setting<?>> settings() {
     List<Setting<?>> all = new ArrayList<>(List.of(FILE));
     all.addAll(ColumnOptions.SETTINGS);
-    all.addAll(TableOptions.SETTINGS);
+    all.addAll(TableOptions.SETTINGS_WITH_COLUMNS);
     return all;
   }
 

@@ -67,7 +67,7 @@ public record CatalogSettings(Connection connection, String warehouse, String na
               "the namespace of the tables, created if missing. Dots separate levels.",
               text -> Optional.of(text).filter(it -> it.matches("[\\w-]+(\\.[\\w-]+)*")),
               "a name of letters, digits, _ and -, or several with dots between them")
-          .defaultsTo("the pipeline's name");
+          .defaultsTo("the pipeline's name, with `_` for `-`");
 
   public static final List<Setting<?>> SETTINGS = List.of(WAREHOUSE, CATALOG, NAMESPACE);
 

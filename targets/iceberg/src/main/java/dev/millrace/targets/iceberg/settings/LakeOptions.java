@@ -80,7 +80,7 @@ public record LakeOptions(
 
   private static final Setting<Path> INDEX_FOLDER =
       Setting.path("index_folder", "a local folder for the [index of rows](#the-index).")
-          .defaultsTo("~/.cache/millrace/iceberg");
+          .defaultsTo("`millrace/iceberg` in `XDG_CACHE_HOME`, or else in `~/.cache`");
 
   private static final Setting<Map<String, TableLayout>> LAYOUT =
       Setting.section(
