@@ -38,7 +38,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
       ExitCode.HELP_OK,
       "1:failed, or `verify` found differences",
       ExitCode.HELP_USAGE,
-      ExitCode.HELP_RUNNING,
+      "3:refused because the pipeline is running (MR-RUNNING), or out of memory (MR-OUT-OF-MEMORY)",
       ExitCode.HELP_UNREACHABLE,
       ExitCode.HELP_SIGNAL
     },

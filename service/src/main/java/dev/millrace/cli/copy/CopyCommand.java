@@ -39,7 +39,7 @@ import picocli.CommandLine.Option;
       "0:all collections have arrived; the summary names skipped views and time series",
       "1:a check failed, or documents are missing in the target",
       "2:wrong arguments",
-      "3:another process runs this pipeline; or out of memory",
+      "3:another process runs this pipeline (MR-RUNNING), or out of memory (MR-OUT-OF-MEMORY)",
       "4:lost the connection to a server",
       ExitCode.HELP_SIGNAL
     },

@@ -47,7 +47,7 @@ import picocli.CommandLine.Parameters;
       "0:no difference beside dead letters, undelivered changes and values that columns cannot hold; with --repair, all differences are repaired",
       "1:there are differences, or the running instance refused to repair them",
       "2:wrong arguments, configuration or token; or this target cannot be compared",
-      "3:with --repair, an instance that does not answer here runs the pipeline",
+      "3:with --repair, an instance that does not answer here runs the pipeline (MR-RUNNING), or out of memory (MR-OUT-OF-MEMORY)",
       "4:a server or the running instance does not answer, or some rows could not be compared"
     },
     footer = {
