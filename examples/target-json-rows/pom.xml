@@ -27,7 +27,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
-        <version>3.15.0</version>
+        <version>3.16.0</version>
       </plugin>
       <!-- The default version of Maven 3.8 finds no tests, and reports success. -->
       <plugin>
@@ -83,13 +83,13 @@
         <dependency>
           <groupId>org.awaitility</groupId>
           <artifactId>awaitility</artifactId>
-          <version>4.3.0</version>
+          <version>4.4.1</version>
           <scope>test</scope>
         </dependency>
         <dependency>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
-          <version>1.6.6</version>
+          <version>1.6.10</version>
           <scope>test</scope>
         </dependency>
       </dependencies>

@@ -86,12 +86,12 @@
     <dependency>
       <groupId>org.apache.parquet</groupId>
       <artifactId>parquet-avro</artifactId>
-      <version>1.17.1</version>
+      <version>1.18.2</version>
     </dependency>
     <dependency>
       <groupId>org.roaringbitmap</groupId>
       <artifactId>RoaringBitmap</artifactId>
-      <version>1.6.23</version>
+      <version>1.7.2</version>
     </dependency>
     <!-- Parquet needs Hadoop's Configuration. These six jars supply it without Hadoop's servers and clients. -->
     <dependency>
@@ -120,7 +120,7 @@
     <dependency>
       <groupId>org.apache.hadoop.thirdparty</groupId>
       <artifactId>hadoop-shaded-guava</artifactId>
-      <version>1.5.0</version>
+      <version>1.6.0</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>
@@ -144,7 +144,7 @@
     <dependency>
       <groupId>org.codehaus.woodstox</groupId>
       <artifactId>stax2-api</artifactId>
-      <version>4.3.1</version>
+      <version>4.3.2</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>
@@ -156,7 +156,7 @@
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-collections4</artifactId>
-      <version>4.4</version>
+      <version>4.6.0</version>
       <scope>runtime</scope>
       <exclusions>
         <exclusion>
@@ -295,7 +295,6 @@
     <dependency>
       <groupId>org.eclipse.jetty.ee10</groupId>
       <artifactId>jetty-ee10-servlet</artifactId>
-      <version>12.1.12</version>
       <scope>test</scope>
     </dependency>
   </dependencies>
