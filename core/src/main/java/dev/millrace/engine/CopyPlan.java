@@ -7,16 +7,19 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether and how a pipeline takes snapshots of existing documents.
+ * Whether and how a pipeline takes snapshots, which copy the existing documents to the target.
  *
  * <p>A <em>commit point</em> is a cluster time at which the target equals the source. A
  * <em>chunk</em> is the result of one read of a snapshot.
  *
  * @param parallelism the number of parallel reads, over all collections
  * @param prefetchBytes the limit for rows that are read ahead; one chunk is always allowed
- * @param commitPoints whether the target receives commit points; the status always shows them
+ * @param commitPoints whether the pipeline notifies the target of each commit point. The pipeline's
+ *     status shows commit points in either case
  * @param commitEvery the shortest interval between two commit points
- * @param overwrite what the first start replaces; null to keep what the target has
+ * @param historyLost what to do if the oplog no longer has the resume position
+ * @param overwrite the user's {@code --overwrite} request, which applies only to the first
+ *     successful start in this process; null if there is none
  */
 @Unlisted
 public record CopyPlan(
@@ -31,13 +34,14 @@ public record CopyPlan(
   private static final Duration COMMIT_EVERY = Duration.ofSeconds(1);
 
   /**
-   * A request to make the target equal to the source, whatever it contains. The pipeline's start
-   * records in the checkpoint which snapshots this needs, so later starts complete them without the
-   * request. If the stored resume position belongs to another deployment, the start does not fail,
-   * but reacts as if the oplog had lost that position.
+   * A request to make the target equal to the source, whatever the target contains now. The
+   * pipeline's start records in the checkpoint which snapshots this needs, so later starts complete
+   * them without the request. If the stored resume position belongs to another MongoDB deployment,
+   * the start does not fail, but reacts as if the oplog had lost that position.
    *
-   * @param foreign the collections whose tables have another writer's rows, which are removed even
-   *     if the settings keep rows
+   * @param foreign the collections whose tables have rows that this pipeline did not write. A new
+   *     snapshot removes those rows, even if the pipeline is configured to keep the rows of deleted
+   *     documents
    * @param all whether the other collections get a new snapshot too
    */
   public record Overwrite(Set<Namespace> foreign, boolean all) {
@@ -67,7 +71,7 @@ public record CopyPlan(
     this(snapshot, parallelism, prefetchBytes, commitPoints, COMMIT_EVERY, historyLost);
   }
 
-  /** When a pipeline takes snapshots without a request. */
+  /** When a pipeline takes snapshots automatically. */
   public enum Snapshot {
     /** Once for each followed collection, while changes are streamed. */
     INITIAL,
@@ -77,15 +81,15 @@ public record CopyPlan(
     ONLY;
 
     /**
-     * The default reaction to lost history. Without snapshots, a pipeline cannot recover lost
-     * changes.
+     * Returns the default reaction if the oplog no longer has the resume position. It is {@code
+     * FAIL} for {@code NEVER}, because only a snapshot can make up for the lost changes.
      */
     public HistoryLost usuallyOnHistoryLost() {
       return this == NEVER ? HistoryLost.FAIL : HistoryLost.RESNAPSHOT;
     }
   }
 
-  /** What to do when the source's history no longer reaches back to the position. */
+  /** What to do when the source's oplog no longer reaches back to the resume position. */
   public enum HistoryLost {
     /** Resume from the present, take new snapshots, and remove the rows of deleted documents. */
     RESNAPSHOT,
@@ -103,6 +107,7 @@ public record CopyPlan(
         snapshot, parallelism, prefetchBytes, commitPoints, commitEvery, historyLost, request);
   }
 
+  /** Whether the pipeline takes snapshots. */
   public boolean isOn() {
     return snapshot != Snapshot.NEVER;
   }

@@ -16,23 +16,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Gives up leadership if no pipeline of this instance delivers, because the cause may lie with this
- * instance. If all instances fail, leadership rotates at growing intervals.
+ * Relieves a failing leader: makes this Millrace instance give up leadership if its pipelines fail
+ * and none delivers changes. The cause may be local, such as a broken network link, so another
+ * instance may do better. The wait before giving up doubles each time, so leadership rotates ever
+ * more slowly if all instances fail.
  */
 @Unlisted
 public final class Relief implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Relief.class);
 
-  /** The first wait before giving up leadership. It outlasts a server's election or restart. */
+  /**
+   * The first wait before giving up leadership. It is long enough for a database server to restart
+   * or to elect a primary.
+   */
   private static final long FIRST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(20);
 
   private static final long LONGEST_WAIT_NANOS = TimeUnit.MINUTES.toNanos(10);
 
-  private final ScheduledExecutorService clock =
+  private final ScheduledExecutorService scheduler =
       Executors.newSingleThreadScheduledExecutor(
           Thread.ofPlatform().daemon().name("millrace-relief").factory());
 
-  private final Map<String, Sample> samples = new HashMap<>();
+  private final Map<String, Sample> lastSamples = new HashMap<>();
   private long waitNanos = FIRST_WAIT_NANOS;
 
   /** When the current wait for a delivery began; null if there is no such wait. */
@@ -40,10 +45,12 @@ public final class Relief implements AutoCloseable {
 
   /** What a pipeline has done between two samples. */
   enum Work {
+    /** The pipeline has delivered events, or has been running for a while without a problem. */
     DELIVERS,
     /**
-     * The pipeline has neither delivered nor failed. It may be busy removing outdated rows after a
-     * snapshot, and another leader would only have to repeat that work.
+     * The pipeline has neither delivered nor failed. This postpones a handover, because the
+     * pipeline may be busy removing outdated rows after a snapshot, and another leader would only
+     * have to repeat that work.
      */
     TRIES,
     FAILS,
@@ -52,7 +59,10 @@ public final class Relief implements AutoCloseable {
   }
 
   /**
-   * @param isSteady whether the pipeline has kept its state for a while, and its servers answer
+   * The state and the counters of one pipeline, which are sampled once a second.
+   *
+   * @param isSteady whether the pipeline has been in this state for {@code FIRST_WAIT_NANOS}, and
+   *     neither its source nor its target has stopped answering
    */
   record Sample(PipelineState state, boolean isSteady, long events, long restarts) {
     static Sample of(Supervisor pipeline) {
@@ -75,9 +85,9 @@ public final class Relief implements AutoCloseable {
       if (events > last.events || (isSteady && state instanceof PipelineState.Running)) {
         return Work.DELIVERS;
       }
-      boolean fails =
+      boolean isFailing =
           state instanceof PipelineState.Retrying || state instanceof PipelineState.Stopped;
-      return fails || restarts > last.restarts ? Work.FAILS : Work.TRIES;
+      return isFailing || restarts > last.restarts ? Work.FAILS : Work.TRIES;
     }
   }
 
@@ -86,7 +96,7 @@ public final class Relief implements AutoCloseable {
   /** Starts watching. The list must contain all pipelines of this instance. */
   public static Relief of(Leadership leadership, List<Supervisor> pipelines) {
     Relief relief = new Relief();
-    relief.clock.scheduleWithFixedDelay(
+    relief.scheduler.scheduleWithFixedDelay(
         () -> {
           List<Work> work = pipelines.stream().map(relief::workOf).toList();
           if (relief.isDue(work, System.nanoTime())
@@ -102,13 +112,14 @@ public final class Relief implements AutoCloseable {
 
   private Work workOf(Supervisor pipeline) {
     Sample now = Sample.of(pipeline);
-    return now.since(Objects.requireNonNullElse(samples.put(pipeline.name(), now), now));
+    return now.since(Objects.requireNonNullElse(lastSamples.put(pipeline.name(), now), now));
   }
 
   private static void handOverLeadership(Leadership leadership) {
     LOG.warn(
         "MR-CLUSTER-RELIEF: no pipeline delivers on this leader, so it hands leadership to another instance");
     try {
+      // This instance is the leader, so await() returns its leadership at once.
       leadership.await().leave();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -117,22 +128,22 @@ public final class Relief implements AutoCloseable {
 
   /**
    * Whether to give up leadership now: during the last {@code waitNanos} no pipeline has delivered,
-   * none is trying to, and at least one fails.
+   * and now at least one is {@code FAILS} and none is {@code TRIES}.
    *
    * @param now as {@link System#nanoTime}
    */
   boolean isDue(List<Work> work, long now) {
-    boolean runs = work.contains(Work.DELIVERS);
-    boolean starts = work.contains(Work.TRIES);
-    boolean fails = work.contains(Work.FAILS);
-    waitNanos = runs ? FIRST_WAIT_NANOS : waitNanos;
-    if (runs || !(starts || fails)) {
+    boolean anyDelivers = work.contains(Work.DELIVERS);
+    boolean anyTries = work.contains(Work.TRIES);
+    boolean anyFails = work.contains(Work.FAILS);
+    waitNanos = anyDelivers ? FIRST_WAIT_NANOS : waitNanos;
+    if (anyDelivers || !(anyTries || anyFails)) {
       sinceNanos = null;
       return false;
     }
     long since = sinceNanos == null ? now : sinceNanos;
     sinceNanos = since;
-    if (starts || now - since < waitNanos) {
+    if (anyTries || now - since < waitNanos) {
       return false;
     }
     sinceNanos = null;
@@ -142,6 +153,6 @@ public final class Relief implements AutoCloseable {
 
   @Override
   public void close() {
-    clock.shutdownNow();
+    scheduler.shutdownNow();
   }
 }

@@ -35,6 +35,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps one pipeline running. It waits until this instance is the leader, starts the pipeline, and
  * restarts or stops it after an error. It logs each change of state.
+ *
+ * <p>A <em>run</em> lasts from one successful start of the pipeline to its end. A {@code Lead}
+ * represents one period in which this instance is the leader. In names such as {@code CopyView},
+ * <em>copy</em> means snapshot.
  */
 @Unlisted
 public final class Supervisor implements AutoCloseable {
@@ -44,9 +48,12 @@ public final class Supervisor implements AutoCloseable {
 
   private volatile PipelinePlan plan;
   private final Leadership leadership;
+
+  /** Identifies this process in the checkpoint store when it takes over the pipeline. */
   private final Owner owner;
+
   private final PipelineMetrics metrics;
-  private final CompletableFuture<PipelineState> begun = new CompletableFuture<>();
+  private final CompletableFuture<PipelineState> firstStartOutcome = new CompletableFuture<>();
   private final CompletableFuture<PipelineState> end = new CompletableFuture<>();
   private final Object monitor = new Object();
   private final Thread thread;
@@ -55,7 +62,11 @@ public final class Supervisor implements AutoCloseable {
   private volatile Instant since = Instant.now();
   private volatile @Nullable Pipeline running;
 
-  /** The snapshot progress of the last run; cleared if another instance may continue. */
+  /**
+   * The snapshot progress at the end of the last run. It is cleared when this instance loses
+   * leadership or this supervisor is closed, because another instance may then advance the
+   * snapshots.
+   */
   private volatile CopyView lastCopyView = CopyView.NONE;
 
   private volatile boolean stopping;
@@ -64,14 +75,14 @@ public final class Supervisor implements AutoCloseable {
   /** Whether {@link #reconnect} was called since the last attempt began. */
   private volatile boolean reconnecting;
 
-  /** Whether the pipeline ever ran here. Only the supervising thread uses it. */
-  private boolean ran;
+  /** Whether the pipeline ever ran under this supervisor. Only the supervising thread uses it. */
+  private boolean hasRun;
 
   /**
    * Whether the pipeline has started successfully in this process. That start has recorded the
    * snapshots that {@code --overwrite} needs, so later starts must not request them again.
    */
-  private volatile boolean hasOverwritten;
+  private volatile boolean hasAppliedOverwrite;
 
   public Supervisor(PipelinePlan plan, Leadership leadership, Owner owner) {
     this(plan, leadership, owner, new PipelineMetrics(), System::nanoTime);
@@ -98,7 +109,7 @@ public final class Supervisor implements AutoCloseable {
   public Supervisor successor(PipelinePlan next) {
     metrics.recorder.restarts.increment();
     Supervisor successor = new Supervisor(next, leadership, owner, metrics, System::nanoTime);
-    successor.hasOverwritten = hasOverwritten;
+    successor.hasAppliedOverwrite = hasAppliedOverwrite;
     return successor;
   }
 
@@ -139,19 +150,25 @@ public final class Supervisor implements AutoCloseable {
     return metrics;
   }
 
-  /** Bytes read ahead of the sink. */
+  /** The bytes of changes that were read from the source, and are queued for the target. */
   public long queueBytes() {
     Pipeline pipeline = running;
     return pipeline == null ? 0 : pipeline.queueBytes();
   }
 
-  /** The number of dead letters; 0 while the pipeline is not running. */
+  /**
+   * The number of dead letters (documents that the target has rejected); 0 while the pipeline is
+   * not running.
+   */
   public long deadLetters() {
     Pipeline pipeline = running;
     return pipeline == null ? 0 : pipeline.opened().sink().deadLetters();
   }
 
-  /** Values that did not fit their columns since the pipeline started; 0 while it does not run. */
+  /**
+   * The number of values that did not fit their columns since the pipeline started; 0 while it does
+   * not run.
+   */
   public long mismatches() {
     Pipeline pipeline = running;
     return pipeline == null ? 0 : pipeline.opened().sink().mismatches();
@@ -185,7 +202,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * Submits a request to the running pipeline.
+   * Submits an operator's request, such as for a new snapshot, to the running pipeline.
    *
    * @return completes when the effect is stored, or fails with a {@link MillraceException}
    */
@@ -198,11 +215,12 @@ public final class Supervisor implements AutoCloseable {
 
   /**
    * Asks the pipeline to deliver all changes from before the start of its current run, and to
-   * commit them at once. It must be running, with snapshots enabled. This does not wait for pending
-   * snapshots.
+   * commit them at once. The pipeline must be running, with snapshots enabled. This does not wait
+   * for pending snapshots.
    *
-   * @return completes when the target has stored all changes up to that time, and {@link #copy} is
-   *     not older than this call; fails with a {@link MillraceException} if this run ends first
+   * @return completes when the target has stored all changes up to that time, and the result of
+   *     {@link #copy} has been updated since this call; fails with a {@link MillraceException} if
+   *     this run ends first
    */
   public CompletableFuture<Void> catchUp() {
     Pipeline pipeline = running;
@@ -227,11 +245,12 @@ public final class Supervisor implements AutoCloseable {
       monitor.notifyAll();
     }
     if (outdated != null) {
-      outdated.end(newLogin());
+      outdated.end(restartForNewLogin());
     }
   }
 
-  private static MillraceException newLogin() {
+  /** Returns the error that makes the pipeline restart at once, to use changed credentials. */
+  private static MillraceException restartForNewLogin() {
     return new MillraceException(
         new Failure.Again("MR-NEW-LOGIN", "connecting with the new login"), null);
   }
@@ -257,7 +276,7 @@ public final class Supervisor implements AutoCloseable {
    * Completes with the outcome of the first start: {@code Running}, or the state after an error.
    */
   public CompletableFuture<PipelineState> begun() {
-    return begun;
+    return firstStartOutcome;
   }
 
   /**
@@ -269,7 +288,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void run() {
-    Thread watching =
+    Thread watchdogThread =
         Thread.ofPlatform().daemon().name(thread.getName() + "-watchdog").start(watchdog::run);
     HistoryWatch history =
         new HistoryWatch(
@@ -286,7 +305,7 @@ public final class Supervisor implements AutoCloseable {
     } catch (MillraceException e) {
       last = new PipelineState.Stopped(e.failure());
     } finally {
-      watching.interrupt();
+      watchdogThread.interrupt();
       history.stop();
     }
     if (!last.equals(state)) {
@@ -298,13 +317,13 @@ public final class Supervisor implements AutoCloseable {
   /** Runs the pipeline whenever this instance is the leader, until it is closed or done. */
   private PipelineState supervise() throws InterruptedException {
     if (leadership.cluster().isPresent()) {
-      rehearse();
+      runTrialStarts();
     }
     PipelineState last = new PipelineState.Ended();
     while (!stopping) {
       Lead lead = leadership.await();
       lead.onLoss(this::onLeadershipLost);
-      last = lead(lead);
+      last = runWhileLeader(lead);
       become(last);
       if (last instanceof PipelineState.Ended) {
         return last;
@@ -312,15 +331,15 @@ public final class Supervisor implements AutoCloseable {
       if (last instanceof PipelineState.Stopped stopped) {
         end.complete(last);
         if (stopped.failure() instanceof Failure.Outdated) {
-          // Without a pause, leadership would rotate rapidly if all instances are too old to read
-          // the stored state.
+          // This version of Millrace is too old to read the stored state, so let another instance
+          // try. Pause first, or leadership would rotate rapidly if all instances are too old.
           pause(PAUSE_BEFORE_HANDOVER, lead);
           lead.leave();
         }
         awaitLoss(lead);
         if (stopping) {
-          // Return without entering Waiting, which would reset the lag. The pipeline stays on this
-          // instance, and the next supervisor continues to measure it.
+          // Do not enter Waiting, because that resets the lag metric. A successor() of this
+          // supervisor shares the metrics, and must continue to report the lag.
           return new PipelineState.Ended();
         }
         last = new PipelineState.Waiting("");
@@ -333,41 +352,47 @@ public final class Supervisor implements AutoCloseable {
   /**
    * Runs trial starts, which write nothing, in the background while this instance is a follower.
    */
-  private void rehearse() {
-    PipelinePlan now = plan;
+  private void runTrialStarts() {
+    PipelinePlan currentPlan = plan;
     Thread.ofPlatform()
         .daemon()
-        .name("millrace-" + now.name() + "-rehearse")
-        .start(() -> Rehearsal.run(now, () -> state instanceof PipelineState.Waiting));
+        .name("millrace-" + currentPlan.name() + "-rehearse")
+        .start(() -> Rehearsal.run(currentPlan, () -> state instanceof PipelineState.Waiting));
   }
 
-  /** Starts and restarts the pipeline during one leadership; returns the state after it. */
-  private PipelineState lead(Lead lead) throws InterruptedException {
+  /**
+   * Starts and restarts the pipeline while this instance is the leader. Returns the state to enter
+   * once leadership is lost, or the pipeline has ended or must stay stopped.
+   */
+  private PipelineState runWhileLeader(Lead lead) throws InterruptedException {
+    // A term is a number that grows with each takeover of the pipeline. Targets reject the writes
+    // of lower terms. Restarts that share this object use the same term.
     LeadershipTerm leadershipTerm = new LeadershipTerm(owner, lead);
     RestartPolicy policy = new RestartPolicy(lead);
-    if (ran) {
+    if (hasRun) {
       policy.ranBefore();
     }
     String lastError = "";
     for (int attempt = 1; lead.held() && !stopping; attempt++) {
       TargetWatchdog.Connections connections = watchdog.nextStart();
-      PipelinePlan now = planForAttempt().watchedBy(connections);
+      PipelinePlan currentPlan = planForAttempt().watchedBy(connections);
       become(new PipelineState.Starting(attempt, lastError));
       MillraceException failure;
       Pipeline pipeline = null;
-      if (hasOverwritten) {
+      if (hasAppliedOverwrite) {
         leadershipTerm.ignoreOverwrite();
       }
       try {
-        pipeline = Pipeline.start(now, leadershipTerm, metrics.recorder, policy.beginning());
-        hasOverwritten = true;
+        pipeline =
+            Pipeline.start(currentPlan, leadershipTerm, metrics.recorder, policy.beginning());
+        hasAppliedOverwrite = true;
         policy.begun(pipeline.opened().start().position());
-        ran = true;
+        hasRun = true;
         running = pipeline;
         if (!lead.held()) {
           onLeadershipLost();
         } else if (reconnecting) {
-          pipeline.end(newLogin());
+          pipeline.end(restartForNewLogin());
         }
         become(new PipelineState.Running(pipeline.opened().term()));
         Optional<MillraceException> why = runUntilEnd(pipeline, lead);
@@ -380,29 +405,31 @@ public final class Supervisor implements AutoCloseable {
       } catch (RuntimeException | Error e) {
         // Catch an Error too, or the status would show a dead pipeline as running.
         if (!stopping) {
-          LOG.error("pipeline {}: internal error in Millrace", now.name(), e);
+          LOG.error("pipeline {}: internal error in Millrace", currentPlan.name(), e);
         }
-        failure = e instanceof OutOfMemoryError lack ? Failure.outOfMemory(lack) : Failure.fault(e);
+        failure = e instanceof OutOfMemoryError oom ? Failure.outOfMemory(oom) : Failure.fault(e);
       }
       OutOfMemory.reportIfCauseOf(failure);
       failure = connections.causeOf(failure);
       if (stopping || !lead.held()) {
         break;
       }
-      LOG.debug("pipeline {}: attempt {} failed", now.name(), attempt, failure);
+      LOG.debug("pipeline {}: attempt {} failed", currentPlan.name(), attempt, failure);
       lastError = String.valueOf(failure.getMessage());
       Reached progress = pipeline == null ? null : pipeline.reached();
       if (leadershipTerm.hasRunBefore()) {
         policy.ranBefore();
       }
       boolean mayRetryAccess = retriesDeniedAccess.test(failure.failure()) || reconnecting;
-      switch (policy.next(failure.failure(), now.copy(), progress, mayRetryAccess)) {
+      switch (policy.next(failure.failure(), currentPlan.copy(), progress, mayRetryAccess)) {
         case RestartPolicy.Next.Stop stop -> {
           return lead.held()
               ? new PipelineState.Stopped(stop.failure())
               : new PipelineState.Waiting("");
         }
         case RestartPolicy.Next.After after -> retry(failure, after.pause(), lead);
+        // Another process has acquired a higher term, although this instance is still the leader.
+        // Take the pipeline back with a new term.
         case RestartPolicy.Next.TakeBack back -> {
           leadershipTerm = new LeadershipTerm(owner, lead);
           retry(failure, back.pause(), lead);
@@ -488,7 +515,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void become(PipelineState next) {
-    // Keep the time across successive attempts to start, so that they show as one outage.
+    // Keep `since` across successive attempts to start, so that they show as one outage.
     if (!next.name().equals(state.name()) && !(isTrying(next) && isTrying(state))) {
       since = Instant.now();
     }
@@ -497,7 +524,7 @@ public final class Supervisor implements AutoCloseable {
     switch (next) {
       case PipelineState.Waiting waiting -> lastCopyView = CopyView.NONE;
       case PipelineState.Starting starting -> {}
-      default -> begun.complete(next);
+      default -> firstStartOutcome.complete(next);
     }
     switch (next) {
       case PipelineState.Stopped s ->

@@ -19,17 +19,19 @@ import org.jspecify.annotations.Nullable;
  * @param term the term of the leader that wrote it
  * @param deployment the id of the replica set or cluster that the position belongs to; empty if
  *     unknown
- * @param scope a fingerprint of the followed collections and their rules, such as filters; empty if
- *     unknown. If the scope has changed, the stream is opened at the position's cluster time
+ * @param scope a fingerprint of the replicated collections and their rules, such as filters; empty
+ *     if unknown. If the scope has changed, the stream is opened at the position's cluster time
  *     instead of its token.
- * @param mark text that the sink gets back at the next start, in its own format; may be empty
+ * @param mark text that the sink stores here for its own use, for example to identify its last
+ *     batch. The sink gets it back at the next start; may be empty
  * @param copy the progress of the snapshots
- * @param settings the values that the target was written with, for each {@link LastingSetting} (a
- *     setting whose new value is not applied to data that is already written); empty if unknown
+ * @param settings the value that each {@link LastingSetting} had when the target's data was
+ *     written; empty if unknown. Changing such a setting does not update existing data
  * @param landmark an event or oplog entry that the next start looks for, because its absence shows
  *     that the source was restored from a backup; null if Millrace has not looked for one
- * @param exactness the time of the newest delivered event or document, and whether the position has
- *     reached it; null if that is unknown
+ * @param exactness the time of the newest delivered event or document, and whether all events up to
+ *     that time were delivered; null if unknown. A document can be newer than its update event,
+ *     because it is looked up afterwards
  */
 @Unlisted
 public record Checkpoint(
@@ -42,7 +44,7 @@ public record Checkpoint(
     String settings,
     @Nullable Landmark landmark,
     @Nullable Exactness exactness) {
-  /** Creates a checkpoint that does not show how new the target's documents are. */
+  /** Creates a checkpoint whose {@code exactness} is unknown. */
   public Checkpoint(
       Position position,
       Term term,
@@ -80,7 +82,7 @@ public record Checkpoint(
 
   /**
    * The version of the stored format. Increase it if the format changes so that older versions of
-   * Millrace cannot read it. Skip 3, which {@code CheckpointDelta} uses.
+   * Millrace cannot read it. Skip 3, which is the format number of {@code CheckpointDelta}.
    */
   public static final int FORMAT = 2;
 
@@ -113,7 +115,7 @@ public record Checkpoint(
     return exactness != null && exactness.isExact() && copy.consistent() && !copy.isAnyPending();
   }
 
-  /** Returns a copy with this landmark, unless it has a later one. */
+  /** Returns a copy whose landmark is the later of the current landmark and {@code next}. */
   public Checkpoint reaching(Landmark next) {
     Landmark later = landmark == null ? next : landmark.orLater(next);
     return new Checkpoint(
@@ -122,7 +124,7 @@ public record Checkpoint(
 
   /**
    * Whether this checkpoint is newer than the other. The term decides first, then the position,
-   * then the revision of the snapshot progress.
+   * then the revision (a change counter) of the snapshot progress.
    */
   public boolean supersedes(Checkpoint other) {
     int order = term.compareTo(other.term);

@@ -3,11 +3,12 @@ package dev.millrace.model;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An error whose type determines the engine's reaction. The code that knows the cause creates it,
- * and throws it once inside a {@link MillraceException}. The engine's {@code RestartPolicy} handles
- * it.
+ * An error whose type determines the engine's reaction. It is created where the cause is known, and
+ * thrown inside a {@link MillraceException}. Callers let that exception pass, and the engine's
+ * {@code RestartPolicy} handles it.
  *
- * <p>A <em>term</em> is a number that grows each time that a leader takes over the pipeline.
+ * <p>A <em>term</em> is a number that grows each time that a Millrace instance becomes the
+ * pipeline's leader, the only instance that may write.
  */
 public sealed interface Failure {
   /**
@@ -23,8 +24,8 @@ public sealed interface Failure {
   record Transient(String code, String message) implements Failure {}
 
   /**
-   * A request to restart the pipeline at once, for example with a new login, or after an operator's
-   * change of the followed collections was stored.
+   * A request to restart the pipeline at once, for example to log in again, or because an operator
+   * has added or removed collections.
    */
   record Again(String code, String message) implements Failure {}
 
@@ -35,9 +36,9 @@ public sealed interface Failure {
   record PositionLost(String code, String message) implements Failure {}
 
   /**
-   * Another instance has taken over the pipeline, so this one must stop writing in its term.
+   * Another instance has taken over the pipeline, so this instance must stop writing.
    *
-   * @param by the newer term; {@link Term#NONE} if it is unknown
+   * @param by the term of the new leader; {@link Term#NONE} if it is unknown
    */
   record Fenced(String code, String message, Term by) implements Failure {}
 

@@ -12,17 +12,18 @@ import org.jspecify.annotations.Nullable;
 /**
  * A place in the change stream: a resume token, which carries its cluster time.
  *
- * <p>The token's hex text is a server key string: {@code 82}, eight bytes of cluster time, the
- * token's version, its kind, and for events the index in the transaction, the collection's UUID and
- * the document key. The order of the text is the order of the stream, so positions compare by it.
- * Cluster time alone is not unique: every event of a transaction shares it.
+ * <p>The token's hex text is in MongoDB's sortable KeyString encoding: the type byte {@code 82},
+ * eight bytes of cluster time, the token's version, its kind, and for events the index in the
+ * transaction, the collection's UUID and the document key. Sorting tokens by this text puts them in
+ * the order of the stream. Cluster time alone is not unique: every event of a transaction shares
+ * it.
  *
  * <p>There are two kinds of token. An <em>event</em> token names one delivered event. A
  * <em>high-water</em> token means that all events before its cluster time were delivered; events of
  * that time itself may follow.
  *
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream.
+ * change stream. Such a pipeline gets no tokens from MongoDB, so Millrace makes up its positions.
  *
  * @param data the token's {@code _data}, upper-case hex
  * @param typeBits the token's {@code _typeBits}, which the server adds for some document keys and
@@ -30,12 +31,15 @@ import org.jspecify.annotations.Nullable;
  */
 @Unlisted
 public record Position(String data, @Nullable BsonBinary typeBits) implements Comparable<Position> {
-  private static final int TIME_AT = 2;
-  private static final int KIND_AT = 22;
-  private static final String HIGH_WATER = "29";
+  private static final int TIME_OFFSET = 2;
+  private static final int KIND_OFFSET = 22;
+  private static final String HIGH_WATER_KIND = "29";
 
-  /** What follows the time in the position of a scan: a high-water token that ends with "SCAN". */
-  private static final String OF_SCAN = "2B04" + HIGH_WATER + "295343414E";
+  /**
+   * The hex text after the cluster time in the position of a scan. It imitates a high-water token,
+   * and ends with "SCAN" in ASCII.
+   */
+  private static final String SCAN_SUFFIX = "2B04" + HIGH_WATER_KIND + "295343414E";
 
   public Position {
     if (!looksLikeToken(data)) {
@@ -66,19 +70,20 @@ public record Position(String data, @Nullable BsonBinary typeBits) implements Co
         data.asString().getValue(), bits != null && bits.isBinary() ? bits.asBinary() : null);
   }
 
-  /** Creates the position of a pipeline that scans. It sorts by its time, like a real one. */
+  /** Creates the position of a pipeline that scans. It sorts by time, like a real token. */
   public static Position ofScan(long time) {
-    return new Position("82" + HexFormat.of().withUpperCase().toHexDigits(time) + OF_SCAN, null);
+    return new Position(
+        "82" + HexFormat.of().withUpperCase().toHexDigits(time) + SCAN_SUFFIX, null);
   }
 
   /** Whether {@link #ofScan} made this position. No change stream can resume from it. */
   public boolean isOfScan() {
-    return data.startsWith(OF_SCAN, TIME_AT + 16);
+    return data.startsWith(SCAN_SUFFIX, TIME_OFFSET + 16);
   }
 
   /** Whether the text has the form of a token's {@code _data}. Does not ask the server. */
   public static boolean looksLikeToken(String data) {
-    if (data.length() < KIND_AT + 2 || (data.length() & 1) != 0 || !data.startsWith("82")) {
+    if (data.length() < KIND_OFFSET + 2 || (data.length() & 1) != 0 || !data.startsWith("82")) {
       return false;
     }
     for (int i = 0; i < data.length(); i++) {
@@ -100,12 +105,12 @@ public record Position(String data, @Nullable BsonBinary typeBits) implements Co
 
   /** Returns the token's 64-bit cluster time. */
   public long clusterTime() {
-    return Long.parseUnsignedLong(data, TIME_AT, TIME_AT + 16, 16);
+    return Long.parseUnsignedLong(data, TIME_OFFSET, TIME_OFFSET + 16, 16);
   }
 
   /** Whether this is a high-water token rather than an event's. */
   public boolean isHighWater() {
-    return data.startsWith(HIGH_WATER, KIND_AT);
+    return data.startsWith(HIGH_WATER_KIND, KIND_OFFSET);
   }
 
   /** Compares by the order of the change stream. */

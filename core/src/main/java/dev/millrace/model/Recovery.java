@@ -9,27 +9,31 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the engine must remember to repair one collection with the least harm. Without it, as in
- * checkpoints of older versions, the engine takes a snapshot that spares the rows that settings
- * such as {@code on_drop: keep} preserve.
+ * The part of a collection's checkpoint that tells the engine how to repair its table: whether
+ * replaying changes is enough, which rows a snapshot may remove, and how outdated the table is.
+ *
+ * <p>Checkpoints of older versions lack this record. The engine then repairs the table with a
+ * snapshot, and does not remove rows that settings such as {@code on_drop: keep} preserve.
  *
  * <p>A collection is <em>suspended</em> while the target skips its changes, because its table
  * rejects writes.
  *
- * @param origin all rows in the target are from the collection with this UUID; null if unknown
+ * @param origin the UUID of the collection from which all rows of the table come; null if unknown,
+ *     as when rows of a dropped collection with the same name may remain
  * @param removalRequested whether an operator has asked the pending snapshot to remove even the
  *     rows that the settings preserve
- * @param gap the changes that the target has missed, if replaying them makes the pending snapshot
- *     unnecessary; otherwise null
+ * @param gap the changes that the collection missed while suspended, which the engine replays
+ *     instead of taking a snapshot; null if there is nothing to replay
  * @param filled whether the table has had rows, for example from change events, although the
  *     snapshot has copied no document
- * @param behindSince the cluster time from which the table's age counts while its snapshot is
- *     pending, or while it is a view whose age the resume position does not show; 0 if none is
- *     recorded
+ * @param behindSince the cluster time since which the table has been out of date; 0 if none is
+ *     recorded. It is recorded if the resume position does not show the table's lag: while a
+ *     snapshot is pending, and for a MongoDB view that has its own lag
  * @param wasComplete whether the table has all changes before {@code behindSince}
  * @param claimsTable whether the next snapshot may replace rows that the pipeline did not write,
- *     because it belongs to a first start or to {@code --overwrite}
- * @param repeats whether a view has become outdated during its snapshot, and so needs another one
+ *     which is allowed at the pipeline's first start and with {@code --overwrite}
+ * @param repeats whether another snapshot must follow the running one, because this is a view that
+ *     has changed meanwhile, and Millrace cannot tell in which rows
  */
 @Unlisted
 public record Recovery(
@@ -98,6 +102,10 @@ public record Recovery(
     return withTime(ClusterTime.NONE, false);
   }
 
+  /**
+   * Adds this record's fields to the collection's entry in a checkpoint. {@code behindSince} is
+   * stored as "upto" if the table is complete up to that time, and otherwise as "waits".
+   */
   void writeTo(BsonDocument collection) {
     if (origin != null) {
       collection.append("o", new BsonBinary(origin));
@@ -122,6 +130,7 @@ public record Recovery(
     }
   }
 
+  /** Reads what {@code writeTo} wrote. */
   static Recovery in(BsonDocument collection) {
     boolean wasComplete = collection.containsKey("upto");
     return new Recovery(

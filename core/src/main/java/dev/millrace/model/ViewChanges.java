@@ -6,12 +6,15 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How views change after some events in their underlying collections. MongoDB reports no events for
- * a view itself.
+ * The effect that a series of change events has on MongoDB views. MongoDB reports no events for a
+ * view itself, so Millrace follows the underlying collections, and reads the affected rows of each
+ * view again.
  *
- * @param lastEvent the newest of these events. Null before the first.
- * @param rows the present state of the rows that may have changed
- * @param outdated the views that need a snapshot, because their changed rows cannot be found
+ * @param lastEvent the cluster time and database of the newest event so far; null if the stream has
+ *     had no event yet
+ * @param rows the present state of the rows that may have changed, as read again from the views
+ * @param outdated the views that need a snapshot, because Millrace cannot tell which of their rows
+ *     the events affect
  */
 @Unlisted
 public record ViewChanges(

@@ -5,13 +5,15 @@ import dev.millrace.model.Checkpoint;
 import java.time.Duration;
 
 /**
- * A sink for which commits are expensive, so that it collects many batches for each. {@link
- * Delivery#await} then only means "written": the batch is neither visible nor durable. Until {@link
- * #commit} returns, the engine saves no position, counts the changes as lag, and shows no snapshot
- * as done. Closing the sink discards the uncommitted batches.
+ * A sink for which commits are expensive, so it collects many batches and commits them together.
+ * {@link Delivery#await} then only means "written": the batch is neither visible nor durable. Until
+ * {@link #commit} returns, the engine saves no position, counts the changes as lag, and shows no
+ * snapshot as done. Closing the sink discards the uncommitted batches.
  *
- * <p>The engine also commits when the target becomes consistent with the source or ceases to be,
- * when an operator waits for a request, and before it stops.
+ * <p>The engine commits when {@code commitInterval} has passed or {@code needsCommit} is true. It
+ * also commits when the target becomes consistent with the source or ceases to be (as at the end or
+ * start of a snapshot), when an operator's request waits for its changes to be stored, and before
+ * the pipeline stops.
  */
 @Unlisted
 public interface BufferingSink extends Sink {
@@ -25,15 +27,17 @@ public interface BufferingSink extends Sink {
   boolean needsCommit();
 
   /**
-   * Makes all written batches durable, atomically with the checkpoint of the last one, and then
-   * visible. At least one batch is written, and none is in flight.
+   * Stores all written batches and the checkpoint of the last batch atomically, and then makes them
+   * visible to readers. The engine calls this only if at least one batch was written, and no write
+   * is still running.
    *
    * @return that checkpoint, in which the sink may set {@code Checkpoint.mark}: a text of its own
    *     that it gets back at the next start
-   * @throws dev.millrace.model.MillraceException as {@link Delivery#await}
+   * @throws dev.millrace.model.MillraceException for the same failures as {@link Delivery#await}
    */
   Checkpoint commit();
 
+  /** Returns true, because {@code commit} stores the checkpoint in the target, with the data. */
   @Override
   default boolean keepsCheckpoint() {
     return true;

@@ -6,8 +6,9 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 
 /**
- * A batch of changes (as the manual calls it) in the target's format. One thread fills it while the
- * previous batch is in flight, and sends it at most once.
+ * A batch of changes in the target's format; "parcel" is only this API's name for a batch. One
+ * thread fills the batch while the previous batch is still being written ("in flight"). A batch is
+ * sent at most once.
  */
 @Unlisted
 public interface Parcel {
@@ -29,37 +30,40 @@ public interface Parcel {
   boolean isFull();
 
   /**
-   * How many more changes the batch can accept, even if it is full, to keep a transaction of the
-   * source together. Override it if the target stores batches atomically.
+   * How many more changes the batch can accept at most. The engine uses this room to fill a batch
+   * beyond its preferred size, so that a transaction of the source is not split. By default a full
+   * batch has no room; override that if the target stores batches atomically.
    */
   default int room() {
     return isFull() ? 0 : Integer.MAX_VALUE;
   }
 
   /**
-   * Whether a larger batch might fail in the target. While this is false, the engine may add to a
-   * full batch the remaining changes whose documents were read from the source together with that
-   * of its last change. The batch then ends in a state that the source really had.
+   * Whether the batch is so large that adding more changes might make it fail in the target.
+   *
+   * <p>While this is false, the engine may add changes even to a full batch. The source looks up
+   * the documents for a group of updates as of one time. The engine tries to put the whole group
+   * into one batch, so that the batch leaves the target in a state that the source really had.
    */
   default boolean isOverfull() {
     return room() == 0;
   }
 
   /**
-   * Lets the target begin work while the previous batch is in flight. Nothing may become visible or
-   * durable before {@link #send}, which may never follow. Called at most once, after the last
-   * {@link #add}.
+   * Lets the target begin work on this batch while the previous batch is in flight. Nothing may
+   * become visible or durable before {@link #send}, because the engine may still discard the batch.
+   * Called at most once, after the last {@link #add}.
    *
-   * @throws MillraceException as {@link Delivery#await}
+   * @throws MillraceException for the same failures as {@link Delivery#await}
    */
   default void sendAhead() {}
 
   /**
    * Starts writing the batch. The previous batch is already stored. A sink that {@linkplain
-   * Sink#keepsCheckpoint keeps the checkpoint} stores it atomically with the changes, even if there
-   * are none.
+   * Sink#keepsCheckpoint keeps the checkpoint} stores {@code through}, the checkpoint after this
+   * batch, atomically with the changes. It must store the checkpoint even if the batch is empty.
    *
-   * @throws MillraceException as {@link Delivery#await}
+   * @throws MillraceException for the same failures as {@link Delivery#await}
    */
   Delivery send(Checkpoint through);
 }

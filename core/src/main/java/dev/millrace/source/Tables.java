@@ -23,7 +23,7 @@ public interface Tables extends AutoCloseable {
   /** The server's version, for display. */
   String version();
 
-  /** The id of the source's deployment, as in {@link Source#deployment}. */
+  /** The id of the replica set or cluster; empty if it cannot be read. */
   String deployment();
 
   /** Whether this deployment certainly differs from the one with the stored id. */
@@ -32,15 +32,17 @@ public interface Tables extends AutoCloseable {
   }
 
   /**
-   * Explains why the server cannot report changes. Returns an error with its remedy for a
-   * standalone server, which has no change streams and no cluster times; otherwise empty.
+   * Returns the reason why the server cannot report changes, as an error that includes the remedy.
+   * Only a standalone server has such a reason: it lacks change streams and cluster times. For
+   * other servers, the result is empty.
    */
   Optional<Failure> noChanges();
 
   /**
    * The databases that the user may see.
    *
-   * @param login the login's database, which is returned if the user may not list databases
+   * @param login the database that the login settings name; it is the only result if the user may
+   *     not list databases
    */
   List<String> databases(Optional<String> login);
 
@@ -70,6 +72,7 @@ public interface Tables extends AutoCloseable {
    * @param from the inclusive lower bound of the field; null for none
    * @param allTypes whether to include values of BSON types that sort after the type of {@code
    *     from}
+   * @param subset the filter and the projection to apply
    */
   Ordered inOrder(
       Namespace namespace, String field, @Nullable BsonValue from, boolean allTypes, Subset subset);
@@ -78,7 +81,7 @@ public interface Tables extends AutoCloseable {
   void close();
 
   /**
-   * One collection.
+   * A collection that {@code collections} has found in the source.
    *
    * @param documents the estimated number of documents
    * @param indexed the fields that have an index of their own
@@ -91,13 +94,13 @@ public interface Tables extends AutoCloseable {
     boolean hasNext();
 
     /**
-     * Returns the next rows, possibly none.
+     * Returns the next documents, possibly none.
      *
      * @throws MillraceException if the read cannot continue
      */
     Iterable<CopySource.Row> read();
 
-    /** As {@link Source#keepAlive}. */
+    /** Keeps the cursor from timing out while it is not read, as {@link Source#keepAlive} does. */
     void keepAlive();
 
     @Override

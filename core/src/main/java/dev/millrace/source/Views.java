@@ -6,10 +6,12 @@ import java.util.Map;
 import org.bson.BsonDocument;
 
 /**
- * The views that a pipeline keeps current in its target, in place of collections.
+ * The MongoDB views whose results a pipeline replicates to its target. A pipeline replicates either
+ * views or collections.
  *
- * @param names empty if the pipeline follows collections
- * @param defined those of them that the configuration defines; the database defines the others
+ * @param names the names of the views; empty if the pipeline replicates collections
+ * @param defined the views that Millrace's configuration defines, by name. A view that is only in
+ *     {@code names} has its definition in MongoDB.
  */
 @Unlisted
 public record Views(List<String> names, Map<String, Definition> defined) {
@@ -20,7 +22,12 @@ public record Views(List<String> names, Map<String, Definition> defined) {
     defined = Map.copyOf(defined);
   }
 
-  /** The arguments of MongoDB's {@code createView}. */
+  /**
+   * The arguments of MongoDB's {@code createView}.
+   *
+   * @param on the name of the collection or view that the view reads
+   * @param pipeline the aggregation stages of the view
+   */
   public record Definition(String on, List<BsonDocument> pipeline) {
     public Definition {
       pipeline = List.copyOf(pipeline);

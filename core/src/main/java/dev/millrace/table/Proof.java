@@ -20,23 +20,24 @@ import org.bson.BsonValue;
 
 /**
  * The stored result of comparing one collection with its table, which lets the next comparison skip
- * unchanged documents. At some time after {@code mark}, each document and each row was seen equal
- * to its counterpart, except those in {@code open}. So they are still equal, unless the source or
- * the target has changed them since the mark.
+ * unchanged documents. The comparison began at {@code mark}, and found all documents and rows
+ * equal, except for the ids in {@code open}. So they are still equal, unless they have changed in
+ * the source or the target since {@code mark}.
  *
  * @param mark a moment before the comparison read its first document
- * @param scope the settings that select and alter documents, as in a checkpoint
- * @param open the {@code _id}s that were not seen equal
+ * @param scope a fingerprint of the settings that select and alter documents, such as filters
+ * @param open the {@code _id}s for which document and row were not found equal. The next comparison
+ *     must check them again
  * @param complete false if {@code open} lacks some of those ids. The proof then allows no document
  *     to be skipped, but still replaces older proofs.
  */
 @Unlisted
 public record Proof(Mark mark, String scope, List<BsonValue> open, boolean complete) {
   /**
-   * The size limit of the ids in {@code open}, enough for about 20,000 ObjectIds. The audit (the
-   * background comparison) stores them repeatedly as it advances.
+   * The size limit of the ids in {@code open}, enough for about 20,000 ObjectIds. The list must
+   * stay small, because the background comparison stores it again and again as it advances.
    */
-  private static final int MOST_OPEN_BYTES = 400_000;
+  private static final int MAX_OPEN_BYTES = 400_000;
 
   /**
    * A moment in the change histories of source and target, from which later changes can be listed.
@@ -56,13 +57,16 @@ public record Proof(Mark mark, String scope, List<BsonValue> open, boolean compl
     this(mark, scope, List.of(), true);
   }
 
-  /** Adds open ids. If they become too many, the result is incomplete. */
+  /**
+   * Returns a copy with these ids added to {@code open}. If the list would exceed its size limit,
+   * returns an incomplete proof instead.
+   */
   public Proof except(Collection<BsonValue> ids) {
     if (ids.isEmpty() || !complete) {
       return this;
     }
     List<BsonValue> all = Stream.concat(open.stream(), ids.stream()).toList();
-    return RawValue.of(new BsonArray(all)).length() > MOST_OPEN_BYTES
+    return RawValue.of(new BsonArray(all)).length() > MAX_OPEN_BYTES
         ? incomplete()
         : new Proof(mark, scope, all, true);
   }
@@ -71,13 +75,14 @@ public record Proof(Mark mark, String scope, List<BsonValue> open, boolean compl
     return new Proof(mark, scope, List.of(), false);
   }
 
+  /** Returns whichever of the two proofs has the later mark. */
   public Proof orNewer(Proof other) {
     return ClusterTime.isAfter(other.mark.sourceTime(), mark.sourceTime()) ? other : this;
   }
 
   /**
-   * Converts the proof to BSON. The ids are stored as bytes, because a database or JSON would alter
-   * some of them.
+   * Converts the proof to BSON. The ids are packed into one binary value, because some ids would
+   * not survive unchanged if a target stored them as ordinary values or as JSON.
    */
   public BsonDocument toDocument() {
     return new BsonDocument("format", new BsonInt32(Format.FIRST))
@@ -88,7 +93,7 @@ public record Proof(Mark mark, String scope, List<BsonValue> open, boolean compl
         .append("complete", BsonBoolean.valueOf(complete));
   }
 
-  /** Returns empty for a damaged document, and for one of a newer format. */
+  /** Reads the result of {@code toDocument}; empty if it is damaged or has a newer format. */
   public static Optional<Proof> of(BsonDocument stored) {
     try {
       if (Format.of(stored) > Format.FIRST) {

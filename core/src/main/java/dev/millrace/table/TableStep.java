@@ -10,22 +10,25 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * One operation of a batch on the target's tables. Steps are applied in order. A step with a {@link
- * RowVersion} leaves rows of a newer version unchanged, except that drops and renames affect all
- * rows.
+ * One operation of a batch on the target's tables. Steps are applied in order.
  *
- * <p>The <em>version</em> of a row records the cluster time of the event or read that wrote it.
+ * <p>The <em>version</em> of a row or step ({@link RowVersion}) is a text that sorts by the cluster
+ * time of the event or read that caused it. A step leaves rows of a newer version unchanged, except
+ * that drops and renames affect all rows. A <em>dead letter</em> is the stored record of a document
+ * that the target has rejected.
  */
 @Unlisted
 public sealed interface TableStep {
   /**
    * Consecutive changes of documents, by collection and row key. Only the last state of each
-   * document is kept, because readers cannot see the middle of a transaction.
+   * document is kept, because readers cannot see the middle of a transaction. That state is a
+   * {@code Put} (written), {@code Gone} (deleted), {@code Marked} (soft-deleted, with its last
+   * contents) or {@code Misfit} (rejected).
    *
    * @param renewed the keys of documents that were read again from the source (refreshed), whose
    *     existing rows are removed before the write
-   * @param softDeletes whether a deleted document's row stays. If so, a delete keeps the document's
-   *     last state from the same batch.
+   * @param softDeletes whether a deleted document's row stays, marked as deleted. If this step both
+   *     writes and deletes a document, the row then gets the written contents.
    * @param retried keys whose only change here is the automatic retry of a dead letter
    */
   record Rows(
@@ -46,7 +49,12 @@ public sealed interface TableStep {
       this(new HashMap<>(), new HashMap<>(), softDeletes);
     }
 
-    /** Adds a refreshed row, which replaces the document's existing row whatever its version is. */
+    /**
+     * Adds a refreshed row, which replaces the document's existing row whatever its version is.
+     *
+     * @param isRetry whether the document was read again to retry its dead letter automatically
+     * @return the number of bytes by which the step has grown
+     */
     long renew(Namespace namespace, String key, Row row, boolean isRetry) {
       renewed.computeIfAbsent(namespace, any -> new HashSet<>()).add(key);
       Map<String, Row> rows = byNamespace.computeIfAbsent(namespace, any -> new LinkedHashMap<>());
@@ -83,9 +91,10 @@ public sealed interface TableStep {
     }
 
     /**
-     * Stops treating the key as a mere retry, because the document has another change. Its dead
-     * letter needs that change's version, or the {@code Sweep} at the end of a snapshot would
-     * remove it as outdated.
+     * Removes the key from {@code retried}, because the document has another change in this step.
+     * If the target rejects the document again, its dead letter must get that change's version.
+     * With its old version, the {@code Sweep} at the end of a snapshot would remove the dead letter
+     * as outdated.
      */
     private void changedAgain(Namespace namespace, String key) {
       Set<String> keys = retried.get(namespace);
@@ -100,7 +109,10 @@ public sealed interface TableStep {
       return rows != null && rows.containsKey(key);
     }
 
-    /** If {@code next} is a delete, returns the existing document, if any, marked as deleted. */
+    /**
+     * Combines two changes of a document. If {@code next} is a delete and {@code existing} has
+     * contents to keep, returns those contents marked as deleted. Otherwise returns {@code next}.
+     */
     private static Row withSoftDelete(Row existing, Row next) {
       if (!(next instanceof Row.Gone)) {
         return next;
@@ -132,8 +144,8 @@ public sealed interface TableStep {
   /**
    * A collection was renamed.
    *
-   * @param keepsRows whether the rows that had the new name must stay, as with {@code on_drop:
-   *     keep}
+   * @param keepsRows whether the rows that the target already has for {@code to} must stay, as with
+   *     the setting {@code on_drop: keep}
    */
   record Rename(Namespace from, Namespace to, String version, boolean keepsRows)
       implements TableStep {

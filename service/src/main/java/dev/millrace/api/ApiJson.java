@@ -20,9 +20,10 @@ import tools.jackson.databind.json.JsonMapper;
  */
 public final class ApiJson {
   /**
-   * The other process may be of another version. So this ignores unknown fields, and reads a
-   * missing field as empty, 0 or false. A missing nested object has no such default, so declare it
-   * as an {@code Optional} if it can be absent.
+   * The mapper for requests and responses. Client and server may run different versions of
+   * Millrace, so it ignores unknown fields, and reads a missing field as empty, 0 or false. A
+   * missing nested object has no such default, so declare it as an {@code Optional} if it can be
+   * absent.
    */
   public static final JsonMapper MAPPER =
       JsonMapper.builder()
@@ -35,7 +36,10 @@ public final class ApiJson {
 
   private ApiJson() {}
 
-  /** Reads the answer of an instance. Fails if a field has another type. */
+  /**
+   * Converts the response of a running Millrace process to a record. Fails if a field's JSON type
+   * does not fit the record.
+   */
   public static <T> T read(JsonNode answer, Class<T> type) {
     try {
       return MAPPER.treeToValue(answer, type);

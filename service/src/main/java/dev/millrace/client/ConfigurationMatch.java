@@ -7,13 +7,21 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides whether a running instance has the same configuration as a command. It compares settings
- * instead of file paths, because different paths can lead to one file, and one file can define
- * different pipelines, depending on environment variables.
+ * Decides whether a running Millrace process (the instance) has the same configuration as the CLI
+ * command that wants to call it. It compares settings instead of file paths, because different
+ * paths can lead to one file, and one file can define different pipelines, depending on environment
+ * variables.
  */
 public final class ConfigurationMatch {
+  /** Hashes of the settings of each pipeline in the command's configuration. */
   private final List<PipelineDigest> own;
+
+  /**
+   * The instance's hashes: {@code running} for the pipelines that it runs, and {@code saved} for
+   * the pipelines now in its file, which a reload would apply.
+   */
   private final ConfigurationInfo theirs;
+
   private final boolean isSameFile;
 
   public ConfigurationMatch(MillraceConfig config, ConfigurationInfo theirs) {
@@ -27,7 +35,7 @@ public final class ConfigurationMatch {
    * Requests the instance's configuration. The instance reads its configuration file again only if
    * the comparison needs the file's present content.
    *
-   * @param appliesFile whether the command makes the instance apply its file
+   * @param appliesFile whether the command makes the instance reload its file
    * @return empty if the instance does not answer, or is too old to report its configuration
    */
   public static Optional<ConfigurationMatch> ask(
@@ -57,13 +65,14 @@ public final class ConfigurationMatch {
   }
 
   /**
-   * Describes how the instance's configuration differs from the command's; empty if they match.
+   * Describes how the instance's configuration differs from the command's; empty if they match. For
+   * a reload, the instance's file must match, if the instance has reported its content. For other
+   * commands, it is enough that either the running pipelines or the file match.
    *
    * @param appliesFile as for {@link #ask}
    */
   public Optional<String> difference(boolean appliesFile) {
     Optional<String> fromRunning = differenceFrom(theirs.running());
-    // saved() lists the pipelines now in the instance's file, which a reload would apply.
     if (theirs.saved().isPresent()) {
       return fromRunning.isEmpty() && !appliesFile
           ? fromRunning
@@ -81,13 +90,14 @@ public final class ConfigurationMatch {
   public boolean isUnreadableOwnFile(boolean appliesFile) {
     return isSameFile
         && theirs.saved().isEmpty()
-        && (appliesFile || own.stream().noneMatch(it -> runsElsewhere(it.name())));
+        && (appliesFile || own.stream().noneMatch(it -> hasOtherSourceOrTarget(it.name())));
   }
 
   /** Whether the instance runs a pipeline of this name from another source or to another target. */
-  public boolean runsElsewhere(String pipeline) {
+  public boolean hasOtherSourceOrTarget(String pipeline) {
     return named(own, pipeline)
-        .flatMap(mine -> named(theirs.running(), pipeline).flatMap(it -> otherPlace(mine, it)))
+        .flatMap(
+            mine -> named(theirs.running(), pipeline).flatMap(it -> otherSourceOrTarget(mine, it)))
         .isPresent();
   }
 
@@ -98,7 +108,7 @@ public final class ConfigurationMatch {
         return Optional.of("it has no pipeline " + mine.name());
       }
       Optional<String> difference =
-          otherPlace(mine, other.get()).or(() -> otherSettings(mine, other.get()));
+          otherSourceOrTarget(mine, other.get()).or(() -> otherSettings(mine, other.get()));
       if (difference.isPresent()) {
         return Optional.of("its pipeline %s has %s".formatted(mine.name(), difference.get()));
       }
@@ -109,13 +119,14 @@ public final class ConfigurationMatch {
         .map(it -> "it also has a pipeline " + it.name());
   }
 
-  private static Optional<String> otherPlace(PipelineDigest mine, PipelineDigest other) {
+  private static Optional<String> otherSourceOrTarget(PipelineDigest mine, PipelineDigest other) {
     if (!mine.source().equals(other.source())) {
       return Optional.of("another source");
     }
-    boolean areKnown = mine.coversSettings() && other.coversSettings();
+    // A pipeline that is configured by environment variables has no hash of its target.
+    boolean areTargetsKnown = mine.coversSettings() && other.coversSettings();
     return Optional.of("another target")
-        .filter(any -> areKnown && !mine.target().equals(other.target()));
+        .filter(any -> areTargetsKnown && !mine.target().equals(other.target()));
   }
 
   private Optional<String> otherSettings(PipelineDigest mine, PipelineDigest other) {
@@ -127,8 +138,9 @@ public final class ConfigurationMatch {
     if (!mine.settings().equals(other.settings())) {
       return Optional.of("other settings");
     }
-    // Also compare user names and the folder of a relative target path. Behind a connection pooler,
-    // two databases can have the same address, and differ only in the user name.
+    // If the files differ, also compare the context: user names, and the folder of a relative
+    // target path. Behind a connection pooler, two databases can have the same address, and differ
+    // only in the user name.
     return Optional.of("another user, or its target in another folder")
         .filter(any -> !isSameFile && !mine.context().equals(other.context()));
   }

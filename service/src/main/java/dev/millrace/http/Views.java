@@ -14,17 +14,23 @@ import java.time.temporal.ChronoUnit;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Describes pipelines and the cluster for the API. */
+/**
+ * Builds the HTTP API's response bodies for pipelines, the cluster and this process. This class has
+ * nothing to do with MongoDB views.
+ */
 final class Views {
   private Views() {}
 
   /**
-   * @param collections whether to list the individual collections
+   * Describes a pipeline's state and metrics, with the progress of its snapshots ({@code
+   * CopyViews}) and of its audit, the background comparison of source and target.
+   *
+   * @param listsCollections whether to list the individual collections
    */
-  static PipelineInfo pipeline(PipelineHandle pipeline, boolean collections) {
+  static PipelineInfo pipeline(PipelineHandle pipeline, boolean listsCollections) {
     PipelineMetrics metrics = pipeline.metrics();
     // Present if the target has not answered for too long.
-    Optional<Failure> silence = pipeline.silence();
+    Optional<Failure> targetTimeout = pipeline.silence();
     Optional<Position> delivered = Optional.ofNullable(metrics.deliveredPosition());
     Optional<Position> saved = Optional.ofNullable(metrics.savedPosition());
     return new PipelineInfo(
@@ -33,9 +39,9 @@ final class Views {
         pipeline.config().target().type(),
         pipeline.state().name(),
         pipeline.since().toString(),
-        silence.isPresent(),
-        silence.map(it -> it.code() + ": " + it.message()).orElse(pipeline.state().detail()),
-        silence.flatMap(it -> Codes.action(it.code())).orElse(pipeline.state().advice()),
+        targetTimeout.isPresent(),
+        targetTimeout.map(it -> it.code() + ": " + it.message()).orElse(pipeline.state().detail()),
+        targetTimeout.flatMap(it -> Codes.action(it.code())).orElse(pipeline.state().advice()),
         metrics.events(),
         metrics.bytesIn(),
         metrics.bytesOut(),
@@ -43,7 +49,7 @@ final class Views {
         metrics.inParts(), // batches that ended inside a large transaction
         known(metrics.lagSeconds()),
         known(metrics.streamLagSeconds()),
-        AgeMetrics.scanPause(pipeline),
+        AgeMetrics.scanPause(pipeline), // seconds between repeated snapshots; 0 if streaming
         pipeline.queueBytes(),
         known(pipeline.ifRunning(pipeline::deadLetters)),
         new MissingValueReport(pipeline.missingValues()).entries(),
@@ -58,11 +64,11 @@ final class Views {
         saved.map(it -> ClusterTime.iso(it.clusterTime())),
         known(metrics.savedAgeSeconds()),
         metrics.saves(),
-        Optional.of(CopyViews.of(pipeline, collections)),
-        pipeline.audit().map(it -> new AuditViews(it, Instant.now()).summary(collections)));
+        Optional.of(CopyViews.of(pipeline, listsCollections)),
+        pipeline.audit().map(it -> new AuditViews(it, Instant.now()).summary(listsCollections)));
   }
 
-  /** Empty for -1, which means unknown. */
+  /** Returns the value of a metric; empty if it is negative, which means unknown. */
   static Optional<Long> known(long value) {
     return value < 0 ? Optional.empty() : Optional.of(value);
   }

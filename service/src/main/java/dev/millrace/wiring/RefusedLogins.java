@@ -11,24 +11,28 @@ import java.util.stream.Stream;
 public final class RefusedLogins {
   private RefusedLogins() {}
 
-  /** Whether a server has refused the login itself. */
+  /** Whether the code means that a server has rejected the credentials. */
   public static boolean isRefusal(String code) {
     return Stream.of("-LOGIN", "-CREDENTIALS", "-ACCESS").anyMatch(code::endsWith);
   }
 
   /**
-   * Whether the code means a refused login at a server whose credentials the pipeline reads from a
-   * file. That can happen temporarily during a password rotation.
+   * Whether the code means that a server has rejected credentials that the pipeline reads from a
+   * file. Such an error can be temporary: during a password rotation, the file and the server do
+   * not change at the same moment.
    */
-  public static boolean isOfFile(String code, PipelineConfig pipeline) {
+  public static boolean isRefusalOfFileLogin(String code, PipelineConfig pipeline) {
     return isRefusal(code) && suspects(code).stream().anyMatch(pipeline.logins()::has);
   }
 
   /**
-   * Returns the servers for which a new login may fix this error. A replaced user can also show as
-   * a missing privilege, and a replaced key as an unreadable file.
+   * Returns the servers (source, target or both) for which new credentials may fix this error. This
+   * covers more errors than {@code isRefusal}. After a rotation, the old user may still log in but
+   * lack its privileges, or the old key file may be unreadable.
    */
   public static List<Server> suspects(String code) {
+    // Errors of logins, privileges and certificates have this reaction in the catalog of codes:
+    // they stop a pipeline at its first start, and are retried if it has run before.
     boolean isAboutAccess =
         Codes.all()
             .find(code)

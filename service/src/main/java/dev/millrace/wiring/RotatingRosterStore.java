@@ -78,7 +78,7 @@ final class RotatingRosterStore implements RosterStore {
     }
     String code = e.failure().code();
     List<PipelineConfig> now = pipelines.get();
-    boolean mayRotate = now.stream().anyMatch(it -> RefusedLogins.isOfFile(code, it));
+    boolean mayRotate = now.stream().anyMatch(it -> RefusedLogins.isRefusalOfFileLogin(code, it));
     if (RefusedLogins.suspects(code).isEmpty() || !(hadAccess || mayRotate)) {
       return e;
     }

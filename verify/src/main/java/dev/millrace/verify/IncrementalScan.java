@@ -23,38 +23,50 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares only the documents that have changed since an earlier comparison. The stored result of
- * that comparison is a {@link Proof}. It has a <em>mark</em>, which is a moment in the change
- * histories of source and target, and lists the documents that were not found equal after that
- * moment. A collection without a usable proof is compared completely. Each instance serves one
- * comparison, and stores the new proofs at its end.
+ * Compares source and target, but only for the documents that have changed since an earlier
+ * comparison. Each instance serves one comparison, and stores its results at the end.
+ *
+ * <p>The stored result for one collection is a {@link Proof}. Its <em>mark</em> is the position in
+ * the change histories of source and target at which the comparison began. Its <em>open</em> ids
+ * are the documents that were not found equal to their rows. So the next comparison needs to read
+ * only the open ids, and the documents that have changed since the mark. A collection without a
+ * usable proof is compared completely.
  */
 final class IncrementalScan {
   /**
    * A collection is compared completely if it has more change events than documents, but only if
    * there are also more events than this.
    */
-  private static final long FEW_CHANGES = 10_000;
+  private static final long MIN_EVENTS_FOR_FULL_SCAN = 10_000;
 
+  /** The most collections that a message names. For more, it shows only their number. */
   private static final int MAX_NAMED = 5;
 
   private final TableView tables;
   private final Proofs proofs;
 
-  /** The settings that select and alter documents. A proof is valid only for the same ones. */
+  /**
+   * A fingerprint of the settings that select and alter documents. A proof is valid only if it has
+   * the same fingerprint.
+   */
   private final String scope;
 
+  /**
+   * The collections to compare: {@code followed()} are replicated and exist in the source, and
+   * {@code gone()} no longer exist there.
+   */
   private final Selection selection;
+
   private final Progress progress;
   private final Map<Namespace, String> fullScanReasons = new TreeMap<>();
   private final Map<Namespace, Proof.Mark> newMarks;
   private final Map<Namespace, Proof.Mark> oldMarks = new HashMap<>();
-  private final Map<Namespace, Long> events = new HashMap<>();
+  private final Map<Namespace, Long> eventCounts = new HashMap<>();
 
   /** Changed documents that are not compared yet. Each is listed once. */
   private SuspectedDifferences waiting = new SuspectedDifferences();
 
-  private long changed;
+  private long changedDocuments;
 
   /**
    * Records the present moment as the mark of the new proofs. So create this object before any
@@ -70,7 +82,10 @@ final class IncrementalScan {
     this.newMarks = proofs.mark(selection.followed().keySet(), fullScanReasons::putIfAbsent);
   }
 
-  /** Documents must be read as of this cluster time or later. */
+  /**
+   * Returns the cluster time of the latest new mark. Documents must be read as of this time or
+   * later.
+   */
   long time() {
     return newMarks.values().stream()
         .mapToLong(Proof.Mark::sourceTime)
@@ -81,11 +96,16 @@ final class IncrementalScan {
     selection.followed().keySet().forEach(name -> fullScanReasons.putIfAbsent(name, why));
   }
 
+  /**
+   * Compares the changed documents, and then the collections that have no usable proof.
+   *
+   * @param audit the proofs and differences that the pipeline's background comparison has stored
+   */
   void run(ParallelScan scan, AuditEvidence audit) {
-    Map<Namespace, Proof> known = new HashMap<>(read());
-    audit.proofs().forEach((name, proof) -> known.merge(name, proof, Proof::orNewer));
+    Map<Namespace, Proof> oldProofs = new HashMap<>(read());
+    audit.proofs().forEach((name, proof) -> oldProofs.merge(name, proof, Proof::orNewer));
     for (Namespace name : selection.followed().keySet()) {
-      usable(name, known.get(name))
+      usable(name, oldProofs.get(name))
           .ifPresent(proof -> {
             oldMarks.put(name, proof.mark());
             proof.open().forEach(id -> add(name, id, scan));
@@ -96,7 +116,7 @@ final class IncrementalScan {
         oldMarks, newMarks, (name, id) -> addChange(name, id, scan), fullScanReasons::putIfAbsent);
     oldMarks.keySet().removeAll(fullScanReasons.keySet());
     compareWaiting(scan);
-    changed = scan.documents();
+    changedDocuments = scan.documents();
     // Announce the slow, complete comparisons before they begin. A user who has stopped the
     // applications for this check can then restart them instead of waiting.
     explain("comparing", fullScanReasons);
@@ -120,7 +140,8 @@ final class IncrementalScan {
 
   /**
    * Returns why access to the proofs was denied, for example because the user's role covers only
-   * certain collections. Rethrows errors that are not fatal.
+   * certain collections. A denial is a {@code Fatal} failure, which means that a retry cannot help.
+   * Any other error, such as a lost connection, is rethrown.
    */
   private static String denialReason(MillraceException e) {
     if (!(e.failure() instanceof Failure.Fatal)) {
@@ -146,9 +167,14 @@ final class IncrementalScan {
     return Objects.requireNonNull(selection.followed().get(name)).rows();
   }
 
+  /**
+   * Queues a changed document for comparison. Returns false if the collection has so many changes
+   * that it is compared completely instead.
+   */
   private boolean addChange(Namespace name, BsonValue id, ParallelScan scan) {
     long documents = documents(name);
-    if (documents >= 0 && events.merge(name, 1L, Long::sum) > Math.max(FEW_CHANGES, documents)) {
+    if (documents >= 0
+        && eventCounts.merge(name, 1L, Long::sum) > Math.max(MIN_EVENTS_FOR_FULL_SCAN, documents)) {
       fullScanReasons.putIfAbsent(name, "that is faster than reading so many changes");
       return false;
     }
@@ -170,8 +196,13 @@ final class IncrementalScan {
     scan.compareIds(allBut(fullScanReasons.keySet()), ids);
   }
 
-  /** Reports the reasons, except for empty collections. Returns whether there were any. */
-  private boolean explain(String work, Map<Namespace, String> reasons) {
+  /**
+   * Prints why collections need a complete comparison, omitting empty collections. Returns whether
+   * it printed anything.
+   *
+   * @param action the first words of each message, such as "comparing"
+   */
+  private boolean explain(String action, Map<Namespace, String> reasons) {
     Map<String, List<String>> byReason = new LinkedHashMap<>();
     reasons.forEach((name, why) -> {
       if (documents(name) != 0) {
@@ -182,7 +213,7 @@ final class IncrementalScan {
         progress.say(
             "    %s all documents of %s, because %s"
                 .formatted(
-                    work,
+                    action,
                     names.size() > MAX_NAMED
                         ? names.size() + " collections"
                         : String.join(", ", names),
@@ -202,14 +233,18 @@ final class IncrementalScan {
     return !explain("the next run too will compare", reasons);
   }
 
-  /** Stores the new proofs. */
-  IncrementalFindings conclude(ParallelScan scan, RecheckResult settled, Findings findings) {
-    Map<Namespace, List<BsonValue>> open = new HashMap<>();
+  /**
+   * Stores the new proofs, and returns the findings together with statistics of this run.
+   *
+   * @param rechecked the result of checking again the rows that seemed to differ (the suspects)
+   */
+  IncrementalFindings conclude(ParallelScan scan, RecheckResult rechecked, Findings findings) {
+    Map<Namespace, List<BsonValue>> unprovenIds = new HashMap<>();
     scan.suspects()
         .found()
         .forEach((row, id) -> {
-          if (!settled.isCurrent(row)) {
-            open.computeIfAbsent(row.namespace(), any -> new ArrayList<>()).add(id);
+          if (!rechecked.isCurrent(row)) {
+            unprovenIds.computeIfAbsent(row.namespace(), any -> new ArrayList<>()).add(id);
           }
         });
     Map<Namespace, Proof> next = new HashMap<>();
@@ -217,9 +252,10 @@ final class IncrementalScan {
       Proof begun = new Proof(mark, scope);
       Proof proof =
           scan.hasCovered(name)
-              ? begun.except(open.getOrDefault(name, List.of()))
+              ? begun.except(unprovenIds.getOrDefault(name, List.of()))
               : begun.incomplete();
-      // Prefer the old proof to an incomplete one: the next run finds the same rows with it.
+      // An incomplete proof forces the next run to compare everything. So keep a usable old proof
+      // instead: starting from its mark, the next run checks this run's documents again.
       if (proof.complete() || !oldMarks.containsKey(name)) {
         next.put(name, proof);
       }
@@ -235,7 +271,7 @@ final class IncrementalScan {
             .min()
             .orElse(now);
     return new IncrementalFindings(
-        findings, oldMarks.size(), changed, Duration.ofSeconds(now - oldest), stored);
+        findings, oldMarks.size(), changedDocuments, Duration.ofSeconds(now - oldest), stored);
   }
 
   private boolean save(Map<Namespace, Proof> next) {

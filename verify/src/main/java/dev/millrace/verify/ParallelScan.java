@@ -25,15 +25,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Compares all collections with their tables once, and collects the <em>suspects</em>: rows that
- * seem to differ, but may only lag behind. {@link Recheck} examines those afterwards. A
- * collection's pages of documents are read in order, because each begins after the last id of the
- * previous one, but several are compared at once. Idle workers begin the next collection. Not
- * thread-safe.
+ * seem to differ, but may only lag behind. {@link Recheck} examines the suspects afterwards.
+ *
+ * <p>A collection's pages of documents are read in order, because each page begins after the last
+ * id of the previous page. Several pages are compared with their rows at once. Idle workers begin
+ * the next collection. Not thread-safe.
  */
 final class ParallelScan implements AutoCloseable {
   private static final int MAX_ROWS = 2_000;
 
-  /** The driver pools buffers in powers of two. A reply of this size fits into one of 1 MiB. */
+  /**
+   * The intended size of a page. The MongoDB driver pools buffers whose sizes are powers of two,
+   * and a reply of this size fits into a buffer of 1 MiB.
+   */
   private static final long PAGE_BYTES = 960L << 10;
 
   /** The assumed size of a document if the user may not read statistics. */
@@ -43,17 +47,29 @@ final class ParallelScan implements AutoCloseable {
    * After this many pages, more connections to the target are opened. For a smaller comparison, one
    * is enough.
    */
-  private static final int PAGES_WITH_ONE_VIEW = 3;
+  private static final int PAGES_WITH_ONE_CONNECTION = 3;
 
   private final CopySource source;
   private final long since;
+
+  /** Whether a row without a document counts as a difference. */
   private final boolean extras;
+
   private final Progress progress;
+
+  /** The pool of connections to the target. */
   private final TableViews views;
+
   private final Workers workers = new Workers();
   private final SuspectedDifferences suspects = new SuspectedDifferences();
+
+  /** Counts the values that the target's columns cannot hold. */
   private final MissingValues missing = new MissingValues();
+
+  /** The collections that were dropped or renamed meanwhile, or that the source refused to read. */
   private final Set<Namespace> leftOut = new HashSet<>();
+
+  /** For each collection, how many documents or rows have an {@code _id} that cannot be queried. */
   private final Map<Namespace, Long> unreadable = new HashMap<>();
 
   /** The collections that are not compared completely yet. Progress is shown for the first. */
@@ -85,15 +101,17 @@ final class ParallelScan implements AutoCloseable {
     for (Namespace name : unfinished.reversed()) {
       Entry.Copyable entry = replicated.get(name);
       if (entry == null) {
-        new Pass(name).readKeys(null, -1);
+        new CollectionScan(name).readKeys(null, -1);
       } else {
-        new Pass(name).readDocuments(entry, null, documentBytes(entry));
+        new CollectionScan(name).readDocuments(entry, null, documentBytes(entry));
       }
     }
     workers.finish();
   }
 
-  /** Compares single documents of these collections. */
+  /**
+   * Compares only the documents in {@code ids} that belong to a collection in {@code replicated}.
+   */
   void compareIds(Map<Namespace, Entry.Copyable> replicated, Map<RowId, BsonValue> ids) {
     Map<Namespace, List<RowId>> byName =
         ids.keySet().stream().collect(Collectors.groupingBy(RowId::namespace));
@@ -126,7 +144,7 @@ final class ParallelScan implements AutoCloseable {
   }
 
   private void countPage() {
-    if (pages++ == PAGES_WITH_ONE_VIEW) {
+    if (pages++ == PAGES_WITH_ONE_CONNECTION) {
       views.growTo(Workers.COUNT);
     }
   }
@@ -134,18 +152,23 @@ final class ParallelScan implements AutoCloseable {
   /**
    * Compares each document of a collection with its row, then looks for the document of each row.
    */
-  private final class Pass {
+  private final class CollectionScan {
     private final Namespace name;
     private final Scan scan;
 
-    /** Stops at the greatest {@code _id} seen early on, so that inserts cannot prolong the pass. */
+    /**
+     * Ends the reading at the greatest {@code _id} that the collection has after the first page.
+     * Without it, continuous inserts could keep the scan from ever finishing.
+     */
     private final FixedEnd end = new FixedEnd();
 
     private Progress.Part part = Progress.Part.DOCUMENTS;
     private int openSteps;
+
+    /** The number of documents or rows that the current {@code part} has checked. */
     private long done;
 
-    Pass(Namespace name) {
+    CollectionScan(Namespace name) {
       this.name = name;
       this.scan = new Scan(name, since, views, new Lookup(source), suspects);
     }
@@ -153,7 +176,7 @@ final class ParallelScan implements AutoCloseable {
     void readDocuments(Entry.Copyable entry, @Nullable BsonValue after, long documentBytes) {
       int rows = pageRows(documentBytes);
       Chunk chunk = new Chunk(name, entry.uuid(), new Span(after, null, null), since, false, rows);
-      step(
+      submitStep(
           rows * documentBytes,
           () -> end.applyTo(source.read(chunk), chunk, source),
           outcome -> {
@@ -172,7 +195,7 @@ final class ParallelScan implements AutoCloseable {
         readDocuments(entry, page.last(), 1 + page.bytes() / Math.max(1, page.count()));
       }
       countPage();
-      step(
+      submitStep(
           page.bytes(),
           () -> scan.compare(page),
           keys -> {
@@ -186,9 +209,14 @@ final class ParallelScan implements AutoCloseable {
       progress.say("not compared: " + name + why);
     }
 
+    /**
+     * Reads the table's keys page by page, to find rows without a document.
+     *
+     * @param estimated the expected number of rows, for the progress display; -1 if unknown
+     */
     void readKeys(@Nullable String after, long estimated) {
       part = Progress.Part.ROWS;
-      step(
+      submitStep(
           0,
           () -> views.with(tables -> tables.keys(name, after, MAX_ROWS)),
           keys -> {
@@ -196,7 +224,7 @@ final class ParallelScan implements AutoCloseable {
               readKeys(keys.getLast(), estimated);
             }
             if (!keys.isEmpty()) {
-              step(0, () -> scan.lookForDocuments(keys), count -> advance(count, estimated));
+              submitStep(0, () -> scan.lookForDocuments(keys), count -> advance(count, estimated));
             }
           });
     }
@@ -208,7 +236,13 @@ final class ParallelScan implements AutoCloseable {
       }
     }
 
-    private <T> void step(long bytes, Supplier<T> work, Consumer<T> then) {
+    /**
+     * Queues {@code work} for a worker thread. The scan's own thread later passes the result to
+     * {@code then}. Both are skipped once the list of suspects is full.
+     *
+     * @param bytes the memory that the work is expected to need
+     */
+    private <T> void submitStep(long bytes, Supplier<T> work, Consumer<T> then) {
       openSteps++;
       workers.push(
           bytes,
@@ -221,6 +255,7 @@ final class ParallelScan implements AutoCloseable {
           });
     }
 
+    /** Continues with the rows after the documents are done, or finishes the collection. */
     private void endPart() {
       if (part == Progress.Part.DOCUMENTS && extras && !leftOut.contains(name)) {
         long estimated = done;
@@ -251,6 +286,8 @@ final class ParallelScan implements AutoCloseable {
   }
 
   /**
+   * Sums up the comparison.
+   *
    * @param settled the result of checking the suspects again
    */
   Findings findings(Selection selection, RecheckResult settled, long time) {

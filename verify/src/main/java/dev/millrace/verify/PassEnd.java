@@ -9,41 +9,47 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Fixes the last document and the last row of one pass of the audit. The <em>audit</em> is the
- * comparison of source and target that runs in the background. A <em>pass</em> reads all documents
- * of a collection, and then all keys of its table. Without fixed ends, it would never finish while
- * an application inserts faster than the audit may read. This object holds no connection, so it can
- * outlast a {@link RangeComparison}. Not thread-safe.
+ * Determines at which document and at which row one pass of the audit ends. The <em>audit</em> is
+ * the comparison of source and target that runs in the background. A <em>pass</em> reads all
+ * documents of a collection, and then all keys of its table. Without fixed ends, a pass would never
+ * finish while an application inserts faster than the audit reads.
+ *
+ * <p>This object owns no connection, so a pass can keep using it after reconnecting with a new
+ * {@link RangeComparison}. Not thread-safe.
  */
 public final class PassEnd {
   private static final int KEYS_PER_REQUEST = 2_000;
 
-  private final FixedEnd documents = new FixedEnd();
+  private final FixedEnd documentsEnd = new FixedEnd();
   private boolean hasTableGrown;
   private @Nullable String lastKey;
 
-  /** Lists a table's keys in the target's own order, which only the target can compare. */
+  /**
+   * Lists the keys that follow a given key, in the target's sort order. Java may sort differently,
+   * so this class never compares two keys for order itself.
+   */
   @FunctionalInterface
   interface Keys {
     List<String> after(String key, int limit);
   }
 
   /**
-   * Reports that the pass has read more rows than documents. Only then does this class look for the
-   * last row. That requires listing all remaining keys, which would double the target's work if
-   * every pass did it.
+   * Call it when the pass has read more rows than documents, which suggests that rows are being
+   * inserted. Only then does this class look for the last row. That requires listing all remaining
+   * keys, which would double the target's work if every pass did it.
    */
   public void tableHasGrown() {
     hasTableGrown = true;
   }
 
-  /** Reads documents, and marks them as complete if they reach the end. */
+  /** Reads a page of documents, and flags it as the last page if it reaches the fixed end. */
   Outcome read(Chunk chunk, CopySource source) {
-    documents.moveTo(source, chunk);
-    return documents.applyTo(source.read(chunk), chunk, source);
+    // Pass on the current connection, because the one of the previous read may be closed.
+    documentsEnd.moveTo(source, chunk);
+    return documentsEnd.applyTo(source.read(chunk), chunk, source);
   }
 
-  /** Whether the pass ends with this full page of keys. */
+  /** Whether the pass ends with this page of keys, although the table may have further pages. */
   boolean isReachedBy(List<String> page, Keys keys) {
     if (!hasTableGrown) {
       return false;

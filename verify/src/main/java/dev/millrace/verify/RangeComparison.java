@@ -30,18 +30,23 @@ import java.util.TreeSet;
 import org.bson.BsonValue;
 
 /**
- * The steps of a {@link Verification}, for a caller that takes them one range at a time and can
- * continue later. Not thread-safe.
+ * Compares source and target like a {@link Verification}, but one range of documents or rows at a
+ * time, so that the caller can pause and continue later. Not thread-safe.
  *
  * <p>A <em>pass</em> compares all ranges of one collection. Its stored result is a {@link Proof},
- * which lets a later comparison skip the documents that have not changed since the pass began.
+ * which lets a later comparison skip the documents that have not changed since the pass began. The
+ * proof's <em>mark</em> is that starting moment, and its <em>scope</em> is a fingerprint of the
+ * settings that select and alter documents.
+ *
+ * <p>A {@code CopyState} is the progress of the pipeline's snapshots. A collection's
+ * <em>generation</em> changes whenever it is created, renamed or gets a new snapshot.
  */
 public final class RangeComparison implements AutoCloseable {
   private final VerificationParts parts;
   private final TableView tables;
 
   /** Whether a row without a document counts as a difference. */
-  private final boolean extras;
+  private final boolean findsExtraRows;
 
   private final Duration wait;
 
@@ -54,7 +59,8 @@ public final class RangeComparison implements AutoCloseable {
   /**
    * The replicated collections.
    *
-   * @param incomplete those whose snapshot is not complete
+   * @param complete the collections that await no snapshot, and so can be compared
+   * @param incomplete the collections whose snapshot is not complete
    */
   public record Collections(List<ComparedCollection> complete, Set<Namespace> incomplete) {}
 
@@ -75,14 +81,17 @@ public final class RangeComparison implements AutoCloseable {
       Map<String, Long> missingValues) {}
 
   /**
-   * Opens the source. The caller closes the parts.
+   * Opens a connection to the source.
    *
+   * @param parts gives access to the source, the target and the checkpoint store. The caller must
+   *     close the target and the store
    * @param wait how long to recheck rows that keep changing
    */
   public RangeComparison(VerificationParts parts, Duration wait) {
     this.parts = parts;
     this.tables = parts.tables();
-    this.extras = !parts.kept().any();
+    // If the settings keep any rows of deleted documents, such rows are not differences.
+    this.findsExtraRows = !parts.kept().any();
     this.wait = wait;
     this.edits = Verification.checkpoint(parts).copy().edits();
     this.source = parts.opener().copying(edits);
@@ -96,7 +105,7 @@ public final class RangeComparison implements AutoCloseable {
 
   /** Whether a row without a document counts as a difference. */
   public boolean findsExtraRows() {
-    return extras;
+    return findsExtraRows;
   }
 
   /**
@@ -126,7 +135,8 @@ public final class RangeComparison implements AutoCloseable {
   /** Lists the collections of the source and the target. */
   public Collections list(CopyState snapshots) {
     Listing listing = source.list(source.now());
-    Selection selection = Selection.of(listing, snapshots, source, tables, extras, Progress.NONE);
+    Selection selection =
+        Selection.of(listing, snapshots, source, tables, findsExtraRows, Progress.NONE);
     List<ComparedCollection> all = new ArrayList<>();
     selection
         .followed()
@@ -162,6 +172,8 @@ public final class RangeComparison implements AutoCloseable {
   /**
    * Whether results for the collection are still valid: no instance has taken over the pipeline
    * since {@code term}, and no new snapshot of the collection has begun.
+   *
+   * @param term the leader's election number, which grows with each takeover
    */
   public boolean isCurrent(ComparedCollection collection, Term term) {
     Stored stored = parts.store().read().orElseThrow(Verification::neverRan);
@@ -172,14 +184,18 @@ public final class RangeComparison implements AutoCloseable {
         && Selection.generation(snapshots, name).equals(collection.generation());
   }
 
-  /** Begins the proof of a pass, before its first range; empty if the target has no use for one. */
+  /**
+   * Begins the proof of a pass. Call it before the first range. Returns empty if no proof is
+   * possible, for example because the target does not store proofs.
+   */
   public Optional<Proof> beginProof(ComparedCollection collection) {
     Namespace name = collection.namespace();
     Optional<Proof> proof =
         tables
             .proofs()
-            .filter(any -> extras && collection.exists())
-            // A proof rests on change events, which a view does not have.
+            .filter(any -> findsExtraRows && collection.exists())
+            // A proof is useful only if change events show what has changed since. A view has no
+            // change events.
             .filter(any -> !DocumentFingerprints.hasViews(parts.scope().apply(edits)))
             .map(it -> it.mark(Set.of(name), (any, why) -> {}).get(name))
             .map(mark -> new Proof(mark, parts.scope().apply(edits)));
@@ -191,16 +207,20 @@ public final class RangeComparison implements AutoCloseable {
 
   /** Whether a pass with the present settings can continue this proof. */
   public boolean canContinue(Proof proof) {
-    return extras && proof.scope().equals(parts.scope().apply(edits));
+    return findsExtraRows && proof.scope().equals(parts.scope().apply(edits));
   }
 
-  /** As {@link TableView#count}. */
+  /**
+   * Counts or estimates the rows of a collection's table, and may stop at {@code limit}. Empty if
+   * the target cannot count: see {@link TableView#count}.
+   */
   public OptionalLong countRows(Namespace namespace, long limit) {
     return tables.count(namespace, limit);
   }
 
   /**
-   * Compares the next documents with their rows, or looks for the documents of the next rows.
+   * Compares the range that begins at {@code from}. A pass first goes through the documents, and
+   * compares each with its row. It then goes through the rows, to find those without a document.
    *
    * @return empty if the source has replaced or dropped the collection
    * @throws MillraceException if the source refuses the read
@@ -223,7 +243,7 @@ public final class RangeComparison implements AutoCloseable {
                     scan.missingValues());
               });
       case Place.Rows(String after) -> {
-        List<String> keys = extras ? tables.keys(name, after, limit) : List.of();
+        List<String> keys = findsExtraRows ? tables.keys(name, after, limit) : List.of();
         scan.lookForDocuments(keys);
         boolean isLast =
             keys.size() < limit
@@ -254,6 +274,9 @@ public final class RangeComparison implements AutoCloseable {
     };
   }
 
+  /**
+   * Returns where the pass continues: at the next documents, or after the last page at the rows.
+   */
   private static Optional<Place> after(Outcome.Rows page) {
     return Optional.of(
         page.complete() || page.last() == null
@@ -263,14 +286,14 @@ public final class RangeComparison implements AutoCloseable {
 
   /**
    * Compares suspects once more, and returns those that still seem to differ. This is much cheaper
-   * than {@link #settle}, and clears most rows that were only late.
+   * than {@link #settle}, and rules out most rows that differed only because of replication lag.
    */
   public Map<RowId, BsonValue> stillSuspect(
       ComparedCollection collection, Map<RowId, BsonValue> suspects) {
     Map<RowId, BsonValue> left = new LinkedHashMap<>(suspects);
     left.keySet()
         .retainAll(
-            new HashComparison(tables, lookup, new DocumentComparer(tables), extras)
+            new HashComparison(tables, lookup, new DocumentComparer(tables), findsExtraRows)
                 .at(suspects, collection.listedAt(), false)
                 .keySet());
     return left;
@@ -278,11 +301,14 @@ public final class RangeComparison implements AutoCloseable {
 
   /** Separates real differences from changes that are not delivered yet. */
   public RecheckResult settle(ComparedCollection collection, Map<RowId, BsonValue> suspects) {
-    return new Recheck(parts, source, extras, Progress.NONE, wait)
+    return new Recheck(parts, source, findsExtraRows, Progress.NONE, wait)
         .settle(suspects, collection.listedAt());
   }
 
-  /** Names the first fields that differ, by the keys of the rows that have a document. */
+  /**
+   * Returns, for each row key, the names of the first fields in which row and document differ.
+   * Omits the cases in which the row or the document is missing.
+   */
   public Map<String, List<String>> fields(
       ComparedCollection collection, Map<RowId, Differing> rows) {
     Map<String, BsonValue> ids = new LinkedHashMap<>();

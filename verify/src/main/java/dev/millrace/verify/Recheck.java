@@ -22,24 +22,26 @@ import java.util.stream.Collectors;
 import org.bson.BsonValue;
 
 /**
- * Checks suspected rows again, to separate real differences from replication lag.
+ * Checks again the <em>suspects</em>, the rows that seemed to differ from their documents, to
+ * separate real differences from replication lag.
  *
- * <p>Each round reads the stored position P, then documents and rows, then the present time N, then
- * the change stream from P to N. The target has all changes up to P. So if a document did not
- * change between P and N, its difference is real. If it changed, a later round checks it again; if
- * the pipeline is not running, it counts as undelivered. A document that never stops changing
- * counts as equal if its row has any of its versions from P to N.
+ * <p>Each round reads the stored resume position P, then documents and rows, then the present time
+ * N, then the change stream from P to N. The target has all changes up to P. So if a document did
+ * not change between P and N, its difference is real. If it changed, a later round checks it again;
+ * if the pipeline is not running, the change counts as undelivered. A document that never stops
+ * changing counts as equal if its row matches any state that the document had from P to N.
  *
  * <p>Some pipelines have no change stream, and find changes by scanning the source repeatedly. For
- * those, the rows are only read again. A difference that remains is reported, although it may be a
- * change since the last scan.
+ * such a pipeline, the rows are only compared again. A difference that remains is reported,
+ * although it may be a change since the last scan.
  *
  * <p>A row can also change without an event in the stream. First, a snapshot may begin at any time,
  * so each round reads the checkpoint again at its end. Second, the retry of a dead letter writes
- * the row and deletes the dead letter. So dead letters are read before the rows, and once more
- * afterwards to find new ones. Third, a table that {@linkplain
- * dev.millrace.table.TableView#isBehind lacks changes} from before P may catch up, so each round
- * asks for such tables before it reads rows.
+ * the row and deletes the dead letter. If dead letters were read only after the rows, a retry in
+ * between would leave a difference that nothing explains. So they are read before the rows, and
+ * once more afterwards to find new ones. Third, a table that is {@linkplain
+ * dev.millrace.table.TableView#isBehind behind}, because it lacks changes from before P, may catch
+ * up. So each round asks for such tables before it reads rows.
  */
 final class Recheck {
   /** After this many rounds, rows that still change are compared with past versions. */
@@ -53,12 +55,14 @@ final class Recheck {
   private final HashComparison comparison;
   private final PastStates past;
   private final Progress progress;
+
+  /** How long to keep rechecking rows whose documents change. */
   private final Duration wait;
 
   private int rounds;
 
-  /** What was reported about the tables that are behind. */
-  private final Set<String> explained = new HashSet<>();
+  /** The messages that {@code explainLag} has printed. */
+  private final Set<String> printedReasons = new HashSet<>();
 
   private final Map<RowId, Differing> differing = new LinkedHashMap<>();
 
@@ -68,7 +72,9 @@ final class Recheck {
   private final Set<RowId> undelivered = new LinkedHashSet<>();
   private final Set<RowId> deadLetters = new LinkedHashSet<>();
 
-  /** The rows that count as equal, because they have a recent version of their document. */
+  /**
+   * The rows that match a recent, but not the newest, state of their document. They count as equal.
+   */
   private final Set<RowId> outdated = new HashSet<>();
 
   /**
@@ -91,20 +97,22 @@ final class Recheck {
   }
 
   /**
+   * Repeats rounds until each suspect is classified, or {@code wait} has passed.
+   *
    * @param suspects rows, with the {@code _id}s of their documents
    * @param notBefore documents are read as of this cluster time or later, so that a later
    *     comparison can rely on the result from that time on
    */
   RecheckResult settle(Map<RowId, BsonValue> suspects, long notBefore) {
     Backoff backoff = new Backoff(wait);
-    Map<RowId, BsonValue> left = suspects;
-    while (!left.isEmpty()) {
-      left = round(left, notBefore);
-      if (!left.isEmpty() && backoff.isOver()) {
-        unsettled.addAll(left.keySet());
+    Map<RowId, BsonValue> remaining = suspects;
+    while (!remaining.isEmpty()) {
+      remaining = round(remaining, notBefore);
+      if (!remaining.isEmpty() && backoff.isOver()) {
+        unsettled.addAll(remaining.keySet());
         break;
       }
-      if (!left.isEmpty()) {
+      if (!remaining.isEmpty()) {
         backoff.pause();
       }
     }
@@ -121,34 +129,36 @@ final class Recheck {
             .distinct()
             .filter(parts.tables()::isBehind)
             .collect(Collectors.toSet());
-    // A missing column or child table may have been restored meanwhile.
+    // Discard the cached table definitions, because a missing column, or a missing child table
+    // (for the elements of an array), may have been restored meanwhile.
     suspects.keySet().stream()
         .map(RowId::namespace)
         .distinct()
         .forEach(parts.tables()::forgetColumns);
     Set<RowId> rejected = withDeadLetters(suspects.keySet());
-    Map<RowId, HashComparison.Differs> now =
+    Map<RowId, HashComparison.Differs> differences =
         comparison.at(
             suspects,
             checkpoint.position().isOfScan()
                 ? ClusterTime.NONE
                 : ClusterTime.later(checkpoint.position().clusterTime(), notBefore),
             rounds >= ROUNDS_BEFORE_PAST);
-    if (now.isEmpty()) {
+    if (differences.isEmpty()) {
       return Map.of();
     }
-    explainLag(now, behind);
+    explainLag(differences, behind);
     long until = source.now();
-    // The stream gets its own time limit, because reading large rows can use up the whole wait.
-    Optional<ChangedRows> changed = changed(checkpoint, until, now, suspects);
+    // Reading the change stream gets a new time limit of its own, because reading large rows may
+    // already have used up all of "wait".
+    Optional<ChangedRows> changed = changed(checkpoint, until, differences, suspects);
     if (changed.isEmpty()) {
-      unsettled.addAll(now.keySet());
+      unsettled.addAll(differences.keySet());
       return Map.of();
     }
     Stored after = parts.store().read().orElseThrow(Verification::neverRan);
     Map<RowId, BsonValue> changing = new LinkedHashMap<>();
     Map<RowId, Differing> real = new LinkedHashMap<>();
-    now.forEach((row, compared) -> {
+    differences.forEach((row, compared) -> {
       BsonValue id = Objects.requireNonNull(suspects.get(row));
       if (changed.get().has(row)
           || behind.contains(row.namespace())
@@ -167,7 +177,7 @@ final class Recheck {
     if (parts.isRunning().test(stored)) {
       rounds++;
       if (rounds > ROUNDS_BEFORE_PAST) {
-        removeEqualToPast(changing, now, checkpoint, changed.get());
+        removeEqualToPast(changing, differences, checkpoint, changed.get());
       }
       return changing;
     }
@@ -184,13 +194,17 @@ final class Recheck {
         compared
             .obstacle()
             .map(RepairObstacle::advice)
-            .filter(it -> behind.contains(row.namespace()) && explained.add(it))
+            .filter(it -> behind.contains(row.namespace()) && printedReasons.add(it))
             .ifPresent(progress::say));
   }
 
+  /**
+   * Removes from {@code changing} the rows that match a state that their document has had since the
+   * checkpoint.
+   */
   private void removeEqualToPast(
       Map<RowId, BsonValue> changing,
-      Map<RowId, HashComparison.Differs> now,
+      Map<RowId, HashComparison.Differs> differences,
       Checkpoint checkpoint,
       ChangedRows changed) {
     long position = checkpoint.position().clusterTime();
@@ -201,7 +215,7 @@ final class Recheck {
             .toList();
     for (RowId row : some) {
       BsonValue id = Objects.requireNonNull(changing.get(row));
-      HashComparison.Differs compared = Objects.requireNonNull(now.get(row));
+      HashComparison.Differs compared = Objects.requireNonNull(differences.get(row));
       if (past.had(row, id, compared, position, changed.times(row))) {
         changing.remove(row);
         outdated.add(row);
@@ -209,6 +223,10 @@ final class Recheck {
     }
   }
 
+  /**
+   * Reads the change stream from the checkpoint to {@code until}, to find out which of these rows
+   * have changed documents. Empty if that cannot be determined.
+   */
   private Optional<ChangedRows> changed(
       Checkpoint checkpoint,
       long until,
@@ -227,9 +245,11 @@ final class Recheck {
   }
 
   /**
-   * Whether the target had the whole collection all the time between two reads of the store. Until
-   * a snapshot completes, a row may be outdated although the stream has no change. After a takeover
-   * (a new term), the pipeline may resume at an earlier position, or with another filter.
+   * Whether the target had the whole collection all the time between two reads of the checkpoint
+   * store. That requires two things. First, no snapshot was pending or has begun (which changes the
+   * collection's <em>generation</em>): during a snapshot, a row may be outdated although the stream
+   * has no change. Second, no leader has taken over (which changes the <em>term</em>): a new leader
+   * may resume at an earlier position, or with another filter.
    */
   private static boolean wasComplete(Namespace namespace, Stored before, Stored after) {
     CopyState first = before.checkpoint().orElseThrow(Verification::neverRan).copy();

@@ -11,52 +11,64 @@ import org.jspecify.annotations.Nullable;
 /**
  * Keeps track of the suspended collections in a storage without transactions. A collection is
  * <em>suspended</em> while its changes are skipped, usually because its table rejects writes. A new
- * snapshot can then repair the table. The checkpoint is saved later and elsewhere, so after a crash
- * it may not show that the snapshot of a suspended collection had begun. Therefore a suspension
- * stays stored until its snapshot is complete, and a restart begins that snapshot again.
+ * snapshot can then repair the table.
+ *
+ * <p>The superclass ends a suspension when that snapshot begins. That is unsafe here, because the
+ * checkpoint is saved later and elsewhere: after a crash, neither a suspension nor the checkpoint
+ * might show that the table needs a snapshot. So this class keeps the suspension stored until the
+ * snapshot is complete, and a restart begins the snapshot again.
  */
 final class RecordedSuspensions extends StoredSuspensions<Records, RuntimeException> {
+  /** Millrace's own records in the target, which include the suspensions. */
   private final Records records;
 
   /** The suspended collections whose snapshot has begun, and whose changes are written again. */
-  private final Set<Namespace> refilling = ConcurrentHashMap.newKeySet();
+  private final Set<Namespace> inSnapshot = ConcurrentHashMap.newKeySet();
 
   RecordedSuspensions(Records records) {
     this.records = records;
   }
 
   @Override
-  protected void store(Records in, Namespace collection, @Nullable Suspension suspension) {
-    in.writeSuspension(collection, suspension);
+  protected void store(Records destination, Namespace collection, @Nullable Suspension suspension) {
+    destination.writeSuspension(collection, suspension);
   }
 
   @Override
   public boolean skips(Namespace collection) {
-    return contains(collection) && !refilling.contains(collection);
+    return contains(collection) && !inSnapshot.contains(collection);
   }
 
+  /**
+   * Lets changes be written again, if the snapshot's cluster time, {@code since}, is late enough to
+   * cover the skipped changes.
+   */
   @Override
   protected void beginSnapshot(Namespace collection, long since) {
     if (contains(collection) && isRepairedBySnapshot(collection, since)) {
-      refilling.add(collection);
+      inSnapshot.add(collection);
     }
   }
 
   @Override
   protected void endSnapshot(Namespace collection) {
     end(collection);
-    refilling.remove(collection);
+    inSnapshot.remove(collection);
   }
 
+  /** Transfers a suspension to the collection's new name. */
   @Override
   protected void move(Namespace from, Namespace to) {
     renamed(from, to);
     storeAtOnce(to);
   }
 
-  /** Stores a collection's new suspension, before a later step can depend on it. */
+  /**
+   * Stores a collection's new suspension now instead of at the end of the batch, so that a crash
+   * during the batch cannot lose it.
+   */
   void storeAtOnce(Namespace collection) {
-    refilling.remove(collection);
+    inSnapshot.remove(collection);
     saveIn(records);
     committed();
   }
@@ -64,13 +76,14 @@ final class RecordedSuspensions extends StoredSuspensions<Records, RuntimeExcept
   @Override
   public void committed() {
     super.committed();
-    refilling.removeIf(it -> !contains(it));
+    inSnapshot.removeIf(it -> !contains(it));
   }
 
+  /** Returns why each collection is suspended, except if its snapshot has already begun. */
   @Override
   public Map<Namespace, String> reasons() {
     Map<Namespace, String> reasons = super.reasons();
-    reasons.keySet().removeAll(refilling);
+    reasons.keySet().removeAll(inSnapshot);
     return reasons;
   }
 }

@@ -33,8 +33,11 @@ import org.bson.BsonValue;
  * Writes each collection to a table of a {@link TableStorage}, with one row for each document.
  *
  * <p>There are no transactions. The resume position is stored elsewhere, and changes are repeated
- * after a crash. The result is the same, because no write replaces or deletes a row with a newer
- * version. A former leader notices a takeover only at the start of its next batch.
+ * after a crash. That is harmless: each row has a <em>version</em>, which sorts like the change
+ * stream, and no write replaces or deletes a row with a newer version.
+ *
+ * <p>Each leader has a <em>term</em>, a number that grows with each takeover. A former leader
+ * notices a takeover only at the start of its next batch.
  *
  * <p>A delayed write from a broken connection or a former leader can restore a deleted row. Soft
  * deletes prevent this: the row then stays, with the version of the delete. A storage can also
@@ -45,15 +48,19 @@ final class StorageSink extends TableWriter {
   private final TableStorage storage;
   private final TableOptions options;
   private final String pipeline;
+
+  /** The settings for converting documents to rows. */
   private final TableParcel.Form form;
+
   private final WritingThread thread;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final JsonBuffer json = new JsonBuffer();
   private volatile StorageTables tables;
 
   /**
-   * The random id that the target stores for this pipeline's data. Each checkpoint has it too, so
-   * that a start notices if the target was replaced. Empty before {@link #fence}.
+   * The random id that the target stores for this pipeline's data. Each checkpoint has it too, in
+   * its field {@code mark}, so that a starting pipeline notices if the target was replaced. Empty
+   * before {@link #fence}.
    */
   private Optional<String> dataId = Optional.empty();
 
@@ -67,20 +74,26 @@ final class StorageSink extends TableWriter {
     // WrittenBeside supplies an executor with one background thread.
     this.thread =
         new WritingThread(
-            WrittenBeside.thread("millrace-" + pipeline + "-tables"), storage.name(), this::closed);
+            WrittenBeside.thread("millrace-" + pipeline + "-tables"),
+            storage.name(),
+            this::closedError);
   }
 
   private String errorCode(String suffix) {
     return storage.codePrefix() + "-" + suffix;
   }
 
-  private MillraceException closed(RuntimeException cause) {
+  private MillraceException closedError(RuntimeException cause) {
     return Failure.transientFailure(
         errorCode("CLOSED"),
         "the connection to %s was closed before the work was done".formatted(storage.name()),
         cause);
   }
 
+  /**
+   * Sets the policy that decides, after an error, whether to retry, to reconnect, or to continue
+   * without a document or table. Called before {@code fence}.
+   */
   @Override
   public void escalateWith(Escalation escalation) {
     tables = new StorageTables(new StorageCalls(storage, escalation), options, pipeline);
@@ -107,8 +120,8 @@ final class StorageSink extends TableWriter {
    */
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
-    String mark = thread.call(() -> takeOver(term, stored.map(Checkpoint::mark).orElse("")));
-    dataId = Optional.of(mark);
+    String id = thread.call(() -> takeOver(term, stored.map(Checkpoint::mark).orElse("")));
+    dataId = Optional.of(id);
     // If tables have vanished from the target, the returned checkpoint asks for their snapshots.
     return stored.map(checkpoint ->
         new MissingTables(storage.name(), errorCode("TABLE-GONE"))
@@ -117,9 +130,10 @@ final class StorageSink extends TableWriter {
                     () -> tables.catalog().review(checkpoint.copy().collections().keySet())),
                 checkpoint,
                 "")
-            .marked(mark));
+            .marked(id));
   }
 
+  /** Checks that the target has the expected data id, stores the term, and returns the data id. */
   private String takeOver(Term term, String expectedId) {
     if (!expectedId.isEmpty() && !tables.records().dataId().equals(Optional.of(expectedId))) {
       throw new MillraceException(
@@ -161,14 +175,16 @@ final class StorageSink extends TableWriter {
     return tables.missingValues().total();
   }
 
+  /** The numbers of values that did not fit their columns, by collection and field. */
   @Override
   public Map<Namespace, Map<String, Long>> missingValues() {
     return tables.missingValues().byField();
   }
 
   /**
-   * Returns the ids of the dead letters to retry next. Returns none with {@code on_misfit: stop},
-   * because a document that is rejected again would then stop the pipeline.
+   * Returns the ids of the dead letters to retry next. Returns none with the setting {@code
+   * on_misfit: stop}, under which a rejected document (a "misfit") stops the pipeline: a failed
+   * retry would stop it too.
    */
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
@@ -178,20 +194,25 @@ final class StorageSink extends TableWriter {
             () -> retries.next(tables.records().deadLetters()::page, suspended().keySet()));
   }
 
+  /** Returns an empty batch, which the engine fills and then sends. */
   @Override
   public Parcel newParcel() {
     return new TableParcel(form, json, retries, this::send);
   }
 
-  private Delivery send(List<TableStep> steps, Checkpoint through) {
-    Checkpoint marked =
-        through.marked(
+  /**
+   * Starts writing a batch in the background. The returned {@code Delivery} waits for the write.
+   */
+  private Delivery send(List<TableStep> steps, Checkpoint checkpoint) {
+    Checkpoint withDataId =
+        checkpoint.marked(
             dataId.orElseThrow(() ->
                 new IllegalStateException(
                     "the pipeline was not taken over before the first write")));
     return thread.start(() -> {
-      tables.writeBatch(steps, marked, sweepCheck());
-      return marked;
+      // sweepCheck() must agree before the rows that a snapshot did not find are deleted.
+      tables.writeBatch(steps, withDataId, sweepCheck());
+      return withDataId;
     })
         ::get;
   }

@@ -46,17 +46,26 @@ import org.slf4j.LoggerFactory;
  * <p>A collection is <em>suspended</em> while its changes are skipped, usually because its table
  * rejects writes. A <em>commit point</em> tells readers whether the tables are consistent, and as
  * of which time.
+ *
+ * <p>A <em>sweep</em> ends a snapshot: it removes the <em>stale</em> rows, whose documents the
+ * snapshot did not find. A <em>version</em> is a text that sorts in the order of the changes in the
+ * source.
  */
 final class StorageTables implements Tables<RuntimeException> {
   private static final Logger LOG = LoggerFactory.getLogger(StorageTables.class);
 
   private final StorageCalls calls;
   private final TableOptions options;
+
+  /** Millrace's own records in the target, such as dead letters and suspensions. */
   private final Records records;
+
+  /** The records that show which collection has which table. */
   private final TableEntries entries;
+
   private final TableCatalog catalog;
   private final RowWrites rows;
-  private final DropsAndRenames moves;
+  private final DropsAndRenames dropsAndRenames;
   private final RecordedSuspensions suspensions;
   private final Bookkeeping<Records, RuntimeException> books;
   private @Nullable Checkpoint batchCheckpoint;
@@ -75,26 +84,27 @@ final class StorageTables implements Tables<RuntimeException> {
     this.entries = new TableEntries(records, calls.storage(), options.name(), pipeline);
     this.catalog = new TableCatalog(calls, options.name(), entries);
     this.rows = new RowWrites(calls, records, options.misfits());
-    this.moves = new DropsAndRenames(calls, options, entries, catalog, rows);
+    this.dropsAndRenames = new DropsAndRenames(calls, options, entries, catalog, rows);
     this.suspensions = new RecordedSuspensions(records);
     this.books = new Bookkeeping<>(suspensions, rows.deadLetters(), new RecordedCommitPoints());
   }
 
   private final class RecordedCommitPoints extends CommitPoints<Records, RuntimeException> {
     @Override
-    protected void store(Records in, CommitPoint point, long deadLetters) {
+    protected void store(Records destination, CommitPoint point, long deadLetters) {
       calls.makeVisible();
-      in.writeCommitPoint(point, deadLetters);
+      destination.writeCommitPoint(point, deadLetters);
     }
 
     @Override
-    protected void markInconsistent(Records in, String reason) {
-      in.withdrawCommitPoint(reason);
+    protected void markInconsistent(Records destination, String reason) {
+      destination.withdrawCommitPoint(reason);
     }
   }
 
+  /** Whether a call of the storage has succeeded since this method was last called. */
   boolean hasProgressed() {
-    return calls.hasProgressed();
+    return calls.takeProgress();
   }
 
   Records records() {
@@ -109,6 +119,7 @@ final class StorageTables implements Tables<RuntimeException> {
     return catalog;
   }
 
+  /** Returns the counts of the values that did not fit their columns. */
   MissingValueCounts missingValues() {
     return rows.missingValues();
   }
@@ -123,7 +134,7 @@ final class StorageTables implements Tables<RuntimeException> {
    */
   void load() {
     entries.read();
-    moves.finishOwnSteps();
+    dropsAndRenames.finishOwnSteps();
     Set<String> tables =
         entries.all().values().stream().map(TableEntry::table).collect(Collectors.toSet());
     calls.storage().userTables().ifPresent(it -> it.review(tables));
@@ -143,9 +154,9 @@ final class StorageTables implements Tables<RuntimeException> {
     // Check that no newer leader has taken over. A batch that only writes commit points can skip
     // this request, because writing a commit point makes the same check. Withdrawing one (marking
     // it as inconsistent) does not.
-    long points = steps.stream().filter(TableStep.Commit.class::isInstance).count();
+    long commitPointCount = steps.stream().filter(TableStep.Commit.class::isInstance).count();
     boolean mayWithdraw = checkpoint.copy().isAnyPending() || !suspensions.all().isEmpty();
-    if (points < steps.size() || mayWithdraw) {
+    if (commitPointCount < steps.size() || mayWithdraw) {
       records.requireTerm(checkpoint.term());
     }
     BatchSteps<Records, RuntimeException> batch =
@@ -154,7 +165,8 @@ final class StorageTables implements Tables<RuntimeException> {
     // A request for a snapshot is stored as a suspension. Make it only after the batch's steps,
     // because the step that ends a snapshot removes the collection's suspension.
     refusedSweeps.forEach((name, reason) -> suspensions.requestSnapshot(name, reason, checkpoint));
-    if (points > 0) {
+    if (commitPointCount > 0) {
+      // A commit point includes the number of dead letters, and a user may have discarded some.
       rows.deadLetters().forgetDiscarded(records);
     }
     batch.finish();
@@ -165,8 +177,8 @@ final class StorageTables implements Tables<RuntimeException> {
   public void write(TableStep.Rows step) {
     Set<Namespace> names = step.byNamespace().keySet();
     names.stream().filter(it -> !catalog.hasName(it)).forEach(it -> attempt(it, () -> create(it)));
-    // If an error concerns only one table, the others are still written. That table's collection
-    // may be suspended, and the batch then counts as delivered.
+    // If an error concerns only one table (Blame.isAssigned), the other tables are still written.
+    // The failing table's collection may be suspended, and the batch then counts as delivered.
     Map<Namespace, RuntimeException> errors = new LinkedHashMap<>();
     List<Runnable> writes = new ArrayList<>();
     for (Namespace name : names) {
@@ -187,12 +199,15 @@ final class StorageTables implements Tables<RuntimeException> {
   private void write(Namespace name, TableStep.Rows step) {
     Map<String, Row> changed = new LinkedHashMap<>(step.byNamespace().getOrDefault(name, Map.of()));
     // After a restart, changes can arrive again for a collection that a rename has since replaced.
-    // Snapshot rows always come from the current collection.
-    String renamed = renameVersion(name);
+    // Discard them, because the table now holds the renamed collection's rows. Keep snapshot rows,
+    // which always come from the current collection.
+    String versionOfRename = renameVersion(name);
     changed
         .values()
-        .removeIf(
-            it -> !RowVersion.isOfSnapshot(it.version()) && it.version().compareTo(renamed) < 0);
+        .removeIf(it ->
+            !RowVersion.isOfSnapshot(it.version()) && it.version().compareTo(versionOfRename) < 0);
+    // "Renewed" keys belong to documents that were read again from the source. "Retried" keys
+    // belong to dead letters that are being retried.
     rows.write(
         name,
         open(name),
@@ -201,9 +216,13 @@ final class StorageTables implements Tables<RuntimeException> {
         step.retried().getOrDefault(name, Set.of()));
   }
 
+  /**
+   * Opens the collection's table, creating it if needed, and returns its name. First completes any
+   * drop or rename that an earlier pipeline of this collection has left unfinished.
+   */
   private String open(Namespace collection) {
     if (!catalog.isOpen(collection)) {
-      moves.finishInheritedSteps(collection);
+      dropsAndRenames.finishInheritedSteps(collection);
     }
     return catalog.open(collection);
   }
@@ -215,12 +234,12 @@ final class StorageTables implements Tables<RuntimeException> {
 
   @Override
   public void drop(Namespace collection, DropAction action, String version) {
-    moves.drop(collection, action, version);
+    dropsAndRenames.drop(collection, action, version);
   }
 
   @Override
   public void rename(TableStep.Rename step, DropAction replaced) {
-    moves.rename(step.from(), step.to(), replaced, step.version());
+    dropsAndRenames.rename(step.from(), step.to(), replaced, step.version());
   }
 
   /**
@@ -232,6 +251,10 @@ final class StorageTables implements Tables<RuntimeException> {
     calls.storage().beginSnapshot(open(step.namespace()), step.version());
   }
 
+  /**
+   * Removes the stale rows that {@code sweepCheck} allows to be removed, unless the settings keep
+   * such rows. If the check refuses, {@code writeBatch} requests another snapshot.
+   */
   @Override
   public void endSnapshot(TableStep.Sweep step) {
     Namespace name = step.namespace();
@@ -254,6 +277,7 @@ final class StorageTables implements Tables<RuntimeException> {
       }
     }
     if (calls.storage().endSnapshot(open(name), step.version())) {
+      // The storage has rebuilt the table with new columns, so the old counts no longer apply.
       rows.missingValues().forget(name);
     }
   }
@@ -270,11 +294,15 @@ final class StorageTables implements Tables<RuntimeException> {
         .toList();
   }
 
+  /**
+   * Returns the version of the rename that gave the collection its name; empty if there is none.
+   */
   @Override
   public String renameVersion(Namespace collection) {
     return entries.of(collection).map(TableEntry::renameVersion).orElse("");
   }
 
+  /** Runs work on one table. If the table causes an error, its collection may be suspended. */
   @Override
   public void attempt(Namespace collection, Work<RuntimeException> work) {
     try {
@@ -288,15 +316,17 @@ final class StorageTables implements Tables<RuntimeException> {
     Checkpoint batch = Objects.requireNonNull(batchCheckpoint);
     // Suspend a collection only if others can then continue. Otherwise retry the batch, which is
     // cheaper than the snapshot that a suspension may need.
-    boolean helps = suspensions.contains(name) || suspensions.othersContinue(Set.of(name), batch);
-    if (!helps || !Blame.isAssigned(error)) {
+    boolean isWorthSuspending =
+        suspensions.contains(name) || suspensions.othersContinue(Set.of(name), batch);
+    if (!isWorthSuspending || !Blame.isAssigned(error)) {
       throw error;
     }
     Failure failure = ((MillraceException) error).failure();
     String reason = failure.code() + ": " + failure.message();
     catalog.close(name);
     if (calls.storage().leavesRowsIntact(failure)) {
-      // This also suspends the collection, but lets it catch up later without a snapshot.
+      // Like suspend(), leaveOut() suspends the collection. It also records the stream position,
+      // so that the collection can catch up later without a snapshot.
       suspensions.leaveOut(name, reason, batch);
     } else {
       suspensions.suspend(name, reason, batch);

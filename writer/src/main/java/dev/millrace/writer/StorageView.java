@@ -32,8 +32,13 @@ public class StorageView implements TableView {
   private final TableTarget target;
   private final String pipeline;
   private final StorageCalls calls;
+
+  /** Millrace's own records in the target, such as dead letters. */
   private final Records records;
+
   private final TableEntries entries;
+
+  /** The settings with which the writer converts documents to rows, and ids to row keys. */
   private final TableParcel.Form form;
 
   /**
@@ -71,6 +76,7 @@ public class StorageView implements TableView {
     return target.tables().json();
   }
 
+  /** Discards what is cached about the collection's table. This class caches only its name. */
   @Override
   public void forgetColumns(Namespace collection) {
     tables.remove(collection);
@@ -108,29 +114,31 @@ public class StorageView implements TableView {
     return table(collection).map(it -> calls.readKeys(it, after, limit)).orElse(List.of());
   }
 
+  /** Reads the rows with these keys, and passes each to {@code receiver}. */
   @Override
-  public void rows(Namespace collection, Collection<String> keys, Shown shown) {
-    table(collection).ifPresent(it -> calls.readRows(it, keys, shown));
+  public void rows(Namespace collection, Collection<String> keys, Shown receiver) {
+    table(collection).ifPresent(it -> calls.readRows(it, keys, receiver));
   }
 
   /**
-   * Ignores a dead letter if the document's row has the same or a newer version: a crash can occur
-   * between writing a row and deleting its dead letter.
+   * Returns those of the keys whose documents have a dead letter. Ignores a dead letter if the row
+   * already has the rejected change or a later one. Such a dead letter is left over from a crash
+   * between writing the row and deleting the dead letter.
    */
   @Override
   public Set<String> deadLetters(Namespace collection, Collection<String> keys) {
     Map<String, String> versions = records.deadLetters().versions(collection, keys);
-    Set<String> open = new HashSet<>(versions.keySet());
-    Shown resolve =
+    Set<String> unresolved = new HashSet<>(versions.keySet());
+    Shown removeIfWritten =
         (key, document, version) -> {
           if (version != null && versions.getOrDefault(key, "").compareTo(version) <= 0) {
-            open.remove(key);
+            unresolved.remove(key);
           }
         };
-    if (!open.isEmpty()) {
-      table(collection).ifPresent(it -> calls.readRows(it, versions.keySet(), resolve));
+    if (!unresolved.isEmpty()) {
+      table(collection).ifPresent(it -> calls.readRows(it, versions.keySet(), removeIfWritten));
     }
-    return open;
+    return unresolved;
   }
 
   /** Whether the table may lack changes, for example because it has rejected writes. */

@@ -57,7 +57,11 @@ public interface TableTarget extends TargetWithTables {
     return TableOptions.USUAL;
   }
 
-  /** How documents become rows. */
+  /**
+   * Returns the settings for converting documents to rows: the JSON format, whether deletes are
+   * soft, whether an invalid document (a "misfit") becomes a dead letter, and how an {@code _id}
+   * becomes a row key.
+   */
   default TableParcel.Form form(TableStorage storage) {
     return new TableParcel.Form(
         tables().json(),
@@ -77,7 +81,10 @@ public interface TableTarget extends TargetWithTables {
     return new StorageSink(storage, tables().with(types), form(storage), pipeline);
   }
 
-  /** Checks that the storage can be read, by listing its tables. Writes nothing. */
+  /**
+   * Checks that the storage can be read, by listing its tables. Does not write the sample documents
+   * in {@code trial}.
+   */
   @Override
   default List<Finding> check(Trial trial) {
     try (TableStorage storage = openStorage(trial.pipeline())) {
@@ -92,6 +99,7 @@ public interface TableTarget extends TargetWithTables {
    * Finds the tables with rows that this pipeline did not write, and would replace or delete.
    *
    * @param recorded the collections that the pipeline's checkpoint already lists
+   * @return for each affected collection, a text for messages, such as "table orders"
    */
   @Override
   default Map<Namespace, String> foreignRows(
@@ -119,11 +127,15 @@ public interface TableTarget extends TargetWithTables {
     return Optional.of(RowRecords.of(calls(openStorage(pipeline)), pipeline).deadLetters());
   }
 
+  /** Opens a reader of the pipeline's tables, for comparing them with the source. */
   @Override
   default Optional<TableView> tables(String pipeline) {
     return Optional.of(new StorageView(this, openStorage(pipeline), pipeline));
   }
 
+  /**
+   * Wraps the storage so that failed calls are retried or reported, as {@code Escalation} decides.
+   */
   private static StorageCalls calls(TableStorage storage) {
     return new StorageCalls(storage, new Escalation());
   }

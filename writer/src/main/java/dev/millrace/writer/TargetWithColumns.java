@@ -13,13 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A target that stores fields in typed columns. The default methods put the source's field types
- * into the target's settings, using {@link #with}, and then call the method of the same name on the
- * result.
+ * A target that stores fields in typed columns. {@code DeclaredTypes} supplies the types of the
+ * source's fields. Each default method that receives them creates a copy of this target using
+ * {@link #with}, and calls the copy's overload that has no such parameter.
  */
 @Unlisted
 public interface TargetWithColumns extends TargetWithTables, ColumnTarget {
-  /** Returns a copy whose {@link #tables()} have these types. */
+  /** Returns a copy of this target whose table settings, {@link #tables()}, include these types. */
   Target with(DeclaredTypes types);
 
   @Override
@@ -27,6 +27,7 @@ public interface TargetWithColumns extends TargetWithTables, ColumnTarget {
     return with(types).open(pipeline);
   }
 
+  /** Tests the target with the sample documents in {@code trial}, for {@code millrace check}. */
   @Override
   default List<Finding> check(Trial trial, DeclaredTypes types) {
     return with(types).check(trial);
@@ -38,7 +39,10 @@ public interface TargetWithColumns extends TargetWithTables, ColumnTarget {
     return with(types).existingRows(pipeline);
   }
 
-  /** Opens the migration for {@code millrace tables upgrade}, with no additional column types. */
+  /**
+   * Opens the migration for {@code millrace tables upgrade}, which adds typed columns to tables
+   * that store only whole documents. This overload specifies no additional column types.
+   */
   @Override
   default Optional<TableUpgrade> upgrade(String pipeline) {
     return upgrade(pipeline, Map.of());

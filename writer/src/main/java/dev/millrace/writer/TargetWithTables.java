@@ -11,6 +11,7 @@ import java.util.List;
  * whether it uses soft deletes, from the settings in {@link #tables()}.
  */
 public interface TargetWithTables extends DeadLetterTarget, VerifiableTarget {
+  /** Returns the settings of the tables, such as their names and soft deletes. */
   TableOptions tables();
 
   /** Whether a pipeline may compare this target with the source in the background. */
@@ -19,13 +20,19 @@ public interface TargetWithTables extends DeadLetterTarget, VerifiableTarget {
     return true;
   }
 
-  /** Returns the settings for which a new value does not alter the rows already written. */
+  /**
+   * Returns the settings whose effect lasts in the stored data: if a user changes such a setting,
+   * the existing rows stay as they were written under the old value.
+   */
   @Override
   default List<LastingSetting> lastingSettings() {
     return tables().lastingSettings();
   }
 
-  /** Whether the table name omits the collection's name, so that only one collection fits. */
+  /**
+   * Whether the target can receive only one collection. That is so if the configured table name has
+   * no placeholder for the collection, so that all collections would get the same table.
+   */
   @Override
   default boolean takesOneCollection() {
     return !tables().name().isOfEachCollection();

@@ -20,12 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Creates heartbeats, the records that only carry an offset, so that they survive the user's
- * transforms. The worker applies the transforms to every record, and does not store the offset of a
- * record that they drop or fail on. So this class first tests them on a sample heartbeat.
+ * Creates heartbeats: records whose only purpose is to make the Kafka Connect worker store an
+ * offset. The worker applies the user's transforms to every record, and does not store the offset
+ * of a record that they drop or fail on. So this class first tests the transforms on a sample
+ * heartbeat.
  *
- * <p>If the transforms would damage a heartbeat, the heartbeat shows each transform a
- * <em>placeholder</em>: a substitute for its content that this transform accepts.
+ * <p>If the transforms would damage a heartbeat, each transform receives a <em>placeholder</em>
+ * instead: a record with a key and value that it accepts, such as empty maps. A {@code Shape} names
+ * the kind of key and value. A transform builds its result with {@code newRecord}, which a
+ * placeholder overrides to return the next placeholder, or finally the real heartbeat. So the
+ * transform has no effect.
  */
 public final class Heartbeats {
   private static final Logger LOG = LoggerFactory.getLogger(Heartbeats.class);
@@ -38,8 +42,11 @@ public final class Heartbeats {
   /** The topic of heartbeats after the transforms. */
   private final String destination;
 
-  private final ConverterInput keys;
-  private final ConverterInput values;
+  /** The form in which the worker's key converter accepts a text. */
+  private final ConverterInput keyInput;
+
+  /** The form in which the worker's value converter accepts a text. */
+  private final ConverterInput valueInput;
 
   /** The placeholders to show to the transforms, in order; empty to show the real content. */
   private final List<Shape> shapes;
@@ -47,15 +54,15 @@ public final class Heartbeats {
   private final boolean mayDropRecords;
 
   /**
-   * Tests the transforms.
+   * Tests the transforms, and chooses placeholders if heartbeats need them.
    *
    * @param dataTopics example topics of change records, before the transforms
    * @throws ConnectException with advice, if a transform lets no heartbeat pass
    */
   public Heartbeats(String topic, List<String> dataTopics, WorkerSettings settings) {
     this.topic = topic;
-    keys = ConverterInput.of(settings.text(WorkerSettings.KEY_CONVERTER));
-    values = ConverterInput.of(settings.text(WorkerSettings.VALUE_CONVERTER));
+    keyInput = ConverterInput.of(settings.text(WorkerSettings.KEY_CONVERTER));
+    valueInput = ConverterInput.of(settings.text(WorkerSettings.VALUE_CONVERTER));
     try (TransformChain chain = new TransformChain()) {
       List<Step> steps = load(chain, settings);
       Optional<String> routed = steps == null ? Optional.empty() : harmlessRoute(steps, dataTopics);
@@ -74,8 +81,9 @@ public final class Heartbeats {
   }
 
   /**
-   * Loads the transforms; null if that fails. The worker then reports invalid settings, and {@link
-   * #problem} reports lost heartbeats.
+   * Loads the transforms, one {@code Step} for each; null if that fails. The task can continue
+   * without testing them: the worker itself reports invalid settings, and {@link #problem} detects
+   * a lost heartbeat later.
    */
   private static @Nullable List<Step> load(TransformChain chain, WorkerSettings settings) {
     try {
@@ -91,8 +99,9 @@ public final class Heartbeats {
 
   /**
    * Returns the topic to which the transforms route heartbeats; empty if the transforms damage
-   * heartbeats or route them to a topic of changes. The routed topic is preferred, because the
-   * broker's ACLs may allow no other.
+   * heartbeats or route them to a topic of changes. Accepting that topic is better than bypassing
+   * the transforms with placeholders, because the broker's ACLs may forbid writing to the original
+   * topic.
    */
   private Optional<String> harmlessRoute(List<Step> steps, List<String> dataTopics) {
     SourceRecord record = sample(List.of());
@@ -105,15 +114,18 @@ public final class Heartbeats {
     // A heartbeat must keep its key, because a compacted topic rejects records without one.
     boolean isWritable =
         record.key() != null
-            && keys.accepts(record.keySchema())
-            && values.accepts(record.valueSchema());
+            && keyInput.accepts(record.keySchema())
+            && valueInput.accepts(record.valueSchema());
     return Optional.ofNullable(isWritable ? record.topic() : null)
         .filter(routed ->
             isHeartbeatTopic(routed, topic)
                 || dataTopics.stream().noneMatch(it -> routed.equals(route(steps, it))));
   }
 
-  /** Predicts where the transforms route a data topic. Skips those that need a real document. */
+  /**
+   * Predicts where the transforms route a data topic. Ignores a transform that drops the sample
+   * record or fails on it, as it may if it needs a real document.
+   */
   private String route(List<Step> steps, String dataTopic) {
     SourceRecord record = record(SAMPLE, SAMPLE_POSITION, dataTopic, dataTopic, List.of());
     for (Step step : steps) {
@@ -127,8 +139,8 @@ public final class Heartbeats {
   }
 
   /**
-   * Makes topic names comparable that differ only in separators and letter case. A transform that
-   * changes only these still keeps heartbeats in a topic of their own.
+   * Unifies separators and letter case, so that {@code My.Heartbeat} equals {@code my_heartbeat}. A
+   * transform that renames topics in this way still keeps heartbeats in a topic of their own.
    */
   private static String normalized(String topic) {
     return topic.replace('.', '_').replace('-', '_').toLowerCase(Locale.ROOT);
@@ -142,26 +154,28 @@ public final class Heartbeats {
   private List<Shape> shapesFor(List<Step> steps) {
     // Key: a placeholder that the remaining transforms accept as their input. Value: the whole
     // sequence of placeholders to show to them.
-    Map<Shape, List<Shape>> passing = Map.of(Shape.OWN, List.of());
+    Map<Shape, List<Shape>> acceptedByRest = Map.of(Shape.OWN, List.of());
     for (Step step : steps.reversed()) {
-      Map<Shape, List<Shape>> before = new EnumMap<>(Shape.class);
+      Map<Shape, List<Shape>> acceptedFromHere = new EnumMap<>(Shape.class);
       for (Shape shape : Shape.values()) {
         if (step.apply(sample(List.of(shape))) instanceof HeartbeatRecord result) {
           if (!result.isPlaceholder()) {
+            // The transform has called newRecord, which ends this placeholder. So any sequence
+            // that the remaining transforms accept can follow.
             List<Shape> all = new ArrayList<>(List.of(shape));
-            all.addAll(passing.values().iterator().next());
-            before.put(shape, all);
-          } else if (passing.containsKey(shape)) {
-            before.put(shape, passing.get(shape));
+            all.addAll(acceptedByRest.values().iterator().next());
+            acceptedFromHere.put(shape, all);
+          } else if (acceptedByRest.containsKey(shape)) {
+            acceptedFromHere.put(shape, acceptedByRest.get(shape));
           }
         }
       }
-      if (before.isEmpty()) {
+      if (acceptedFromHere.isEmpty()) {
         throw refusal(step);
       }
-      passing = before;
+      acceptedByRest = acceptedFromHere;
     }
-    return passing.values().iterator().next();
+    return acceptedByRest.values().iterator().next();
   }
 
   private ConnectException refusal(Step step) {
@@ -183,8 +197,8 @@ public final class Heartbeats {
         .formatted(transform, topic);
   }
 
-  private SourceRecord sample(List<Shape> shown) {
-    return record(SAMPLE, SAMPLE_POSITION, topic, topic, shown);
+  private SourceRecord sample(List<Shape> placeholders) {
+    return record(SAMPLE, SAMPLE_POSITION, topic, topic, placeholders);
   }
 
   /** Creates a heartbeat that makes the worker store this offset entry. */
@@ -192,10 +206,17 @@ public final class Heartbeats {
     return record(entry, position.data(), topic, destination, shapes);
   }
 
+  /**
+   * Creates a heartbeat.
+   *
+   * @param from its topic before the transforms
+   * @param to the topic that it should have after the transforms
+   */
   private SourceRecord record(
-      Entry entry, String position, String from, String to, List<Shape> shown) {
+      Entry entry, String position, String from, String to, List<Shape> placeholders) {
     String key = String.join("/", entry.partition().values().stream().sorted().toList());
-    return HeartbeatRecord.of(entry, from, to, keys.wrap(key), values.wrap(position), shown);
+    return HeartbeatRecord.of(
+        entry, from, to, keyInput.wrap(key), valueInput.wrap(position), placeholders);
   }
 
   /** Whether the worker may drop the record of a change, and with it that record's offset. */
@@ -204,9 +225,10 @@ public final class Heartbeats {
   }
 
   /**
-   * Why the task must stop, if the worker reports that a heartbeat did not reach its topic.
+   * Returns the error message with which the task must stop if this record is a heartbeat that did
+   * not reach its topic; otherwise empty.
    *
-   * @param written null if the worker dropped the record
+   * @param written where the worker has written the record; null if the worker dropped the record
    */
   public static Optional<String> problem(SourceRecord record, @Nullable RecordMetadata written) {
     if (!(record instanceof HeartbeatRecord heartbeat)

@@ -19,13 +19,16 @@ import org.bson.BsonValue;
 
 /**
  * The collections that are divided among tasks, with the {@code _id} boundaries of their ranges.
- * Each task stores all boundaries with the first record of a range. After that they never change,
- * because each range has its own resume position.
+ * When a task begins to replicate a range, it stores the boundaries of all divided collections as
+ * one Kafka Connect offset. Stored boundaries never change, because each range has its own resume
+ * position, which is valid only for the documents in that range.
  */
 public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
   public static final DividedCollections NONE = new DividedCollections(Map.of());
 
+  /** The field name in both the source partition and the offset that store the boundaries. */
   static final String DIVIDED = "divided";
+
   private static final Map<String, String> PARTITION = Map.of(DIVIDED, Pointer.CATCH_ALL);
   private static final String BOUNDARIES = "cuts";
 
@@ -64,9 +67,10 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
   }
 
   /**
-   * Returns the collections that tasks must treat as divided. These are the ones that the stored
-   * offsets list as divided, plus those of this object, unless a task has already begun to
-   * replicate them as a whole. All current tasks get the same result, whenever they start.
+   * Returns the collections that tasks must treat as divided. The result has every collection that
+   * the stored offsets list as divided, with its stored boundaries. It also has each other
+   * collection of this object that no task has begun to replicate undivided. All current tasks get
+   * the same result, whenever they start.
    */
   public DividedCollections effective(OffsetStorageReader offsets) {
     DividedCollections stored = read(offsets);
@@ -85,6 +89,10 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
     if (names.isEmpty()) {
       return found;
     }
+    // A pointer is an offset that a task stores when it begins to follow a collection. The
+    // catch-all task follows all collections that are not assigned by name, and has one pointer
+    // for them all. If such a collection moves to another task, that pointer is kept in
+    // movedPartition(name).
     Pointer.CatchAll catchAll =
         Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
     for (Namespace name : names) {
@@ -97,6 +105,7 @@ public record DividedCollections(Map<Namespace, List<BsonValue>> boundaries) {
     return found;
   }
 
+  /** Returns the source partition and the offset that store all boundaries. */
   Entry entry() {
     return new Entry(PARTITION, Map.of(DIVIDED, toJson()));
   }

@@ -15,9 +15,10 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An offset that leads from a collection to the {@link Run} that holds its resume position. A run
- * is the work of one task on one set of collections. The task writes the pointer once, when its run
- * begins.
+ * A Kafka Connect offset that records where the resume position of a collection is stored. A {@link
+ * Run} is the work of one task on one set of collections, which share one resume position under the
+ * run's id. When a run begins, its task writes a pointer with that id for its collections. A task
+ * that later takes over a collection follows the pointer to find the position.
  *
  * @param run the run's id; empty if the user has requested a new snapshot
  * @param since the 64-bit cluster time at which the run began. If a collection has two pointers,
@@ -34,10 +35,18 @@ public record Pointer(String run, long since) {
   static final String SINCE = "since";
   private static final String SCOPE = "scope";
 
-  /** The user's request for a new snapshot of a collection. It is newer than every run. */
+  /**
+   * The user's request for a new snapshot of a collection. It has the highest {@code since}, so it
+   * takes precedence over every other pointer.
+   */
   static final Pointer SNAPSHOT_AGAIN = new Pointer("", Long.MAX_VALUE);
 
-  /** The pointer and scope of the catch-all task, which follows all unassigned collections. */
+  /**
+   * The pointer of the <em>catch-all task</em>, which follows all collections that are not assigned
+   * to a task by name.
+   *
+   * @param scope the collections to which the pointer applies, as name patterns and excluded names
+   */
   public record CatchAll(Pointer pointer, Scope scope) {
     /** Returns the collections that this scope excludes, such as those assigned to other tasks. */
     public Set<Namespace> excluded() {
@@ -69,9 +78,10 @@ public record Pointer(String run, long since) {
   }
 
   /**
-   * Returns the source partition in which the catch-all task keeps the old pointer of a collection
-   * that has moved to another task. This preserves the collection's resume position if the other
-   * task stops before it has stored a pointer of its own.
+   * Returns the source partition for a collection that has moved from the catch-all task to another
+   * task. The catch-all task stores a copy of its previous pointer there, because its new pointer
+   * excludes the collection. The copy preserves the collection's resume position if the other task
+   * stops before it has stored a pointer of its own.
    */
   public static Map<String, String> movedPartition(Namespace namespace) {
     return Map.of(MOVED, namespace.toString());

@@ -20,10 +20,12 @@ import org.jspecify.annotations.Nullable;
  * Where a task resumes, derived from the offsets of earlier tasks.
  *
  * <p>A <em>run</em> is the work of one task on one set of collections, across restarts. A
- * <em>pointer</em> is an offset that names the run which holds a collection's resume position.
+ * <em>pointer</em> is an offset that names the run which holds a collection's resume position. The
+ * <em>catch-all task</em> follows all collections that are not assigned to a task by name. In names
+ * such as {@code CopyState}, <em>copy</em> means snapshot.
  *
  * @param run the id of the run to continue; empty to begin a new run
- * @param checkpoint empty for a first start
+ * @param checkpoint the resume position and the snapshot progress; empty for a first start
  * @param delivered how far earlier tasks have delivered each collection
  * @param snapshotRequests the collections for which the user has requested a new snapshot
  */
@@ -38,9 +40,11 @@ public record Resumption(
       new Resumption(Optional.empty(), Optional.empty(), DeliveredChanges.NONE, Set.of());
 
   /**
-   * Begins a new run at a position that was stored elsewhere, such as by a replaced connector.
+   * Begins a new run at a position that was stored elsewhere, for example by another connector that
+   * this one replaces.
    *
-   * @param checkpoint must have the scope of the new run
+   * @param checkpoint its scope (the description of the followed collections) must be that of the
+   *     new run
    */
   public static Resumption at(Checkpoint checkpoint) {
     return new Resumption(
@@ -81,9 +85,9 @@ public record Resumption(
    *     assigned to a task earlier
    * @param isCatchAll whether this is the catch-all task, which follows all unassigned collections
    * @param scope what the task follows, in the format of {@link dev.millrace.source.Source#scope}
-   * @param pointers by collection
+   * @param pointers the stored pointer of each collection that has its own
    * @param catchAll the pointer of the last catch-all task
-   * @param runs by id
+   * @param runs the stored runs, by id
    */
   public record Stored(
       Set<Namespace> names,
@@ -122,7 +126,7 @@ public record Resumption(
    */
   public static Resumption of(Stored stored) {
     Set<Namespace> snapshotRequests = new HashSet<>();
-    Set<String> ids = new HashSet<>();
+    Set<String> runIds = new HashSet<>();
     boolean hasNewCollection = false;
     for (Namespace name : stored.names()) {
       Pointer pointer = stored.pointer(name);
@@ -131,18 +135,18 @@ public record Resumption(
       } else if (pointer == null || !stored.runs().containsKey(pointer.run())) {
         hasNewCollection = true;
       } else {
-        ids.add(pointer.run());
+        runIds.add(pointer.run());
       }
     }
     if (stored.catchAllRun() != null && stored.catchAll() != null) {
-      ids.add(stored.catchAll().pointer().run());
+      runIds.add(stored.catchAll().pointer().run());
     }
-    if (ids.isEmpty()) {
+    if (runIds.isEmpty()) {
       return new Resumption(
           Optional.empty(), Optional.empty(), DeliveredChanges.NONE, snapshotRequests);
     }
-    if (ids.size() == 1 && snapshotRequests.isEmpty() && !hasNewCollection) {
-      String id = ids.iterator().next();
+    if (runIds.size() == 1 && snapshotRequests.isEmpty() && !hasNewCollection) {
+      String id = runIds.iterator().next();
       Run run = stored.runs().get(id);
       if (run != null && run.checkpoint().scope().equals(stored.scope())) {
         return new Resumption(
@@ -152,6 +156,7 @@ public record Resumption(
     return merged(stored, snapshotRequests, hasNewCollection);
   }
 
+  /** Begins a new run at the oldest position of the runs that had this task's collections. */
   private static Resumption merged(
       Stored stored, Set<Namespace> snapshotRequests, boolean hasNewCollection) {
     Map<Namespace, Position> positions = new HashMap<>();
@@ -184,7 +189,7 @@ public record Resumption(
     DeliveredChanges delivered =
         new DeliveredChanges(
             oldest.position(), positions, catchAll == null ? null : catchAll.catchAllPosition());
-    Position end = delivered.end();
+    Position newestDelivered = delivered.end();
     CopyState snapshot =
         merger.takesSnapshots
             ? new CopyState(
@@ -192,8 +197,8 @@ public record Resumption(
                 merger.revision + 1,
                 merger.hasListedCollections,
                 snapshots,
-                merger.barrier,
-                merger.committed,
+                merger.earliestConsistentTime,
+                merger.lastConsistentTime,
                 false,
                 CopyState.Edits.NONE)
             : CopyState.NONE;
@@ -202,7 +207,7 @@ public record Resumption(
         Optional.of(
             new Checkpoint(
                 oldest.position(), merger.term, oldest.deployment(), stored.scope(), "", snapshot)),
-        end == null || end.compareTo(oldest.position()) <= 0
+        newestDelivered == null || newestDelivered.compareTo(oldest.position()) <= 0
             ? new DeliveredChanges(oldest.position(), Map.of(), null)
             : delivered,
         snapshotRequests);
@@ -211,16 +216,26 @@ public record Resumption(
   /** Combines the checkpoints of several runs. */
   private static final class CheckpointMerger {
     private @Nullable Checkpoint oldest;
+
+    /** The highest term of the runs. A term is a number that grows with each new leader. */
     private Term term = Term.NONE;
+
+    /**
+     * Whether every run has asked MongoDB for its list of collections, and no collection is new or
+     * has a snapshot request. If not, the new run must list the collections again.
+     */
     private boolean hasListedCollections;
+
     private boolean takesSnapshots;
+
+    /** The highest version number of the runs' snapshot progress. */
     private long revision;
 
     /** The earliest cluster time at which the target may be reported to equal the source. */
-    private long barrier;
+    private long earliestConsistentTime;
 
     /** The last cluster time at which the target was reported to equal the source. */
-    private long committed;
+    private long lastConsistentTime;
 
     CheckpointMerger(boolean hasListedCollections) {
       this.hasListedCollections = hasListedCollections;
@@ -235,8 +250,8 @@ public record Resumption(
       takesSnapshots |= it.copy().active();
       hasListedCollections &= run.hasListedCollections();
       revision = Math.max(revision, it.copy().revision());
-      barrier = ClusterTime.later(barrier, it.copy().barrier());
-      committed = ClusterTime.later(committed, it.copy().committed());
+      earliestConsistentTime = ClusterTime.later(earliestConsistentTime, it.copy().barrier());
+      lastConsistentTime = ClusterTime.later(lastConsistentTime, it.copy().committed());
     }
 
     Checkpoint oldest() {

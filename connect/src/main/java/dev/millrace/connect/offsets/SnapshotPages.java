@@ -18,12 +18,16 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the snapshot progress of many collections. A <em>base</em> contains all collections, in
- * pages that each fit in a record. Each stored position refers to its base, and lists the
- * collections that differ from it. If too many differ, a new base is written.
+ * Stores the snapshot progress of many collections ({@code Checkpoint.copy()}) in Kafka Connect
+ * offsets. A <em>base</em> is the progress of all collections at one moment. It is split into
+ * <em>pages</em>: offsets that each fit in one Kafka record. The offset with the resume position,
+ * called the <em>position</em> here, only refers to a base, and lists the collections whose
+ * progress has changed since. If too many have changed, a new base is written.
  *
- * <p>Bases alternate between two slots. Without exactly-once support, a worker can store a new base
- * before its position, and the previous position still needs the old base.
+ * <p>Bases alternate between two sets of source partitions, <em>slots</em> 0 and 1, so that a new
+ * base does not overwrite the previous one. Without exactly-once support, a worker can crash after
+ * it has stored a new base, but before it stores the position that refers to that base. The next
+ * start then reads the previous position, and needs the previous base.
  */
 final class SnapshotPages {
   private static final String SLOT = "slot";
@@ -41,7 +45,9 @@ final class SnapshotPages {
   /** With more differences than this, a new base is written without testing whether they fit. */
   private static final int MAX_DIFFERENCES = 200;
 
+  /** The id of the run: the work of one task on one set of collections. */
   private final String run;
+
   private int slot;
   private Map<Namespace, CollectionCopy> base = Map.of();
 
@@ -49,20 +55,21 @@ final class SnapshotPages {
   private Map<String, String> reference = Map.of();
 
   /**
-   * @param position the offset with the stored resume position of this run (the work of one task on
-   *     one set of collections); null if there is none
+   * @param position the offset with the stored resume position of the run; null if there is none
    */
   SnapshotPages(String run, @Nullable Map<String, Object> position) {
     this.run = run;
     this.slot = position != null && areUsedBy(position) ? number(position, SLOT) : 0;
   }
 
+  /** Whether this position refers to a base in pages. */
   static boolean areUsedBy(Map<String, Object> position) {
     return position.containsKey(PAGES);
   }
 
   /**
-   * Returns the offset fields that replace the checkpoint's snapshot progress.
+   * Returns the fields to store in the position instead of the whole snapshot progress: the
+   * reference to the base, and the differences from that base.
    *
    * @param pages receives the pages of a new base, which must be stored before the position
    */
@@ -109,7 +116,7 @@ final class SnapshotPages {
       pages.accept(new Entry(partition(run, slot, page), Map.of(BASE, id, TEXT, part)));
     }
     base = checkpoint.copy().collections();
-    // Versions of Millrace that cannot read pages use the SNAPSHOTS field too. They find no
+    // Versions of Millrace that cannot read pages read the SNAPSHOTS field too. They find no
     // progress that matches this id, so after a downgrade they take a new snapshot.
     reference =
         Map.of(

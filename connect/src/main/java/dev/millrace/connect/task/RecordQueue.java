@@ -22,9 +22,10 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passes batches from the pipeline to the Kafka Connect worker. A queued batch counts as delivered,
- * because the queue survives a restart of the pipeline. If the task itself stops before the worker
- * has stored a batch, the next task resumes from the offset before that batch. Thread-safe.
+ * Passes batches from the pipeline, which reads MongoDB inside a task, to the Kafka Connect worker.
+ * The pipeline treats a queued batch as delivered, because the task keeps this queue when it
+ * restarts the pipeline. If the task itself stops before the worker has stored a batch, the next
+ * task resumes from the offset before that batch. Thread-safe.
  *
  * <p>Records are in stream order. The last record of a batch has the batch's offset, and all others
  * have the offset of the previous batch. So the worker may safely store offsets between any two
@@ -34,22 +35,23 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordQueue {
   /**
-   * The size limit of the queue, which one batch may exceed. The worker sends the queue's content
-   * in one transaction. If that takes too long, the broker aborts it and the task fails.
+   * The size limit of the queue, which the last added batch may exceed. With exactly-once support,
+   * the worker sends the queue's content in one transaction. A larger transaction could time out,
+   * which makes the task fail.
    */
   private static final long MAX_BYTES = 4L << 20;
 
   private final Heartbeats heartbeats;
   private final long heartbeatNanos;
   private final LongSupplier nanoClock;
-  private final Runnable arrived;
+  private final Runnable onArrival;
   private final Deque<Batch> batches = new ArrayDeque<>();
 
   /** The entries to store before the next change record. */
   private final List<Entry> pendingEntries = new ArrayList<>();
 
   /** Converts checkpoints to entries; null before {@code begin}. */
-  private @Nullable RunEntries run;
+  private @Nullable RunEntries runEntries;
 
   private long bytes;
   private boolean closed;
@@ -66,32 +68,34 @@ final class RecordQueue {
   /** Whether {@link #last} is newer than the offset of the newest record. */
   private boolean hasAdvanced;
 
-  private long polledAt;
+  /** When {@code poll} last returned records. The heartbeat interval counts from then. */
+  private long lastOutputNanos;
 
   private record Batch(List<SourceRecord> records, long bytes) {}
 
   /**
    * @param nanoClock as {@link System#nanoTime}
-   * @param arrived called when there may be something to {@link #poll}
+   * @param onArrival called when there may be something to {@link #poll}
    */
   RecordQueue(
-      Heartbeats heartbeats, long heartbeatMillis, LongSupplier nanoClock, Runnable arrived) {
+      Heartbeats heartbeats, long heartbeatMillis, LongSupplier nanoClock, Runnable onArrival) {
     this.heartbeats = heartbeats;
     this.heartbeatNanos = TimeUnit.MILLISECONDS.toNanos(heartbeatMillis);
     this.nanoClock = nanoClock;
-    this.arrived = arrived;
-    this.polledAt = nanoClock.getAsLong();
+    this.onArrival = onArrival;
+    this.lastOutputNanos = nanoClock.getAsLong();
   }
 
   /**
    * Initializes the queue. Call it once, before any method except {@link #poll}.
    *
-   * @param ofRun converts this pipeline's checkpoints to entries
+   * @param converter converts this pipeline's checkpoints to entries
    * @param checkpoint where the pipeline resumes; empty at a first start
    * @param entries additional entries to store together with the first position
    */
-  synchronized void begin(RunEntries ofRun, Optional<Checkpoint> checkpoint, List<Entry> entries) {
-    run = ofRun;
+  synchronized void begin(
+      RunEntries converter, Optional<Checkpoint> checkpoint, List<Entry> entries) {
+    runEntries = converter;
     last = checkpoint.orElse(null);
     pendingEntries.addAll(entries);
   }
@@ -111,11 +115,16 @@ final class RecordQueue {
     if (last == null || checkpoint.supersedes(last)) {
       last = checkpoint;
       hasAdvanced = true;
-      arrived.run();
+      onArrival.run();
     }
   }
 
-  /** Adds a batch without blocking. Call {@link #awaitRoom} first. */
+  /**
+   * Adds a batch without blocking. Call {@link #awaitRoom} first.
+   *
+   * @param size the size of the records in bytes
+   * @param through the checkpoint after the last record
+   */
   synchronized void add(List<OutgoingRecord> records, long size, Checkpoint through) {
     if (records.isEmpty()) {
       advance(through);
@@ -126,7 +135,7 @@ final class RecordQueue {
       // no previous one, so store the start position first.
       batches.add(new Batch(heartbeats(), 0));
     }
-    Entry before = Objects.requireNonNull(lastAttached);
+    Entry previousOffset = Objects.requireNonNull(lastAttached);
     last = through;
     hasAdvanced = false;
     List<Entry> entries = takePendingEntries();
@@ -135,21 +144,25 @@ final class RecordQueue {
     for (Entry entry : entries.subList(0, entries.size() - 1)) {
       batch.add(heartbeats.of(entry, through.position()));
     }
-    Entry end = entries.get(entries.size() - 1);
+    Entry batchOffset = entries.get(entries.size() - 1);
     for (int i = 0; i < records.size(); i++) {
       boolean isLast = i == records.size() - 1;
-      batch.add(record(records.get(i), isLast ? end : before));
+      batch.add(record(records.get(i), isLast ? batchOffset : previousOffset));
     }
     batches.add(new Batch(batch, size));
     bytes += size;
-    arrived.run();
+    onArrival.run();
   }
 
+  /**
+   * Converts a checkpoint to entries. The last entry has the resume position, and becomes {@code
+   * lastAttached}, so the caller must attach it to a record.
+   */
   private List<Entry> entries(Checkpoint checkpoint) {
-    if (run == null) {
+    if (runEntries == null) {
       throw new IllegalStateException("the run has not begun");
     }
-    List<Entry> entries = run.of(checkpoint);
+    List<Entry> entries = runEntries.of(checkpoint);
     lastAttached = entries.get(entries.size() - 1);
     return entries;
   }
@@ -161,9 +174,9 @@ final class RecordQueue {
   }
 
   /**
-   * Returns heartbeats that store the newest checkpoint, followed by one for each pending entry. In
-   * this order, a worker that crashes after the first few leaves no entry that refers to a missing
-   * resume position.
+   * Returns heartbeats that store the newest checkpoint, followed by one for each pending entry.
+   * The checkpoint comes first because a pending entry can refer to its resume position. In the
+   * opposite order, a crash in between would leave a reference to a position that was never stored.
    */
   private List<SourceRecord> heartbeats() {
     Checkpoint checkpoint = Objects.requireNonNull(last);
@@ -191,6 +204,7 @@ final class RecordQueue {
   /**
    * Waits until another batch may be added.
    *
+   * @param isSinkClosed whether the pipeline has closed its sink, the object that fills this queue
    * @throws MillraceException {@code Transient} if the queue or the sink is closed, or the thread
    *     is interrupted
    */
@@ -222,11 +236,12 @@ final class RecordQueue {
    */
   synchronized List<SourceRecord> poll() {
     long now = nanoClock.getAsLong();
-    boolean isDue = hasAdvanced && (lastAttached == null || now - polledAt >= heartbeatNanos);
+    boolean isDue =
+        hasAdvanced && (lastAttached == null || now - lastOutputNanos >= heartbeatNanos);
     if (closed || (batches.isEmpty() && !isDue)) {
       return List.of();
     }
-    polledAt = now;
+    lastOutputNanos = now;
     if (batches.isEmpty()) {
       return heartbeats();
     }

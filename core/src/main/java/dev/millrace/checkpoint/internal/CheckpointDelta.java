@@ -16,8 +16,11 @@ import org.bson.json.JsonMode;
 import org.bson.json.JsonWriterSettings;
 
 /**
- * A checkpoint without the parts that a store already has. The parts grow with the number of
- * collections and seldom change. They are the scope, and the snapshot progress of each collection.
+ * The difference between a checkpoint and an earlier one that is already stored. A checkpoint
+ * consists of a small <em>head</em>, with values such as the resume position, and of
+ * <em>parts</em>. The scope is one part, and the snapshot progress of each collection ({@code
+ * CollectionCopy}) is another. With many collections the parts are large in total, but they seldom
+ * change. So a delta has the whole head, but only the changed parts.
  *
  * <p>The <em>scope</em> is a fingerprint of the followed collections and their rules, such as
  * filters.
@@ -38,17 +41,19 @@ public record CheckpointDelta(Checkpoint head, BsonDocument parts) {
 
   private static final String PARTS = "parts";
 
-  // Up to these sizes, a whole checkpoint has a few kilobytes.
+  /** Up to this many collections, a whole checkpoint has only a few kilobytes. */
   static final int FEW_COLLECTIONS = 8;
-  private static final int SHORT_SCOPE = 1_000;
+
+  /** Up to this length, the scope adds too little to a checkpoint to justify deltas. */
+  private static final int SHORT_SCOPE_CHARACTERS = 1_000;
 
   private static final JsonWriterSettings LOSSLESS =
       JsonWriterSettings.builder().outputMode(JsonMode.EXTENDED).build();
 
-  /** Whether deltas are much smaller than this checkpoint. */
+  /** Whether this checkpoint is so large that it is worth storing deltas instead. */
   public static boolean isLarge(Checkpoint checkpoint) {
     return checkpoint.copy().collections().size() > FEW_COLLECTIONS
-        || checkpoint.scope().length() > SHORT_SCOPE;
+        || checkpoint.scope().length() > SHORT_SCOPE_CHARACTERS;
   }
 
   public static Checkpoint headOf(Checkpoint checkpoint) {
@@ -82,7 +87,7 @@ public record CheckpointDelta(Checkpoint head, BsonDocument parts) {
     return new CheckpointDelta(headOf(next), parts);
   }
 
-  /** Returns the whole checkpoint, given the one that this delta was made from. */
+  /** Returns the whole checkpoint, given the earlier checkpoint that this delta is relative to. */
   public Checkpoint applyTo(Checkpoint base) {
     BsonDocument whole = withParts(head, base.scope(), base.copy().collections()).toDocument();
     BsonDocument collections = collectionsIn(whole);
@@ -125,12 +130,15 @@ public record CheckpointDelta(Checkpoint head, BsonDocument parts) {
     return stored.contains('"' + PARTS + '"') ? in(parse(stored)) : Optional.empty();
   }
 
-  /** Returns one part with its name, for a store that has a record for each. */
+  /** Returns the JSON {@code {name: part}}, for a store that keeps each part in its own record. */
   public String partToJson(String name) {
     return json(new BsonDocument(name, parts.get(name)));
   }
 
-  /** Returns this head with the parts that {@link #partToJson} wrote. */
+  /**
+   * Returns a delta with the same head, and with its parts parsed from texts that {@link
+   * #partToJson} wrote.
+   */
   public CheckpointDelta withPartsOfJson(List<String> texts) {
     BsonDocument read = new BsonDocument();
     texts.forEach(text -> read.putAll(parse(text)));

@@ -10,12 +10,14 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Writes a {@link CheckpointDelta} into the whole checkpoint of a MongoDB document.
+ * Builds the update for a MongoDB document that holds a whole checkpoint in its field {@code
+ * checkpoint}. The update sends only what has changed (a {@link CheckpointDelta}).
  *
- * <p>The update is an aggregation pipeline, because the fields are named after collections, and an
- * ordinary update cannot address a name with a dot. For a pipeline, the oplog gets only the
- * difference between the old and the new document. A field that moves counts as changed, so new
- * collections are added at the end.
+ * <p>The update is an aggregation pipeline, because the snapshot progress in {@code
+ * checkpoint.copy.collections} has field names such as {@code shop.users}, and an ordinary update
+ * cannot address a name with a dot. For such a pipeline, MongoDB writes only the difference between
+ * the old and the new document to the oplog. That difference includes fields whose order has
+ * changed. To keep it small, the update adds new collections after the existing ones.
  *
  * <p>The <em>scope</em> is a fingerprint of the followed collections and their rules, such as
  * filters.
@@ -26,8 +28,9 @@ public final class CheckpointUpdate {
   /**
    * Returns the expression for the new value of the field {@code checkpoint}.
    *
-   * @param base a checkpoint whose scope and snapshot progress the field already has, which the
-   *     update's filter must ensure; empty to write the whole checkpoint
+   * @param base a checkpoint with the same scope and snapshot progress as the stored one; empty to
+   *     write the whole checkpoint. The caller's update filter must match the document only if they
+   *     are still the same
    */
   public static BsonDocument expression(Optional<Checkpoint> base, Checkpoint next) {
     if (base.isEmpty()) {
@@ -50,6 +53,10 @@ public final class CheckpointUpdate {
     return merged(literal(head), parts);
   }
 
+  /**
+   * Returns the expression that applies these changes to the stored progress of the collections. A
+   * null value removes its collection.
+   */
   private static BsonValue withChanges(BsonDocument changes) {
     BsonDocument all = merged(new BsonString("$checkpoint.copy.collections"), literal(changes));
     if (!changes.containsValue(BsonNull.VALUE)) {
@@ -65,7 +72,7 @@ public final class CheckpointUpdate {
     return new BsonDocument("$mergeObjects", new BsonArray(List.of(older, newer)));
   }
 
-  /** Keeps MongoDB from evaluating a value, whose texts may begin with a dollar sign. */
+  /** Wraps a value so that MongoDB does not read a string such as {@code "$a"} as a field path. */
   public static BsonDocument literal(BsonValue value) {
     return new BsonDocument("$literal", value);
   }

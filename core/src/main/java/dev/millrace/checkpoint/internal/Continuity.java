@@ -8,11 +8,12 @@ import dev.millrace.table.DataMark;
 import java.util.Optional;
 
 /**
- * The rule for targets that store the checkpoint with their data: each write continues the last
- * batch. A target can lose its last commits while the connection survives, as in a failover behind
- * a proxy. The target then still has the current leader's number (the term), so the check for a
- * newer leader passes. Only the {@link DataMark}, the batch number in each checkpoint, shows the
- * gap.
+ * Checks that a target still has the previous batch before it receives the next write. This applies
+ * to targets that store the checkpoint together with their data. A target can lose its last commits
+ * while the connection survives, as in a failover behind a proxy. The target then still has the
+ * current leader's number (the term), so the check for a newer leader passes. Only the
+ * <em>mark</em> in its checkpoint shows the loss. A mark ({@link DataMark}) consists of an id of
+ * the target and a number that grows with each batch.
  *
  * <p>The <em>head</em> of a checkpoint is the checkpoint without its scope and the snapshot
  * progress of its collections.
@@ -25,10 +26,11 @@ public final class Continuity {
 
   /**
    * Checks that the target has the batch with this mark, or a later one. Any target passes if the
-   * mark names no batch, as at the first start and after {@code position set}.
+   * mark names no batch, as at the first start and after the command {@code millrace position set}.
    *
    * @param stored the checkpoint that the target has, or its head
-   * @throws MillraceException as {@link #broken}
+   * @param target the target's name, for the error message
+   * @throws MillraceException the error of {@link #broken}, if the target lacks that batch
    */
   public static void require(Optional<Checkpoint> stored, String mark, String target) {
     if (!covers(stored.map(Checkpoint::mark).orElse(""), mark)) {
@@ -49,7 +51,10 @@ public final class Continuity {
             .isPresent();
   }
 
-  /** Returns the error that restarts the pipeline from the target's own checkpoint. */
+  /**
+   * Returns the error for a target that has lost batches. It makes the pipeline restart from the
+   * checkpoint that the target still has.
+   */
   public static MillraceException broken(String target) {
     return Failure.transientFailure(
         CheckpointStore.TARGET_BEHIND,
@@ -59,8 +64,9 @@ public final class Continuity {
   }
 
   /**
-   * Whether a checkpoint store may overwrite the stored checkpoint, which the sink writes too.
-   * Neither the position nor the batch number in the mark may move back.
+   * Whether a checkpoint store may overwrite {@code stored} with {@code next}. The sink writes the
+   * same checkpoint record with each batch, so {@code stored} may be the newer of the two. If
+   * neither supersedes the other, {@code next} must differ, and must not have a lower batch number.
    */
   public static boolean mayReplace(Checkpoint next, Checkpoint stored) {
     return next.supersedes(stored)
@@ -74,11 +80,13 @@ public final class Continuity {
   }
 
   /**
-   * Returns a known checkpoint that has the same scope and snapshot progress as the stored one, so
-   * that a store can write a delta without reading them; empty if there is none.
+   * Returns {@code next} or {@code saved}, whichever is known to have the same scope and snapshot
+   * progress as the stored checkpoint; empty if neither is. A store can then write only the
+   * differences from the result, and need not read more than the stored head.
    *
    * @param head the head of the stored checkpoint
-   * @param saved the checkpoint that this store wrote last
+   * @param next the checkpoint to save now
+   * @param saved the checkpoint that the calling store wrote last
    */
   public static Optional<Checkpoint> baseOf(
       Checkpoint head, Checkpoint next, Optional<Checkpoint> saved) {

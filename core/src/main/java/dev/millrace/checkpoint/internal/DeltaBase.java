@@ -4,14 +4,20 @@ import dev.millrace.model.Checkpoint;
 import java.util.Optional;
 
 /**
- * The last whole checkpoint in a message log. Each later record has a delta with all changes since
- * then, so a start reads only two records. The deltas grow. When their sizes add up to that of the
- * whole checkpoint, a whole one is written again. Not thread-safe.
+ * The last whole checkpoint that was written to a message log, such as a Kafka topic. Each later
+ * checkpoint is written as a <em>delta</em>, which has all differences from this whole checkpoint.
+ * So a starting pipeline reads only two records: the newest delta and the whole checkpoint. Deltas
+ * grow as differences accumulate. When their total size reaches the size of the whole checkpoint, a
+ * new whole checkpoint is due. Not thread-safe.
  */
 public final class DeltaBase {
   private final Checkpoint whole;
   private final long offset;
+
+  /** How many more bytes the deltas may use in total before a whole checkpoint is due. */
   private long bytesLeft;
+
+  /** Whether the previous checkpoint had an incomplete snapshot. */
   private boolean wasInSnapshot;
 
   /**
@@ -30,9 +36,11 @@ public final class DeltaBase {
   }
 
   /**
-   * Returns the delta for the next record, and counts its cost; empty if a whole checkpoint is due.
+   * Returns the delta for the next record, and subtracts the size of its changes from {@code
+   * bytesLeft}; empty if a whole checkpoint is due.
    *
-   * @param otherBytes the size of other changes that the record repeats
+   * @param otherBytes the size of any other state that the caller stores as a difference in the
+   *     same record, such as changes to the target's catalog. It is subtracted too
    */
   public Optional<CheckpointDelta> deltaTo(Checkpoint next, int otherBytes) {
     CheckpointDelta delta = CheckpointDelta.between(whole, next);

@@ -13,17 +13,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The {@link TableTime} of each table, as of one stored batch. The status, the metrics, the lag and
- * SQL targets all take their times from here. Immutable; the cost of creating one does not grow
- * with the number of collections.
+ * Shows how up to date the target is: the {@link TableTime} of each table, as of one stored batch.
+ * The status, the metrics, the lag and SQL targets all take their times from here. Immutable; the
+ * cost of creating an instance does not grow with the number of collections.
  *
- * <p>The times are derived from the checkpoint, except for suspended collections. The target leaves
- * out their changes, and the engine can record that only in a later checkpoint.
+ * <p>The times are derived from the checkpoint, except for suspended collections. For those, the
+ * checkpoint can show too late a time: the engine builds it before it learns that the target has
+ * skipped changes of the batch.
  *
- * <p>The <em>time of a table</em> is the cluster time from which its age counts: usually the time
- * before which it has all changes. A collection is <em>suspended</em> while the target skips its
- * changes, because its table rejects writes. Its <em>bookmark</em> is the position from which it
- * can catch up.
+ * <p>The <em>time of a table</em> is usually the cluster time before which it has all changes. For
+ * an incomplete ("damaged") table, it shows since when a snapshot has been needed. A collection is
+ * <em>suspended</em> while the target skips its changes, because its table rejects writes. Its
+ * <em>bookmark</em> is the stream position at which the skipping began. A bookmark is valid only if
+ * it has the <em>generation</em> (the id) of the collection's latest snapshot.
  */
 public final class Freshness {
   private final Position position;
@@ -44,7 +46,7 @@ public final class Freshness {
     return new Freshness(stored.position(), stored.copy().collections(), Map.of());
   }
 
-  /** As {@link #after}, at a start, when the previous batch is unknown. */
+  /** As {@link #after}, for the start of a pipeline, when there are no previous times. */
   public static Freshness of(
       Checkpoint stored, Set<Namespace> suspended, Map<Namespace, String> bookmarks) {
     return of(stored).after(stored, suspended, bookmarks);
@@ -53,40 +55,45 @@ public final class Freshness {
   /**
    * Returns the times after the next batch.
    *
-   * @param leftOut the collections that are suspended after that batch
-   * @param bookmarks the {@link Bookmark}s of those that have one
+   * @param nowSuspended the collections that are suspended after that batch
+   * @param bookmarks the {@link Bookmark}s of the suspended collections; a collection may have none
    */
   public Freshness after(
-      Checkpoint stored, Set<Namespace> leftOut, Map<Namespace, String> bookmarks) {
-    Freshness claimed = of(stored);
+      Checkpoint stored, Set<Namespace> nowSuspended, Map<Namespace, String> bookmarks) {
+    Freshness fromCheckpoint = of(stored);
     Map<Namespace, TableTime> times = new HashMap<>();
-    for (Namespace name : leftOut) {
+    for (Namespace name : nowSuspended) {
       String bookmark = bookmarks.getOrDefault(name, Bookmark.NONE);
-      claimed
+      fromCheckpoint
           .timeOf(name)
           .ifPresent(it -> times.put(name, whileSuspended(name, bookmark).orElse(it.damaged())));
     }
-    return new Freshness(claimed.position, claimed.collections, times);
+    return new Freshness(fromCheckpoint.position, fromCheckpoint.collections, times);
   }
 
-  /** Returns the time of a table that gets nothing of the batches after this one. */
+  /**
+   * Returns the time of a table whose changes the target skips in the next batch. The result is
+   * based on this instance, which has the times before that batch. Empty if it has no time for the
+   * table.
+   */
   private Optional<TableTime> whileSuspended(Namespace name, String bookmark) {
     CollectionCopy copy = collections.get(name);
-    Optional<TableTime> known = timeOf(name);
+    Optional<TableTime> previousTime = timeOf(name);
     if (copy == null || suspended.containsKey(name)) {
-      return known;
+      return previousTime;
     }
-    Optional<Bookmark> mark =
+    Optional<Bookmark> validBookmark =
         Bookmark.parse(bookmark).filter(it -> it.generation().equals(copy.generation().id()));
-    if (mark.isEmpty()) {
-      // There is no valid bookmark. If the snapshot was complete, that means that the table may
-      // have lost rows or values, so it counts as incomplete.
-      return copy.isPending() ? known : known.map(TableTime::damaged);
+    if (validBookmark.isEmpty()) {
+      // There is no valid bookmark. After a complete snapshot, a missing bookmark means that
+      // replaying changes cannot repair the table: it may have lost rows or values. So it counts
+      // as incomplete.
+      return copy.isPending() ? previousTime : previousTime.map(TableTime::damaged);
     }
-    long marked = mark.get().position().clusterTime();
-    return known.map(it ->
-        it.isStreaming() || ClusterTime.isAfter(it.time(), marked)
-            ? new TableTime(it.kind(), marked).stopped()
+    long bookmarkTime = validBookmark.get().position().clusterTime();
+    return previousTime.map(it ->
+        it.isStreaming() || ClusterTime.isAfter(it.time(), bookmarkTime)
+            ? new TableTime(it.kind(), bookmarkTime).stopped()
             : it);
   }
 
@@ -99,7 +106,7 @@ public final class Freshness {
     return position;
   }
 
-  /** Empty if the pipeline does not replicate the collection. */
+  /** Returns the time of a collection's table; empty if the pipeline does not replicate it. */
   public Optional<TableTime> timeOf(Namespace name) {
     return Optional.ofNullable(suspended.get(name))
         .or(() ->
@@ -117,7 +124,7 @@ public final class Freshness {
 
   /**
    * Whether the two are equal apart from their resume positions. This is usually cheap, because
-   * checkpoints share their collections until one changes.
+   * checkpoints share the same map of collections until the progress of a collection changes.
    */
   public boolean differsOnlyInPosition(Freshness other) {
     return position.isOfScan() == other.position.isOfScan()

@@ -8,20 +8,25 @@ import java.util.Optional;
 
 /**
  * Up to which time one table has all changes of its collection. A document that the target has
- * stored as a dead letter counts as delivered.
+ * rejected and stored as a dead letter counts as delivered.
  *
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
  * change stream. A <em>generation</em> identifies one snapshot of a collection, and has the time at
- * which it began.
+ * which it began. A {@code CollectionCopy} is the snapshot progress of one collection.
  *
- * @param time the cluster time from which the table's age counts
+ * @param time a cluster time, whose meaning depends on {@code kind}. The table's <em>age</em>,
+ *     which users see, is how long ago this time was
  */
 public record TableTime(Kind kind, long time) {
   /** What the time means. */
   public enum Kind {
     /** The table has all changes before the time, which advances with the resume position. */
     STREAMING,
-    /** The table has all changes before the time, but the resume position does not advance it. */
+
+    /**
+     * The table has all changes before the time, but the time does not follow the resume position.
+     * Examples are a scanned table, and a complete table that waits for a new snapshot.
+     */
     BEHIND,
     /**
      * There is no time up to which the table has all changes. The time shows since when it has
@@ -31,8 +36,9 @@ public record TableTime(Kind kind, long time) {
   }
 
   /**
-   * Returns what a checkpoint with this progress and position shows about a table that has accepted
-   * all writes. Empty if the pipeline does not replicate the collection.
+   * Derives a table's time from the snapshot progress and the resume position in a checkpoint. It
+   * assumes that the target has skipped no change that the checkpoint counts as delivered. Empty if
+   * the pipeline does not replicate the collection.
    */
   public static Optional<TableTime> of(CollectionCopy copy, Position position) {
     return switch (copy.status()) {
@@ -44,8 +50,9 @@ public record TableTime(Kind kind, long time) {
 
   private static TableTime afterSnapshot(CollectionCopy copy, Position position) {
     if (copy.recovery().wasComplete()) {
-      // After its snapshot, only a view has a recorded time. It needs one because each view can lag
-      // by a different amount.
+      // The progress has its own record of the time up to which the table is complete. After a
+      // snapshot, that is so only for MongoDB views, because each view can lag by a different
+      // amount.
       return behind(copy.recovery().behindSince());
     }
     // A scan can miss every write that happens after its start.
@@ -57,6 +64,7 @@ public record TableTime(Kind kind, long time) {
   private static TableTime beforeSnapshotEnds(CollectionCopy copy, Position position) {
     Recovery recovery = copy.recovery();
     if (recovery.gap() != null) {
+      // The table has rejected writes, and still lacks the changes after this position.
       return behind(recovery.gap().after().clusterTime());
     }
     if (recovery.behindSince() != ClusterTime.NONE) {
@@ -91,7 +99,7 @@ public record TableTime(Kind kind, long time) {
     return kind == Kind.INCOMPLETE ? Optional.empty() : Optional.of(ClusterTime.iso(time));
   }
 
-  /** The table's age at this Unix time. */
+  /** Returns the table's age in seconds at {@code now}, a Unix time in seconds. */
   public long secondsUntil(long now) {
     return Math.max(0, now - ClusterTime.seconds(time));
   }
@@ -107,8 +115,8 @@ public record TableTime(Kind kind, long time) {
   }
 
   /**
-   * Stores this time in the progress of a pending snapshot, so that {@link #of} returns it for the
-   * result.
+   * Returns the progress of a pending snapshot with this time stored in it, so that {@link #of} can
+   * read the time back.
    */
   public CollectionCopy storeIn(CollectionCopy pending) {
     // Omit the time if of() can derive it, from the start of the snapshot or of the missed changes.

@@ -10,7 +10,10 @@ import java.util.function.LongSupplier;
  *
  * <p>If the budget is large enough, all buffers have their full size. Otherwise each pipeline gets
  * a {@link MemoryShare}: a fraction by which it multiplies its limits. Half of the budget is
- * guaranteed, as the same fraction to all. Busy pipelines borrow equal parts of the other half.
+ * divided so that every pipeline gets the same <em>guaranteed fraction</em>. <em>Busy</em>
+ * pipelines, which currently have data in their buffers, borrow the other half. For example, if the
+ * budget is 40 % of what all buffers need, every pipeline may use 20 % of its limits, and a busy
+ * pipeline more.
  *
  * <p>No pipeline waits for its share, so there is no deadlock. A pipeline whose target is
  * unreachable keeps what it has borrowed, and the others continue with at least their guaranteed
@@ -40,16 +43,21 @@ public final class MemoryBudget {
    * The memory for one oversized batch: the largest document, or a transaction at the default
    * limit, with its converted copies.
    */
-  private static final long TURN_BYTES = 64L << 20;
+  private static final long OVERSIZED_BATCH_BYTES = 64L << 20;
 
   private final long heapBytes;
+
+  /** The permits that let only a few pipelines at a time hold a batch larger than their share. */
   private final Turns turns;
+
+  /** Tracks the bytes that pipelines hold beyond their shares, and pauses reads if necessary. */
   private final Overdrafts overdrafts;
+
   private final List<MemoryShare> shares = new ArrayList<>();
   private long reservedBytes;
 
   /** The bytes for all flexible buffers: those whose limits the user has not set. */
-  private double available;
+  private double availableBytes;
 
   private double guaranteedFraction = 1;
 
@@ -59,7 +67,8 @@ public final class MemoryBudget {
   public MemoryBudget(long heapBytes, LongSupplier nanoClock) {
     this.heapBytes = heapBytes;
     long spare = (long) ((heapBytes - PROCESS_BYTES) * (1 - BUFFERS_OF_HEAP));
-    this.turns = new Turns(Math.clamp(spare / TURN_BYTES, 1, Integer.MAX_VALUE), nanoClock);
+    this.turns =
+        new Turns(Math.clamp(spare / OVERSIZED_BATCH_BYTES, 1, Integer.MAX_VALUE), nanoClock);
     this.overdrafts = new Overdrafts(spare / 4, nanoClock);
   }
 
@@ -90,7 +99,7 @@ public final class MemoryBudget {
     divide();
   }
 
-  /** Memory that is taken from the pipelines until it is closed. */
+  /** Memory that the pipelines cannot use until this reservation is closed. */
   public interface Reservation extends AutoCloseable {
     @Override
     void close();
@@ -116,57 +125,63 @@ public final class MemoryBudget {
 
   /**
    * Sets each pipeline's share to the guaranteed fraction. Busy pipelines borrow more again at
-   * their next step.
+   * their next call of {@code adapt}.
    */
   private void divide() {
-    double flexible = 0;
-    available =
+    double flexibleBytes = 0;
+    availableBytes =
         (heapBytes - PROCESS_BYTES - shares.size() * PIPELINE_BYTES) * BUFFERS_OF_HEAP
             - reservedBytes;
     for (MemoryShare share : shares) {
-      available -= share.demand.fixedBytes();
-      flexible += share.demand.flexibleBytes();
+      availableBytes -= share.demand.fixedBytes();
+      flexibleBytes += share.demand.flexibleBytes();
     }
     guaranteedFraction =
-        available >= flexible ? 1 : Math.max(MIN_FRACTION, available / flexible / 2);
+        availableBytes >= flexibleBytes
+            ? 1
+            : Math.max(MIN_FRACTION, availableBytes / flexibleBytes / 2);
     for (MemoryShare share : shares) {
       share.fraction = guaranteedFraction;
     }
   }
 
   /**
-   * Adapts a share to what its pipeline does.
+   * Lets a busy pipeline borrow memory, and sets the share of an idle pipeline back to the
+   * guaranteed fraction.
    *
-   * @param filled the fraction of its full buffers that the pipeline occupies
+   * @param filled how much the pipeline's buffers hold, as a fraction of their unreduced size
    */
   synchronized void adapt(MemoryShare share, boolean isBusy, double filled) {
     share.isBusy = isBusy;
     share.fraction =
         isBusy && guaranteedFraction < 1 ? fractionWithBorrowing(share) : guaranteedFraction;
-    // After a share was lowered, others can borrow the difference only as its buffers empty.
+    // Record the fraction that other pipelines cannot borrow. If this share was lowered, its
+    // buffers may still hold more than the new limit, and that memory is free only once they
+    // drain.
     share.occupied = Math.max(isBusy ? share.fraction : 0, Math.min(share.occupied, filled));
   }
 
   /**
-   * The fraction of its full buffers that a busy pipeline may use. It is the same for all busy
-   * pipelines, but lower while others still occupy the memory.
+   * Returns the fraction of its unreduced buffer sizes that a busy pipeline may use. All busy
+   * pipelines are entitled to the same fraction, but the borrower gets less while other pipelines
+   * still occupy that memory.
    */
   private double fractionWithBorrowing(MemoryShare borrower) {
-    double forBusy = available;
+    double bytesForBusy = availableBytes;
     double busyDemand = 0;
-    double free = available;
+    double free = availableBytes;
     for (MemoryShare each : shares) {
       long demand = each.demand.flexibleBytes();
       if (each.isBusy) {
         busyDemand += demand;
       } else {
-        forBusy -= guaranteedFraction * demand;
+        bytesForBusy -= guaranteedFraction * demand;
       }
       if (!each.equals(borrower)) {
         free -= Math.max(guaranteedFraction, each.occupied) * demand;
       }
     }
-    double fraction = Math.min(forBusy / busyDemand, free / borrower.demand.flexibleBytes());
+    double fraction = Math.min(bytesForBusy / busyDemand, free / borrower.demand.flexibleBytes());
     return Math.clamp(fraction, guaranteedFraction, 1);
   }
 }

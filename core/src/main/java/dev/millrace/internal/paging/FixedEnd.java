@@ -9,18 +9,28 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends one pass over a collection at the greatest {@code _id} that the collection had early in that
- * pass. Without that, the pass would last for as long as an application appends documents. The
- * change stream or the next pass delivers those. Thread-safe.
+ * Gives a fixed end to one <em>pass</em>: the reading of a whole collection in {@code _id} order,
+ * one chunk of rows at a time, as for a snapshot. The end is the greatest {@code _id} that the
+ * collection had when this class first asked for it. Without an end, the pass would last for as
+ * long as an application appends documents. The change stream or the next pass delivers the
+ * appended documents. Thread-safe.
  */
 public final class FixedEnd {
+  /**
+   * The greatest {@code _id}; null until it is known, and {@code CollectionEnd.NEVER} if the server
+   * cannot find it.
+   */
   private volatile @Nullable CollectionEnd end;
 
-  /** Lets the pass continue with another source. Call it while no read is under way. */
+  /**
+   * Lets the pass continue with a new connection to the source, after the previous one was closed.
+   * The end needs a connection because comparing an id with it can take a query. Call this while no
+   * read is under way.
+   */
   public void moveTo(CopySource source, Chunk chunk) {
-    CollectionEnd known = end;
-    if (known != null && !known.equals(CollectionEnd.NEVER)) {
-      end = source.adopt(known, chunk).orElse(null);
+    CollectionEnd knownEnd = end;
+    if (knownEnd != null && !knownEnd.equals(CollectionEnd.NEVER)) {
+      end = source.adopt(knownEnd, chunk).orElse(null);
     }
   }
 
@@ -32,19 +42,19 @@ public final class FixedEnd {
     if (chunk.span().to() != null || !(read instanceof Outcome.Rows rows) || rows.complete()) {
       return read;
     }
-    CollectionEnd known = end;
-    if (known == null) {
-      known = source.end(chunk).orElse(null);
-      end = known;
+    CollectionEnd knownEnd = end;
+    if (knownEnd == null) {
+      knownEnd = source.end(chunk).orElse(null);
+      end = knownEnd;
     }
     BsonValue last = rows.last();
-    if (known == null || last == null || !known.isReachedBy().test(last)) {
+    if (knownEnd == null || last == null || !knownEnd.isReachedBy().test(last)) {
       return read;
     }
-    // A document with a greater id may have been deleted after the rows were read, but before the
-    // greatest id was. Report the later of the two times, so that the snapshot waits for that
-    // delete event before it counts as complete.
-    long readAt = ClusterTime.later(rows.readAt(), known.readAt());
+    // A document with a greater id may have been deleted between the read of these rows and the
+    // query for the greatest id. Report the later of the two times, so that the snapshot waits for
+    // that delete event before it counts as complete.
+    long readAt = ClusterTime.later(rows.readAt(), knownEnd.readAt());
     return new Outcome.Rows(
         rows.rows(), rows.count(), last, true, readAt, rows.bytes(), rows.sharedIds());
   }

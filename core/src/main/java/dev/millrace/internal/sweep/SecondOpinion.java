@@ -22,71 +22,83 @@ import org.slf4j.LoggerFactory;
  * Checks a sweep before it deletes anything. A <em>sweep</em> ends a snapshot, and removes the
  * <em>stale</em> rows: those that were last written before the snapshot began. Their documents
  * should no longer exist, so this class looks up a sample of them in the source. That stops a wrong
- * sweep whatever its cause is: an incomplete snapshot, a wrong time in a row, or an outdated answer
- * of the target.
+ * sweep whatever its cause is: an incomplete snapshot, a wrong write time stored with a row, or an
+ * outdated list of stale rows from the target.
  *
- * <p>A document may rightly exist if it was inserted after the snapshot had passed its id. To
- * recognize that case, the document is read again as of the time up to which the table has all
- * changes. Some sources cannot read the past, as in a pipeline that <em>scans</em> (repeats
- * snapshots without a change stream). Every stale row is then looked up, and only those without a
- * document are deleted.
+ * <p>A stale row can have a document without any error: the document may have been inserted again
+ * after the snapshot had passed its id. To recognize that case, the document is read again as of
+ * the time up to which the table has all changes. If it existed then, the snapshot has missed it,
+ * and the sweep is refused. Some sources cannot read the past, as in a pipeline that <em>scans</em>
+ * (repeats snapshots without a change stream). Every stale row is then looked up, and only those
+ * without a document are deleted.
  */
 public final class SecondOpinion implements SweepCheck, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SecondOpinion.class);
 
-  /** If 1 % of the stale rows have documents, one sample in 20,000 misses them all. */
+  /**
+   * How many stale rows are looked up. If 1 % of all stale rows still have documents, the chance
+   * that the sample contains none of those rows is about 1 in 20,000.
+   */
   static final int SAMPLE_SIZE = 1_000;
 
   /**
-   * A sweep is refused if more stale rows than this have documents, because a faulty snapshot is
-   * then likelier than so many inserts. Either way those rows are outdated, and the table needs
-   * another snapshot.
+   * When every stale row is looked up, the sweep is refused if more stale rows than this have
+   * documents, because a faulty snapshot is then likelier than so many inserts. Either way those
+   * rows are outdated, and the table needs another snapshot.
    */
   static final int MAX_INSERTED_MEANWHILE = 1_000;
 
-  /** Limits the memory for keys that were looked up one by one. A larger sweep is refused. */
+  /**
+   * When every stale row is looked up, the keys of the rows to delete are held in memory. A sweep
+   * with more such keys than this is refused.
+   */
   private static final int MAX_CONFIRMED_KEYS = 200_000;
 
-  private final Function<CopyState.Edits, CopySource> opener;
+  private final Function<CopyState.Edits, CopySource> sourceFactory;
   private @Nullable CopySource source;
   private boolean isClosed;
 
   /**
-   * @param opener is called at the first sweep that has stale rows
+   * @param sourceFactory connects to the source, given the collections that an operator has added
+   *     or removed. It is called at the first sweep that has stale rows
    */
-  public SecondOpinion(Function<CopyState.Edits, CopySource> opener) {
-    this.opener = opener;
+  public SecondOpinion(Function<CopyState.Edits, CopySource> sourceFactory) {
+    this.sourceFactory = sourceFactory;
   }
 
+  /** Decides whether the sweep may delete all stale rows, only some of them, or none. */
   @Override
   public <E extends Exception> Verdict review(
-      Namespace collection, Checkpoint through, StaleRowKeys<E> stale) throws E {
-    // Events of the position's own time may still follow.
-    long time = ClusterTime.before(through.position().clusterTime());
+      Namespace collection, Checkpoint checkpoint, StaleRowKeys<E> stale) throws E {
+    // The table has all changes only up to just before the position's cluster time, because more
+    // events with that same time may follow.
+    long time = ClusterTime.before(checkpoint.position().clusterTime());
     KeySample sample = new KeySample(SAMPLE_SIZE, time);
     stale.forEach(sample);
     if (sample.total() == 0) {
       return new Verdict.NothingStale();
     }
-    SourceLookups lookups = new SourceLookups(() -> source(through), collection, time);
+    SourceLookups lookups = new SourceLookups(() -> source(checkpoint), collection, time);
     try {
       Set<String> existing = lookups.existing(sample.keys());
       if (existing.isEmpty()) {
         return new Verdict.All();
       }
       String example = existing.iterator().next();
-      if (awaitsDrop(collection, through)) {
+      if (awaitsDrop(collection, checkpoint)) {
         return refuse(collection, sample.total(), stillHas(example));
       }
-      Optional<Set<String>> missed =
-          through.position().isOfScan() ? Optional.empty() : lookups.existingThen(existing);
-      if (missed.isEmpty()) {
-        return reviewEachRow(collection, stale, lookups, sample.total(), example);
+      Optional<Set<String>> missedBySnapshot =
+          checkpoint.position().isOfScan() ? Optional.empty() : lookups.existingThen(existing);
+      if (missedBySnapshot.isEmpty()) {
+        // The source cannot read the past, so a new document looks the same as a missed one.
+        return reviewAllRows(collection, stale, lookups, sample.total(), example);
       }
-      // The stream delivers a document that was inserted later, and so brings its row back.
-      return missed.get().isEmpty()
+      // If none of the documents existed at that time, all were inserted later. Their rows may be
+      // deleted, because the insert events will write them again.
+      return missedBySnapshot.get().isEmpty()
           ? new Verdict.All()
-          : refuse(collection, sample.total(), stillHas(missed.get().iterator().next()));
+          : refuse(collection, sample.total(), stillHas(missedBySnapshot.get().iterator().next()));
     } catch (SourceLookups.NoAnswerException e) {
       return refuse(
           collection,
@@ -99,54 +111,55 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
    * Whether a scan has not found the collection at all. Its table is dropped after this sweep, so
    * keeping single rows would not help.
    */
-  private static boolean awaitsDrop(Namespace collection, Checkpoint through) {
-    CollectionCopy copy = through.copy().collections().get(collection);
+  private static boolean awaitsDrop(Namespace collection, Checkpoint checkpoint) {
+    CollectionCopy copy = checkpoint.copy().collections().get(collection);
     return copy != null && copy.isPending() && copy.uuid() == null;
   }
 
-  private static <E extends Exception> Verdict reviewEachRow(
+  private static <E extends Exception> Verdict reviewAllRows(
       Namespace collection, StaleRowKeys<E> stale, SourceLookups lookups, long rows, String example)
       throws E {
-    EachRow each = new EachRow(lookups);
-    stale.forEach(each);
-    each.lookUpPage();
-    if (each.noAnswer != null) {
-      throw each.noAnswer;
+    AllRowsCheck check = new AllRowsCheck(lookups);
+    stale.forEach(check);
+    check.lookUpPage();
+    if (check.lookupError != null) {
+      throw check.lookupError;
     }
-    if (each.isOverLimit()) {
+    if (check.isOverLimit()) {
       return refuse(collection, rows, stillHas(example));
     }
-    if (rows > each.absent.size()) {
+    if (rows > check.absent.size()) {
       LOG.warn(
           "MR-SWEEP-PARTIAL: some rows of {} ({} in all) stay and can be outdated, because MongoDB has documents that the snapshot lacked, such as _id {}. They were probably inserted meanwhile, and arrive with their changes or the next scan. If the same ids are reported again, run `millrace verify`",
           collection,
-          rows - each.absent.size(),
+          rows - check.absent.size(),
           example);
     }
-    return new Verdict.Only(each.absent);
+    return new Verdict.Only(check.absent);
   }
 
   /** Divides all stale rows into those with a document, and those without one. */
-  private static final class EachRow implements Consumer<String> {
+  private static final class AllRowsCheck implements Consumer<String> {
     private int existing;
     final Set<String> absent = new HashSet<>();
 
     /**
-     * The error of a failed lookup. It is thrown only after all keys were listed, so that it does
-     * not interrupt the target's query, which the target uses again.
+     * The error of a failed lookup. It is thrown only after the target has listed all keys.
+     * Throwing it from {@code accept} would abort the target's query halfway, and the target reuses
+     * that query.
      */
-    SourceLookups.@Nullable NoAnswerException noAnswer;
+    SourceLookups.@Nullable NoAnswerException lookupError;
 
     private final SourceLookups lookups;
     private final List<String> page = new ArrayList<>();
 
-    EachRow(SourceLookups lookups) {
+    AllRowsCheck(SourceLookups lookups) {
       this.lookups = lookups;
     }
 
     @Override
     public void accept(String key) {
-      if (noAnswer == null && !isOverLimit() && SourceLookups.idOf(key).isPresent()) {
+      if (lookupError == null && !isOverLimit() && SourceLookups.idOf(key).isPresent()) {
         page.add(key);
       }
       if (page.size() == SAMPLE_SIZE) {
@@ -160,7 +173,7 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
         existing += found.size();
         page.stream().filter(key -> !found.contains(key)).forEach(absent::add);
       } catch (SourceLookups.NoAnswerException e) {
-        noAnswer = e;
+        lookupError = e;
       }
       page.clear();
     }
@@ -182,12 +195,12 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
     return new Verdict.Refused(reason);
   }
 
-  private synchronized CopySource source(Checkpoint through) {
+  private synchronized CopySource source(Checkpoint checkpoint) {
     if (isClosed) {
       throw Failure.transientFailure("MR-INTERRUPTED", "the pipeline stops during a sweep", null);
     }
     if (source == null) {
-      source = opener.apply(through.copy().edits());
+      source = sourceFactory.apply(checkpoint.copy().edits());
     }
     return source;
   }

@@ -12,12 +12,14 @@ import org.bson.BsonString;
 import org.bson.json.JsonParseException;
 
 /**
- * The place from which a suspended collection can catch up. A target stores it as text.
+ * The change stream position from which Millrace can replay the changes that a suspended collection
+ * has missed. A target stores the bookmark as text.
  *
  * <p>A collection is <em>suspended</em> while the target skips its changes, because its table
  * rejects writes.
  *
- * @param generation identifies the collection's last snapshot; a later one invalidates the bookmark
+ * @param generation identifies the collection's last snapshot; a new snapshot invalidates the
+ *     bookmark
  * @param position the target has all documents and all changes of the collection up to here
  */
 public record Bookmark(String generation, Position position) {
@@ -25,34 +27,33 @@ public record Bookmark(String generation, Position position) {
   public static final String NONE = "";
 
   /**
-   * The length limit of a bookmark. A resume token contains a document's key, which can be too long
-   * for an indexed column.
+   * The length limit of a bookmark. A bookmark contains a resume token, which contains a document's
+   * key. A long key could make the text too long for an indexed column of the target.
    */
   private static final int MAX_CHARACTERS = 8_000;
 
   /**
-   * Returns the bookmark for a collection whose changes after this stored checkpoint are skipped.
+   * Returns the text of the bookmark for a collection whose changes the target skips after this
+   * stored checkpoint. Returns {@code NONE} if the collection has no complete snapshot to build on,
+   * or if the text would be too long.
    */
   public static String after(Checkpoint stored, Namespace collection) {
-    CollectionCopy copy = stored.copy().collections().get(collection);
-    if (copy == null) {
+    CollectionCopy snapshot = stored.copy().collections().get(collection);
+    if (snapshot == null) {
       return NONE;
     }
     // A gap means that the collection already lacks the changes after an earlier position.
-    Recovery.Gap gap = copy.recovery().gap();
-    if (gap == null && copy.status() != CollectionCopy.Status.DONE) {
+    Recovery.Gap gap = snapshot.recovery().gap();
+    if (gap == null && snapshot.status() != CollectionCopy.Status.DONE) {
       return NONE;
     }
     Position position = gap == null ? stored.position() : gap.after();
     String text =
-        position.token().append("generation", new BsonString(copy.generation().id())).toJson();
+        position.token().append("generation", new BsonString(snapshot.generation().id())).toJson();
     return text.length() > MAX_CHARACTERS ? NONE : text;
   }
 
-  /**
-   * Parses a bookmark. Returns empty for {@link #NONE}, and for a text that another program has
-   * changed.
-   */
+  /** Parses a bookmark. Returns empty for {@link #NONE}, and for a malformed text. */
   public static Optional<Bookmark> parse(String text) {
     if (text.equals(NONE)) {
       return Optional.empty();

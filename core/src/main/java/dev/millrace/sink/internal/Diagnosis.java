@@ -3,27 +3,29 @@ package dev.millrace.sink.internal;
 import dev.millrace.model.Namespace;
 
 /**
- * What an error of a target's server shows. A target translates its errors into these, and {@link
- * Escalation} decides what follows.
+ * The category of an error that a target's server has returned. The code for each target sorts its
+ * errors into these categories. {@link Escalation} then decides whether to repeat the request, to
+ * reconnect, or to treat a document or a table as the cause.
  */
 public sealed interface Diagnosis {
-  Diagnosis PASSING = new Passing();
+  Diagnosis PASSING = new Temporary();
   Diagnosis DISCONNECTED = new Disconnected();
   Diagnosis REJECTED = new Rejected();
 
   /**
-   * A temporary error: the server has refused the request for a reason that no table causes, such
-   * as throttling, a lack of memory, a deadlock or an election. It is safe to send the request
-   * again.
+   * An error that will pass by itself: the server has refused the request for a reason that is
+   * unrelated to any particular table, such as throttling, a lack of memory, a deadlock or an
+   * election. It is safe to send the request again.
    */
-  record Passing() implements Diagnosis {}
+  record Temporary() implements Diagnosis {}
 
   /** The connection is broken, or the outcome is unknown and the request must not arrive twice. */
   record Disconnected() implements Diagnosis {}
 
   /**
    * The error itself names a document or a table as its cause, such as a violated constraint or a
-   * missing privilege on that table. A general code, such as HTTP's 400, is never enough.
+   * missing privilege on that table. A general code, such as HTTP's 400, is not enough to put an
+   * error into this category.
    */
   record Rejected() implements Diagnosis {}
 

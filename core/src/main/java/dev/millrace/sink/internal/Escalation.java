@@ -11,28 +11,36 @@ import java.util.function.LongSupplier;
 
 /**
  * Chooses the mildest remedy for each error of a target: repeat the request, then reconnect, and
- * only then blame a document or a table. It blames one only if the error names it or persists.
+ * only then blame a document or a table. To <em>blame</em> means to treat the document or table as
+ * the cause, and to continue without it. That happens only if the error names the document or
+ * table, or if the error persists.
+ *
+ * <p>An error is <em>unexplained</em> if it names no such cause, and is not known to be temporary
+ * or a connection failure.
  *
  * <p>A pipeline keeps one instance across its connections. Thread-safe.
  */
 public final class Escalation {
+  /** The pauses before the first, second and third repeat of a request. */
   private static final List<Duration> PAUSES =
       List.of(Duration.ofMillis(50), Duration.ofMillis(200), Duration.ofMillis(500));
 
   /**
-   * An unexplained error counts as persistent after this time. Until then, all collections wait.
+   * An unexplained error counts as persistent after this time. Until then, the pipeline keeps
+   * reconnecting and retrying, which delays all its collections.
    */
   public static final Duration PATIENCE = Duration.ofSeconds(15);
 
   /**
-   * An error is forgotten if it does not recur for this long. That exceeds the pause before a
-   * restart.
+   * An error is forgotten if it does not recur for this long. This time exceeds the pipeline's
+   * pause before it reconnects, so the error is still known at the next attempt.
    */
   private static final Duration FORGET_AFTER = Duration.ofMinutes(1);
 
   /**
-   * The time after which an error is forgotten if a document or table was blamed for it. It exceeds
-   * the pauses before retries of tables and dead letters.
+   * The time after which an error is forgotten if a document or table was blamed for it. This time
+   * exceeds the pause before Millrace retries a blamed table or document, so a retry that fails
+   * again need not wait for {@code PATIENCE} again.
    */
   private static final Duration FORGET_BLAMED_AFTER = Duration.ofMinutes(10);
 
@@ -52,15 +60,22 @@ public final class Escalation {
     RECONNECT,
     /**
      * Store a dead letter if the table accepts other documents, and otherwise suspend the
-     * collection. After an unexplained error, existing rows must stay as they are.
+     * collection, which means to skip its changes. If the error is unexplained, the target must
+     * leave existing rows as they are, because the cause is only a guess.
      */
     BLAME
   }
 
-  /** The unexplained errors of one collection that persisted despite repeats. */
+  /**
+   * The unexplained errors of one collection that repeating the request did not cure.
+   *
+   * @param firstConnection the number of the connection on which the first error occurred
+   * @param sinceNanos the time of the first error
+   * @param expiresNanos when the series is forgotten, unless another error occurs
+   */
   private record ErrorSeries(long firstConnection, long sinceNanos, long expiresNanos) {}
 
-  /** Uses the system's clock, and sleeps. */
+  /** Creates an instance that uses the system clock, and pauses with {@code Thread.sleep}. */
   public Escalation() {
     this(System::nanoTime, Escalation::sleep);
   }
@@ -76,7 +91,11 @@ public final class Escalation {
     sink.escalateWith(this);
   }
 
-  /** Returns the pipeline's adaptive time limit that starts at this duration. */
+  /**
+   * Returns a time limit for requests that starts at {@code usual} and doubles when a request
+   * exceeds it. Calls with the same duration get the same object, so a raised limit survives a
+   * reconnect.
+   */
   public synchronized TimeLimit timeLimit(Duration usual) {
     return timeLimits.computeIfAbsent(usual, it -> new TimeLimit(it, nanoClock));
   }
@@ -108,19 +127,20 @@ public final class Escalation {
       return switch (diagnosis) {
         case Diagnosis.Rejected() -> Cure.BLAME;
         case Diagnosis.Disconnected() -> Cure.RECONNECT;
-        case Diagnosis.Passing() -> mayRepeat() ? Cure.REPEAT : Cure.RECONNECT;
+        case Diagnosis.Temporary() -> pauseIfRepeatsLeft() ? Cure.REPEAT : Cure.RECONNECT;
         case Diagnosis.Unexplained(Namespace collection) ->
-            mayRepeat() ? Cure.REPEAT : reconnectOrBlame(collection, beganNanos);
+            pauseIfRepeatsLeft() ? Cure.REPEAT : reconnectOrBlame(collection, beganNanos);
       };
     }
 
     /** Whether {@link #after} will pause and repeat, so that a target can free its locks first. */
     public boolean willRepeat(Diagnosis diagnosis) {
       return repeats < PAUSES.size()
-          && (diagnosis instanceof Diagnosis.Passing || diagnosis instanceof Diagnosis.Unexplained);
+          && (diagnosis instanceof Diagnosis.Temporary
+              || diagnosis instanceof Diagnosis.Unexplained);
     }
 
-    private boolean mayRepeat() {
+    private boolean pauseIfRepeatsLeft() {
       if (repeats == PAUSES.size()) {
         return false;
       }
@@ -131,20 +151,21 @@ public final class Escalation {
 
   private synchronized Cure reconnectOrBlame(Namespace collection, long requestBeganNanos) {
     long now = nanoClock.getAsLong();
-    // Measure the error-free time up to the start of this request, because a request may take long
-    // to fail.
+    // Forget the series that had expired when this request began. Do not compare with the present:
+    // a request that takes minutes to fail would then always start a new series.
     errorSeries.values().removeIf(it -> requestBeganNanos - it.expiresNanos() > 0);
-    ErrorSeries first = errorSeries.getOrDefault(collection, new ErrorSeries(connection, now, now));
+    ErrorSeries series =
+        errorSeries.getOrDefault(collection, new ErrorSeries(connection, now, now));
     // The error persists if it has outlasted a reconnect, and any collection has failed for
     // PATIENCE. If each collection had its own waiting period, a hundred broken tables would stall
     // the pipeline a hundred times.
     boolean persists =
-        first.firstConnection() != connection
+        series.firstConnection() != connection
             && errorSeries.values().stream()
                 .anyMatch(it -> now - it.sinceNanos() >= PATIENCE.toNanos());
     long expires = now + (persists ? FORGET_BLAMED_AFTER : FORGET_AFTER).toNanos();
     errorSeries.put(
-        collection, new ErrorSeries(first.firstConnection(), first.sinceNanos(), expires));
+        collection, new ErrorSeries(series.firstConnection(), series.sinceNanos(), expires));
     return persists ? Cure.BLAME : Cure.RECONNECT;
   }
 

@@ -16,22 +16,32 @@ import org.jspecify.annotations.Nullable;
  * Decides when a collection is suspended, and when that ends. A target leaves out all changes of a
  * suspended collection, because its table rejects writes.
  *
- * <p>A target reports the events of a batch, calls {@link #save} in the batch's transaction, and
- * then {@link #committed} or {@link #rolledBack}. Any thread may call {@link #reasons}, {@link
- * #bookmarks} and {@link #continuesFrom}. All other methods belong to the writing thread, and see
- * the open transaction.
+ * <p>A target reports what happens to collections during a batch, with methods such as {@code
+ * suspend} and {@code renamed}. It calls {@link #save} in the batch's transaction, and then {@link
+ * #committed} or {@link #rolledBack}. Any thread may call {@link #reasons}, {@link #bookmarks} and
+ * {@link #continuesFrom}. All other methods are only for the thread that writes the batches, and
+ * they see its uncommitted changes too.
  *
  * <p>A suspension ends with a new snapshot, or when the collection catches up: the engine replays
  * the skipped changes from a stored position, called a bookmark.
  */
 public class Suspensions {
-  /** The prefix of the reason if a table accepts writes, but lacks values. */
+  /**
+   * The prefix that {@code requestSnapshot} puts before its reason. In that case the table accepts
+   * writes, but lacks values that only a new snapshot can supply.
+   */
   protected static final String INCOMPLETE = "a new snapshot is due: ";
 
+  /** The suspensions, including the changes of the open transaction. */
   private Map<Namespace, Suspension> current = new HashMap<>();
+
+  /** The suspensions as {@code save} last wrote them, which may not be committed yet. */
   private Map<Namespace, Suspension> saved = Map.of();
+
   private volatile Map<Namespace, Suspension> committed = Map.of();
   private volatile @Nullable Checkpoint lastStored;
+
+  /** The suspended collections whose skipped changes the engine is replaying. */
   private volatile Set<Namespace> resumed = Set.of();
 
   /**
@@ -46,12 +56,15 @@ public class Suspensions {
       this(reason, time, Bookmark.NONE);
     }
 
-    /** Encodes time and bookmark for one column. Older versions of Millrace read only the time. */
+    /**
+     * Encodes the time and the bookmark as one text, so that they fit into one column: 16 hex
+     * digits, a space, and the bookmark. Older versions of Millrace read only the time.
+     */
     public String place() {
       return (HexFormat.of().withUpperCase().toHexDigits(time) + " " + bookmark).strip();
     }
 
-    /** Reads a stored suspension, whose time and bookmark are a {@link #place}. */
+    /** Reads a stored suspension, from its reason and the text that {@link #place} returned. */
     public static Suspension of(String reason, String place) {
       String[] parts = place.split(" ", 2);
       long time =
@@ -143,8 +156,9 @@ public class Suspensions {
   }
 
   /**
-   * Ends the suspensions that {@code continuesFrom} has named, if they have a bookmark. Call it at
-   * the start of each batch's transaction. Returns whether a suspension has ended.
+   * Ends the suspension of each collection that was passed to {@code continuesFrom} and has a
+   * bookmark, so that the target writes the replayed changes. Call it at the start of each batch's
+   * transaction. Returns whether a suspension has ended.
    */
   public final boolean resume() {
     return current
@@ -153,7 +167,13 @@ public class Suspensions {
             it -> resumed.contains(it.getKey()) && !it.getValue().bookmark().equals(Bookmark.NONE));
   }
 
-  /** Suspends a collection whose table rejects writes but has lost nothing, so it can catch up. */
+  /**
+   * Suspends a collection whose table rejects writes but still has its rows. Unlike {@code
+   * suspend}, this records a bookmark if possible, so that the collection can catch up without a
+   * snapshot.
+   *
+   * @param checkpoint the checkpoint at the end of the current batch
+   */
   public final void leaveOut(Namespace collection, String reason, Checkpoint checkpoint) {
     Checkpoint stored = lastStored;
     // If the collection is already suspended, it has missed earlier batches too, so it cannot catch
@@ -168,7 +188,10 @@ public class Suspensions {
     current.put(collection, new Suspension(reason, checkpoint.position().clusterTime()));
   }
 
-  /** Makes the engine take a snapshot of a collection whose table accepts writes. */
+  /**
+   * Makes the engine take a snapshot of a collection whose table accepts writes. The request is
+   * stored as a suspension without a bookmark. An existing suspension loses its bookmark.
+   */
   public final void requestSnapshot(Namespace collection, String reason, Checkpoint checkpoint) {
     Suspension earlier = current.get(collection);
     if (earlier == null) {
@@ -179,9 +202,10 @@ public class Suspensions {
   }
 
   /**
-   * Whether the target should write this collection's changes. That is also true if it is suspended
-   * only by {@code requestSnapshot}: its table works, and the snapshot could not deliver a document
-   * that is deleted before the snapshot reads it.
+   * Whether the target should write this collection's changes: the collection is not suspended, or
+   * only by {@code requestSnapshot}. In the second case the table works, and skipping changes could
+   * lose data: a document that is inserted and then deleted before the snapshot reads it would
+   * never reach the target.
    */
   public final boolean acceptsRows(Namespace collection) {
     Suspension suspension = current.get(collection);
@@ -193,7 +217,10 @@ public class Suspensions {
     current.remove(collection);
   }
 
-  /** Moves a suspension to the new name, and ends that of the replaced collection. */
+  /**
+   * Moves the suspension of a renamed collection to its new name. If the rename replaces a
+   * suspended collection, the suspension of the replaced collection ends.
+   */
   public final void renamed(Namespace from, Namespace to) {
     Suspension moved = current.remove(from);
     current.compute(to, (name, replaced) -> moved);
@@ -214,7 +241,10 @@ public class Suspensions {
     }
   }
 
-  /** Whether a replicated collection lacks changes, so that the target is not consistent. */
+  /**
+   * Whether the suspensions forbid a commit point, which is a report that the target equals the
+   * source as of a cluster time. They do if a suspended collection is still replicated.
+   */
   public final boolean preventCommitPoint(Checkpoint checkpoint) {
     return checkpoint.copy().isMissingAny(current.keySet());
   }
@@ -224,7 +254,7 @@ public class Suspensions {
     return !current.isEmpty() && !checkpoint.copy().active();
   }
 
-  /** Whether the pipeline would still write a collection if these were suspended too. */
+  /** Whether at least one replicated collection is neither suspended nor in {@code failing}. */
   public final boolean othersContinue(Set<Namespace> failing, Checkpoint checkpoint) {
     return checkpoint.copy().collections().entrySet().stream()
         .filter(

@@ -15,7 +15,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * A half-open range of {@code _id}s in BSON's order, which covers all types. So adjacent ranges
  * contain every document exactly once. This does not hold if the collection has a collation: a
- * snapshot compares strings with it, and a change stream does not.
+ * snapshot compares strings by the collation and a change stream does not, so the two may assign an
+ * id to different ranges.
  *
  * @param from the inclusive lower bound; null for none
  * @param to the exclusive upper bound; null for none
@@ -30,10 +31,10 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
    * Splits all {@code _id}s into ranges at these ascending keys. The first range has no lower
    * bound, and the last no upper bound.
    */
-  public static List<IdRange> between(List<BsonValue> cuts) {
+  public static List<IdRange> between(List<BsonValue> splitKeys) {
     List<IdRange> ranges = new ArrayList<>();
     BsonValue from = null;
-    for (BsonValue cut : cuts) {
+    for (BsonValue cut : splitKeys) {
       ranges.add(new IdRange(from, cut));
       from = cut;
     }
@@ -46,8 +47,8 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
   }
 
   /**
-   * Returns an aggregation expression that matches the events of this range. A plain query would
-   * compare only values of the same type.
+   * Returns an aggregation expression that matches the change events whose document has an {@code
+   * _id} in this range. A plain query would compare only values of the same type.
    */
   @Internal
   public BsonDocument expression() {
@@ -67,8 +68,9 @@ public record IdRange(@Nullable BsonValue from, @Nullable BsonValue to) {
   }
 
   /**
-   * Limits a span to this range, by replacing its missing bounds with those of the range. Bounds
-   * that the span has are already inside the range, because they come from a snapshot of it.
+   * Limits a span, which is the interval of ids that a snapshot query reads, to this range. Each
+   * bound that the span lacks is taken from this range. The existing bounds of the span need no
+   * check, because they are ids that a snapshot has found inside this range.
    */
   @Internal
   public Span cut(Span span) {

@@ -40,33 +40,39 @@ import org.slf4j.LoggerFactory;
  * setting {@code source.scan} and the server determine which. This class also decides whether a
  * checkpoint that was written in one mode may be continued in the other.
  *
- * <p>The <em>version</em> of a row records the cluster time of the event or read that wrote it.
+ * <p>The <em>version</em> of a row records the cluster time of the event or read that wrote it. A
+ * scanned server may have no cluster times, so {@code ScanClock} generates substitutes.
+ *
+ * <p>A <em>start</em> is each opening of the source, including those after an error. The {@code
+ * edits} parameters hold the collections that an operator has added to or removed from the
+ * configured ones.
  */
 @Unlisted
 public final class ScanningOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(ScanningOpener.class);
 
+  /** The codes of the errors that mean that the server has no usable change stream. */
   static final Set<String> NO_STREAM = Set.of("MR-SOURCE-STANDALONE", "MR-SOURCE-VERSION");
 
   /**
    * How long a switch from scans to the change stream waits for the cluster time to pass the last
-   * scan. Scans make up their times, and each start can move those one second ahead of the server's
-   * clock. This limit allows for that, but not for a wrong clock.
+   * scan. The times of scans come from {@code ScanClock}, and each start can move that clock one
+   * second ahead of the server's clock. This limit allows for that, but not for a wrong clock.
    */
   private static final long LONGEST_WAIT_SECONDS = 5;
 
   private final MongoSourceOptions options;
   private final Scanning scanning;
   private final Optional<String> obstacle;
-  private final MongoSourceOpener streams;
+  private final MongoSourceOpener streamOpener;
   private final ScanClock clock = new ScanClock();
   private final RequestTimes times = new RequestTimes(System::nanoTime);
 
   /** Whether the pipeline's latest start chose scans; null before the first start. */
-  private volatile @Nullable Boolean scans;
+  private volatile @Nullable Boolean isScanning;
 
   /** Notices if the server that is being scanned is replaced; null until a start chooses scans. */
-  private volatile @Nullable SameServer scanned;
+  private volatile @Nullable SameServer serverGuard;
 
   private volatile boolean hasCheckedFilterTypes;
 
@@ -74,23 +80,24 @@ public final class ScanningOpener implements SourceOpener {
   private volatile long firstScan = ClusterTime.NONE;
 
   /**
-   * @param obstacle why this pipeline cannot scan, with the remedy
+   * @param obstacle why this pipeline cannot scan, with the remedy; empty if it can scan
    */
   public ScanningOpener(MongoSourceOptions options, Scanning scanning, Optional<String> obstacle) {
     this.options = options;
     this.scanning = scanning;
     this.obstacle = obstacle;
-    this.streams = new MongoSourceOpener(options);
+    this.streamOpener = new MongoSourceOpener(options);
   }
 
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
-    return open(streams::open, checkpoint, first, edits);
+    return open(streamOpener::open, checkpoint, first, edits);
   }
 
   @Override
   public Connecting connect() {
-    Connecting stream = scanning.when() == When.ALWAYS ? streams::open : streams.connect();
+    Connecting stream =
+        scanning.when() == When.ALWAYS ? streamOpener::open : streamOpener.connect();
     return new Connecting() {
       @Override
       public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
@@ -138,7 +145,7 @@ public final class ScanningOpener implements SourceOpener {
           hasScanned
               ? stream.open(Optional.empty(), new StartFrom.Now(), edits)
               : stream.open(stored, first, edits);
-      scans = false;
+      isScanning = false;
       return source;
     } catch (MillraceException e) {
       if (scanning.when() == When.AUTO && isForLackOfStream(e.failure())) {
@@ -146,7 +153,7 @@ public final class ScanningOpener implements SourceOpener {
         return scan(stored, edits);
       }
       throw stored.filter(it -> it.position().isOfScan()).isPresent()
-          ? awaitingInitiation(withBothWays(e))
+          ? transientIfUninitiated(withBothWays(e))
           : withBothWays(e);
     }
   }
@@ -155,7 +162,7 @@ public final class ScanningOpener implements SourceOpener {
    * Turns the error about an uninitiated replica set into a temporary one. A scanned server that
    * becomes a replica set is unusable between its restart and {@code rs.initiate()}.
    */
-  private static MillraceException awaitingInitiation(MillraceException e) {
+  private static MillraceException transientIfUninitiated(MillraceException e) {
     Failure failure = e.failure();
     return failure.code().equals("MR-SOURCE-UNINITIATED")
         ? Failure.transientFailure(failure.code(), failure.message(), e)
@@ -166,7 +173,11 @@ public final class ScanningOpener implements SourceOpener {
     return failure instanceof Failure.Fatal && NO_STREAM.contains(failure.code());
   }
 
-  /** Adds scans as a remedy to an error that says that the server has no change stream. */
+  /**
+   * Extends an error about a missing change stream so that it names both remedies. The message
+   * already tells how to get a change stream, and this adds the advice to scan instead. Other
+   * errors are returned unchanged.
+   */
   public static MillraceException withBothWays(MillraceException e) {
     return NO_STREAM.contains(e.failure().code())
         ? new MillraceException(withBothWays(e.failure()), e)
@@ -187,8 +198,8 @@ public final class ScanningOpener implements SourceOpener {
 
   /**
    * Throws if the checkpoint comes from a change stream, so that the pipeline does not switch to
-   * scans by itself. The server may be a replica set member that runs alone for maintenance. It can
-   * lack documents, whose rows a scan would delete.
+   * scans by itself. The server may be a replica set member that runs alone for maintenance. Such a
+   * member can lack documents, and a scan would delete their rows from the target.
    */
   private static void refuseLeavingStream(Checkpoint stored, MillraceException e) {
     if (!stored.position().isOfScan()) {
@@ -227,7 +238,7 @@ public final class ScanningOpener implements SourceOpener {
 
   private boolean awaitClusterTimeAfter(long seconds, CopyState.Edits edits) {
     long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(LONGEST_WAIT_SECONDS + 1);
-    try (CopySource source = streams.copying(edits)) {
+    try (CopySource source = streamOpener.copying(edits)) {
       while (ClusterTime.seconds(source.now()) <= seconds) {
         if (System.nanoTime() - deadline > 0) {
           return false;
@@ -247,6 +258,7 @@ public final class ScanningOpener implements SourceOpener {
           clock.follow(found.time());
           stored.ifPresent(it -> clock.skipPast(it.position().clusterTime()));
           stored.ifPresent(it -> new SameServer(found, edited).refuseOther(client, it));
+          // Warn of entries in the setting private.collections that match no collection.
           new UnusedRules(client, edited, scanning.when() == When.ALWAYS)
               .ofPrivateCollections()
               .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
@@ -256,24 +268,26 @@ public final class ScanningOpener implements SourceOpener {
       awaitUnusedSecond(stored, server);
       firstScan = clock.tick();
     }
-    // Continue an interrupted scan only if this process began it. An earlier process may have read
-    // its rows long ago.
-    boolean continues =
+    // Continue an interrupted scan only if this process began it. The rows that an earlier process
+    // has scanned may be long out of date, so its scan starts from the beginning.
+    boolean continuesScan =
         stored
             .filter(it -> it.position().isOfScan() && it.copy().isAnyPending())
             .filter(it -> ClusterTime.isAfter(it.position().clusterTime(), firstScan))
             .filter(it -> it.deployment().equals(server.id()))
             .isPresent();
-    scanned = new SameServer(server, edited);
-    scans = true;
-    return new EmptyStream(clock, server.id(), edited.fingerprint(), scanning.every(), !continues);
+    serverGuard = new SameServer(server, edited);
+    isScanning = true;
+    return new EmptyStream(
+        clock, server.id(), edited.fingerprint(), scanning.every(), !continuesScan);
   }
 
   /**
-   * Waits a second, unless the stored position shows that the previous run ended before the
-   * server's current second. Each run begins in a new second, so quick successive runs would
-   * otherwise give rows versions that lie in the future. A later scan without a stored position
-   * would then regard those rows as newer than its own.
+   * Waits a second, unless the stored position lies before the server's current second. Each run of
+   * Millrace moves {@code ScanClock} to the second after the stored position. Without this wait,
+   * several runs within one second would give rows versions that lie in the future. A later scan
+   * without a stored position would then regard those rows as newer than the documents that it
+   * reads.
    */
   private static void awaitUnusedSecond(Optional<Checkpoint> stored, ScannedServer server) {
     long now = ClusterTime.seconds(server.time());
@@ -287,6 +301,7 @@ public final class ScanningOpener implements SourceOpener {
     }
   }
 
+  /** Throws if the constructor was given a reason why this pipeline cannot scan. */
   void refuseObstacle(ScannedServer server) {
     if (obstacle.isPresent()) {
       throw Failure.fatal(
@@ -295,24 +310,27 @@ public final class ScanningOpener implements SourceOpener {
     }
   }
 
+  /** Opens the reader for snapshots that suits the mode: scans or the change stream. */
   @Override
   public CopySource copying(CopyState.Edits edits) {
-    Boolean known = scans;
+    Boolean lastChoice = isScanning;
     boolean isScan =
-        known != null
-            ? known
+        lastChoice != null
+            ? lastChoice
             : switch (scanning.when()) {
               case NEVER -> false;
               case AUTO -> !withClient(ScannedServer::ask).hasStream();
               case ALWAYS -> true;
             };
-    return isScan ? scanReader(edits) : streams.copying(edits);
+    return isScan ? scanReader(edits) : streamOpener.copying(edits);
   }
 
   private CopySource scanReader(CopyState.Edits edits) {
     MongoSourceOptions edited = options.edited(edits);
-    SameServer start = scanned;
-    if (start == null) {
+    SameServer guard = serverGuard;
+    if (guard == null) {
+      // No start has read the server's clock yet, so use the local clock. A cluster time has the
+      // seconds in its upper 32 bits.
       clock.follow(InstantSource.system().instant().getEpochSecond() << Integer.SIZE);
     }
     return MongoFailures.opened(
@@ -323,25 +341,25 @@ public final class ScanningOpener implements SourceOpener {
                 scanning.when() == When.ALWAYS,
                 clock,
                 times,
-                start == null ? client -> {} : client -> restartIfChanged(client, start)));
+                guard == null ? client -> {} : client -> restartIfChanged(client, guard)));
   }
 
   /**
    * Restarts the pipeline if the server may have been replaced, or has gained a change stream that
    * the pipeline should use. The checks of the new start then decide how to continue.
    */
-  private void restartIfChanged(MongoClient client, SameServer start) {
+  private void restartIfChanged(MongoClient client, SameServer guard) {
     ScannedServer now;
     try {
       now = ScannedServer.ask(client);
     } catch (MillraceException e) {
-      throw awaitingInitiation(e);
+      throw transientIfUninitiated(e);
     }
     boolean mayStream =
         scanning.when() == When.AUTO
             && now.hasStream()
             && ClusterTime.seconds(clock.tick()) <= ClusterTime.seconds(now.time()) + 1;
-    if (mayStream || start.mayHaveChanged(client, now)) {
+    if (mayStream || guard.mayHaveChanged(client, now)) {
       throw new MillraceException(
           new Failure.Again("MR-SCAN-SERVER", "the server has changed; starting again"), null);
     }
@@ -352,10 +370,10 @@ public final class ScanningOpener implements SourceOpener {
     return new ScanCheck(this, options, scanning.when(), preflight);
   }
 
-  <T> T withClient(Function<MongoClient, T> question) {
+  <T> T withClient(Function<MongoClient, T> request) {
     try (MongoClient client =
         MongoFailures.opened("the source", () -> MongoClients.connect(options.uri()))) {
-      return question.apply(client);
+      return request.apply(client);
     } catch (MongoException e) {
       throw MongoFailures.of(e, "asking the server what it is");
     }

@@ -9,9 +9,11 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
- * Lets a command take {@code SOURCE TARGET} and the options of {@code copy} in place of a
+ * Lets a command take {@code SOURCE TARGET} and the options of {@code millrace copy} in place of a
  * configuration file. The two addresses can stand anywhere on the command line. This class removes
  * them before picocli parses the command's own arguments.
+ *
+ * <p>An example is {@code millrace status mongodb://host/shop shop.db}.
  */
 public final class AddressArguments {
 
@@ -65,17 +67,22 @@ public final class AddressArguments {
   }
 
   /**
+   * Removes the two addresses from {@code rest}, and stores them. The source is the first
+   * positional argument that matches {@code SOURCE}, and the target is the next positional
+   * argument. Removes nothing unless both are present.
+   *
    * @param rest the arguments after the command's name, the first on top
    */
   @SuppressWarnings("JdkObsolete") // Picocli passes a Stack.
   private void takeAddresses(Stack<String> rest) {
     int source = -1;
-    boolean hasOptions = true;
+    boolean acceptsOptions = true;
     for (int i = rest.size() - 1; i >= 0 && !isGiven; i--) {
       String word = rest.get(i);
-      if (hasOptions && word.length() > 1 && word.startsWith("-")) {
-        hasOptions = !word.equals("--");
+      if (acceptsOptions && word.length() > 1 && word.startsWith("-")) {
+        acceptsOptions = !word.equals("--");
         OptionSpec option = command.optionsMap().get(word);
+        // Skip the option's values.
         i -= option == null ? 0 : option.arity().min();
       } else if (source >= 0) {
         arguments.setAddresses(rest.remove(source), rest.remove(i));
@@ -92,7 +99,7 @@ public final class AddressArguments {
   }
 
   /**
-   * Returns the arguments of {@code copy}; empty if the command line has no addresses.
+   * Returns the addresses with their options; empty if the command line has no addresses.
    *
    * @throws CommandFailure if the command line has one of the added options, but no addresses
    */

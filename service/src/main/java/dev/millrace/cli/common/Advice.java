@@ -13,28 +13,34 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.core.io.JsonStringEncoder;
 
 /**
- * Completes the commands that messages advise, so that they work as printed. Engine, targets and
- * other instances write {@code `millrace snapshot`}, because they do not know how the user has
- * named the pipeline. This adds the user's file, or addresses and options. It renders the values
- * that {@link MessageReader} returns. Thread-safe.
+ * Completes the commands that messages suggest, so that they work as printed. For example, it turns
+ * {@code `millrace snapshot`} into {@code `millrace snapshot -f shop.yaml -p orders`}. The code
+ * that writes a message does not know whether the user has given a configuration file, or the
+ * addresses {@code SOURCE TARGET} with options. {@link MessageReader} finds the commands in a text,
+ * and this class adds those arguments. Thread-safe.
  */
 public final class Advice {
 
   /**
-   * How the user has named the pipeline.
+   * The command-line arguments with which the user has specified the configuration.
    *
-   * @param words the arguments, quoted for a shell, without secrets; empty if none are needed
-   * @param hasAddresses whether they are those of {@code copy}
-   * @param exports explains the environment variables that the words need; usually empty
+   * @param words the arguments, quoted for a shell, with environment variables in place of secrets;
+   *     empty if none are needed
+   * @param hasAddresses whether they are {@code SOURCE TARGET} with options, instead of a file
+   * @param exports a sentence that asks the user to export the variables in {@code words}; usually
+   *     empty
    */
   record Arguments(String words, boolean hasAddresses, String exports) {}
 
-  /** A supplier, so that a command that prints no advice does not compile the templates. */
+  /**
+   * The patterns of known messages, which show where a text has commands, settings and pipeline
+   * names. This is a supplier, so that the patterns are compiled only if they are needed.
+   */
   private final Supplier<List<MessageTemplate>> templates;
 
   private volatile Arguments arguments = new Arguments("", false, "");
   private volatile List<String> pipelines = List.of();
-  private volatile @Nullable String current;
+  private volatile @Nullable String currentPipeline;
   private boolean hasExplainedExports;
   private boolean hasExplainedSettings;
 
@@ -46,7 +52,10 @@ public final class Advice {
     this.templates = templates;
   }
 
-  /** The program as the user has called it. The launcher sets this in a folder outside PATH. */
+  /**
+   * Returns the program's name for suggested commands. It is {@code ./millrace} if the user has
+   * called the launcher script that way, because its folder may not be in PATH.
+   */
   public static String program() {
     return System.getProperty("millrace.command", Command.PROGRAM);
   }
@@ -58,15 +67,15 @@ public final class Advice {
   /** Sets the pipelines of a configuration that has several, and the selected one. */
   void chooseAmong(List<String> names, @Nullable String selected) {
     pipelines = List.copyOf(names);
-    current = selected;
+    currentPipeline = selected;
   }
 
   /** Declares that the following output is about this pipeline. */
   public void about(String pipeline) {
-    current = pipeline;
+    currentPipeline = pipeline;
   }
 
-  /** Completes the commands in these lines. Appends the explanation of variables once. */
+  /** Completes the commands in these lines, and appends the hints of {@code explanation}. */
   public String complete(String text) {
     if (text.indexOf('`') < 0) {
       return text;
@@ -91,6 +100,10 @@ public final class Advice {
     return MessageReader.read(text, templates.get());
   }
 
+  /**
+   * Returns the hints that the message needs: how to give a setting without a configuration file,
+   * and which variables to export. Each hint is returned at most once.
+   */
   private synchronized String explanation(Message message) {
     Arguments given = arguments;
     String more = "";
@@ -105,7 +118,7 @@ public final class Advice {
                           ? "'collections.NAME={KEY: VALUE}' in every run"
                           : "KEY=VALUE");
     }
-    // The explanation of settings advises a command too.
+    // The hint about settings, if `more` has it, also suggests a command: `millrace init`.
     boolean advisesCommand =
         !more.isEmpty() || message.commands().stream().anyMatch(Command::takesUserArguments);
     if (!given.exports().isEmpty() && !hasExplainedExports && advisesCommand) {
@@ -136,7 +149,7 @@ public final class Advice {
 
   private String withoutPlaceholders(Command command) {
     String line = command.line().replace(" -f FILE", "");
-    // Addresses name exactly one pipeline.
+    // SOURCE TARGET define exactly one pipeline, so -p is not needed.
     return arguments.hasAddresses() ? line.replace(" -p NAME", "") : line;
   }
 
@@ -149,7 +162,7 @@ public final class Advice {
     return switch (command.name()) {
       case "copy", "init" -> "";
       case "run", "reload", "cluster" -> words;
-      // A line that names its pipeline needs no option.
+      // `verify NAME` already names its pipeline, and needs no -p.
       case "verify" ->
           command.line().matches("verify \\w.*") ? words : words + pipelineOption(message);
       default -> words + pipelineOption(message);
@@ -164,7 +177,7 @@ public final class Advice {
     List<String> all = pipelines;
     List<String> named = message.pipelines().stream().filter(all::contains).distinct().toList();
     String thread = Thread.currentThread().getName() + "-";
-    return Optional.ofNullable(named.size() == 1 ? named.getFirst() : current)
+    return Optional.ofNullable(named.size() == 1 ? named.getFirst() : currentPipeline)
         .filter(all::contains)
         .or(() ->
             all.stream()

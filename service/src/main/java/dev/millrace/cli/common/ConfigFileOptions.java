@@ -30,8 +30,9 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /**
- * Loads the configuration: from a file, from the arguments of {@code copy}, or from environment
- * variables.
+ * Loads a command's configuration: from a file, from environment variables, or from the
+ * <em>addresses</em>. These are the arguments {@code SOURCE TARGET}, with the same options as in
+ * {@code millrace copy}.
  */
 public class ConfigFileOptions extends LogOptions {
   /** Matches a URL that was parsed as a file path, which leaves one slash after the scheme. */
@@ -41,7 +42,7 @@ public class ConfigFileOptions extends LogOptions {
    * The configuration file that was given as a positional argument, or else the default file if one
    * was found.
    */
-  private @Nullable Path found;
+  private @Nullable Path positionalOrDefaultFile;
 
   private @Nullable AddressArguments addresses;
   private @Nullable CommandSpec command;
@@ -52,9 +53,9 @@ public class ConfigFileOptions extends LogOptions {
       description = {
         "Configuration file in YAML. Default: ./millrace.yaml, unless environment variables such as MONGO_URI configure a pipeline (see `millrace run --help`) and the file is not from `millrace init`."
       })
-  private List<Path> named = new ArrayList<>();
+  private List<Path> fileOptionValues = new ArrayList<>();
 
-  /** Returns the options of a command that takes a configuration. */
+  /** Returns the command's picocli mixin of this class; empty if it takes no configuration. */
   public static Optional<ConfigFileOptions> of(CommandSpec command) {
     return command.mixins().values().stream()
         .map(CommandSpec::userObject)
@@ -83,7 +84,8 @@ public class ConfigFileOptions extends LogOptions {
    * if there is neither.
    */
   private @Nullable Path file() {
-    List<Path> all = Stream.concat(files(), Stream.ofNullable(found)).distinct().toList();
+    List<Path> all =
+        Stream.concat(files(), Stream.ofNullable(positionalOrDefaultFile)).distinct().toList();
     if (all.size() > 1) {
       throw CommandFailure.usage(
           "give one configuration file, not two: found "
@@ -99,7 +101,7 @@ public class ConfigFileOptions extends LogOptions {
    * a suggested command that already has it.
    */
   Stream<Path> files() {
-    return named.stream();
+    return fileOptionValues.stream();
   }
 
   /**
@@ -112,7 +114,7 @@ public class ConfigFileOptions extends LogOptions {
     List<String> others = new ArrayList<>();
     for (String argument : arguments) {
       if (file() == null && argument.matches("(?i).*\\.ya?ml")) {
-        found = Path.of(argument);
+        positionalOrDefaultFile = Path.of(argument);
       } else {
         others.add(argument);
       }
@@ -140,12 +142,15 @@ public class ConfigFileOptions extends LogOptions {
       throw CommandFailure.usage("give either a configuration file or SOURCE TARGET, not both");
     }
     MillraceConfig config = PipelineArguments.read(arguments.draft(console.environment()));
+    // Add these arguments to the commands that messages suggest.
     arguments.advise(console);
     return config.alone(new HttpConfig(HttpConfig.LOOPBACK, 0, config.http().token()));
   }
 
   /**
-   * Reads the configuration and applies its log settings.
+   * Reads the configuration and applies its log settings. Fails if the configuration comes from
+   * {@code MONGO_URI} alone and its pipeline has never run, because the user has then probably
+   * forgotten to give a file or addresses.
    *
    * @param maxLevel the most verbose level that the configuration may choose
    */
@@ -174,9 +179,9 @@ public class ConfigFileOptions extends LogOptions {
 
   /**
    * Fails if the command has {@code SOURCE TARGET}, but the target was filled from another
-   * database, or with rules that only a file can express, such as a filter or masked fields.
-   * Without those rules, a command would report on the wrong documents, or store a resume position
-   * that lacks the rules.
+   * database, or with rules that only a file can express, such as a filter or masked fields. The
+   * checkpoint's {@code scope} is a fingerprint of the database and those rules. Without the rules,
+   * a command would report on the wrong documents, or store a checkpoint with the wrong scope.
    */
   public void refuseOtherDocuments(MillraceConfig config) {
     if (hasAddresses()) {
@@ -195,7 +200,10 @@ public class ConfigFileOptions extends LogOptions {
     }
   }
 
-  /** As {@link #load}, for a command that is useful before the first start of a pipeline. */
+  /**
+   * As {@link #load}, but also accepts a pipeline from {@code MONGO_URI} alone that has never run.
+   * This is for commands that are useful before a pipeline's first start.
+   */
   public MillraceConfig loadEvenIfUnused(Console console, LogConfig.Level maxLevel) {
     Path given = file();
     if (given != null) {
@@ -203,7 +211,7 @@ public class ConfigFileOptions extends LogOptions {
       console.advice().use(new Advice.Arguments(words, false, ""));
     } else if (!hasAddresses()) {
       // Choose the file only once, so that a reload reads the same file as the start.
-      found = DefaultFile.in(Path.of(""), console).orElse(null);
+      positionalOrDefaultFile = DefaultFile.in(Path.of(""), console).orElse(null);
     }
     return switch (read(console)) {
       case ConfigResult.Valid valid -> {

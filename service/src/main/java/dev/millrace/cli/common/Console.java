@@ -8,12 +8,12 @@ import java.util.Optional;
 /**
  * The environment variables and output streams of a command.
  *
- * @param out for results that people read; during {@code run}, only the stdout target writes there
- * @param err for all other output
- * @param data the same place as {@code out}, for documents and JSON, which {@code advice} must not
- *     rewrite
- * @param advice adds the user's arguments, such as {@code -f FILE}, to the commands that messages
- *     in {@code out}, {@code err} and the log suggest
+ * @param out standard output, for results that people read. During {@code millrace run}, standard
+ *     output is reserved for the target that prints changes there
+ * @param err standard error, for all other output
+ * @param data standard output too, but {@code advice} does not rewrite it; for documents and JSON
+ * @param advice rewrites the messages in {@code out}, {@code err} and the log: if a message
+ *     suggests a command, it adds the user's arguments, such as {@code -f FILE}
  */
 public record Console(
     Map<String, String> environment,
@@ -40,7 +40,12 @@ public record Console(
     data.println(advice.completeInJson(json));
   }
 
-  /** Returns the environment, in which each given option overrides the variable of that name. */
+  /**
+   * Returns a copy of the environment in which command-line options override variables.
+   *
+   * @param options maps a variable's name to the value of the option that overrides it; the value
+   *     is empty if the user has not given that option
+   */
   public Map<String, String> environmentWith(Map<String, Optional<String>> options) {
     Map<String, String> variables = new HashMap<>(environment);
     options.forEach((name, option) -> option.ifPresent(value -> variables.put(name, value)));

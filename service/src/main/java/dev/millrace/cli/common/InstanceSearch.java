@@ -25,6 +25,8 @@ public final class InstanceSearch {
   private static final String CODE = "MR-OTHER-INSTANCE";
 
   private final MillraceConfig config;
+
+  /** Whether the command will make the instance reload its configuration file. */
   private final boolean appliesFile;
 
   /** What answers at an address. */
@@ -48,13 +50,14 @@ public final class InstanceSearch {
       }
     }
 
-    /** No instance answers. */
+    /** No instance answers. {@code asked} is the client for the address that was tried. */
     record Absent(RunningInstance asked) implements Result {}
 
     /**
      * Returns the instance to which a request about these pipelines may go.
      *
-     * @throws CommandFailure if there is none
+     * @throws CommandFailure if no instance runs this configuration, or if one of these pipelines
+     *     needs a reload first
      */
     default RunningInstance require(List<String> pipelines) {
       return switch (this) {
@@ -99,7 +102,7 @@ public final class InstanceSearch {
         .formatted(pipeline);
   }
 
-  /** Asks at {@code http.host} and {@code http.port}. */
+  /** Checks the instance at the configured {@code http.host} and {@code http.port}. */
   public Result atPort() {
     return at(RunningInstance.of(config.http()));
   }
@@ -122,26 +125,30 @@ public final class InstanceSearch {
     if (difference.isPresent() && !match.isUnreadableOwnFile(appliesFile)) {
       return other(instance, difference.get(), advice(match));
     }
+    // hasOtherSourceOrTarget: the running pipeline has another source or target than the configured
+    // one.
     return new Result.Own(
         instance.leading(),
         config.pipelines().stream()
             .map(PipelineConfig::name)
-            .filter(name -> !appliesFile && match.runsElsewhere(name))
+            .filter(name -> !appliesFile && match.hasOtherSourceOrTarget(name))
             .collect(Collectors.toSet()));
   }
 
   /**
-   * Returns the instance that the checkpoint store names as running the pipeline, if it answers and
-   * has the same source and target. The stored name alone is not enough: the store may be restored
-   * from another one's backup, or two configurations may use the same pipeline name in it.
+   * Returns the pipeline's owner, the instance that the checkpoint store names as running it, if
+   * that instance answers and has the same source and target. The store's entry alone is not
+   * enough: the store may have been restored from a backup of another installation, or two
+   * configurations may use the same pipeline name in it.
    */
   public Optional<Owner> runningOwner(Stored stored, String pipeline) {
+    // A "patient" client waits for an instance that is starting or overloaded.
     return new PipelineOwners(config.http())
         .running(stored)
         .filter(owner ->
             RunningInstance.patient(owner.address(), config.http())
                 .configuration(false)
-                .filter(it -> new ConfigurationMatch(config, it).runsElsewhere(pipeline))
+                .filter(it -> new ConfigurationMatch(config, it).hasOtherSourceOrTarget(pipeline))
                 .isEmpty());
   }
 
@@ -166,23 +173,24 @@ public final class InstanceSearch {
     if (reported.isEmpty()) {
       return new Result.Absent(leader);
     }
-    List<Optional<String>> doubts =
+    List<Optional<String>> mismatches =
         config.pipelines().stream()
             .flatMap(own ->
                 reported.get().stream()
                     .filter(it -> it.name().equals(own.name()))
-                    .map(it -> doubt(own, it, leader)))
+                    .map(it -> mismatch(own, it, leader)))
             .toList();
-    // Before a reload, the user may have changed anything in the file, so one matching pipeline is
-    // enough. Other commands need all pipelines of the same names to match.
+    // An empty element stands for a pipeline that matches. Before a reload, the user may have
+    // changed anything in the file, so one match is enough. For other commands, every pipeline
+    // that both the instance and the configuration have must match.
     boolean isOwn =
-        doubts.contains(Optional.<String>empty())
-            && (appliesFile || doubts.stream().allMatch(Optional::isEmpty));
+        mismatches.contains(Optional.<String>empty())
+            && (appliesFile || mismatches.stream().allMatch(Optional::isEmpty));
     return isOwn
         ? new Result.Own(leader, Set.of())
         : other(
             leader,
-            doubts.stream()
+            mismatches.stream()
                 .flatMap(Optional::stream)
                 .findFirst()
                 .orElse("it has none of these pipelines"),
@@ -190,7 +198,8 @@ public final class InstanceSearch {
   }
 
   /** Returns why the instance's pipeline may not be the configured one; empty if it matches. */
-  private Optional<String> doubt(PipelineConfig own, PipelineInfo theirs, RunningInstance leader) {
+  private Optional<String> mismatch(
+      PipelineConfig own, PipelineInfo theirs, RunningInstance leader) {
     String name = own.name();
     if (!theirs.sink().equals(own.target().type())
         || !own.source().database().map(it -> theirs.source().startsWith(it + ":")).orElse(true)) {

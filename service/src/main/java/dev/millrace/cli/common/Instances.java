@@ -14,14 +14,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 
-/** Finds the instance that runs a pipeline. */
+/** Helps commands to find and call an instance, which is a running Millrace process. */
 public final class Instances {
   private Instances() {}
 
   /**
    * Returns the process that the checkpoint store names as running the pipeline, if it still
-   * answers. Unlike a request to the configured port, this also finds {@code millrace copy}, which
-   * listens on any free port, and does not mistake an instance with another target for this one.
+   * answers. Asking at the configured port instead would miss {@code millrace copy}, which listens
+   * on any free port, and could reach an unrelated instance that writes to another target.
    */
   public static Optional<RunningInstance> owner(MillraceConfig config, PipelineConfig pipeline) {
     try (CheckpointStore store = new Wiring(config).store(pipeline)) {
@@ -38,9 +38,11 @@ public final class Instances {
     Wiring wiring = new Wiring(config);
     try (CheckpointStore store = wiring.store(pipeline)) {
       var stored = store.read().flatMap(CheckpointStore.Stored::checkpoint);
+      // Opening the source at the stored position performs the check.
       stored.ifPresent(
           it -> wiring.source(pipeline).open(stored, new Now(), it.copy().edits()).close());
     } catch (MillraceException e) {
+      // A position that is no longer in the oplog does not mean that this is another MongoDB.
       if (!(e.failure() instanceof Failure.PositionLost)) {
         throw e;
       }

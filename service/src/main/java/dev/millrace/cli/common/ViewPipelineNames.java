@@ -15,23 +15,24 @@ import java.util.function.Function;
 
 /**
  * Chooses the name of the pipeline that replicates MongoDB views ({@code --views}), if the user
- * gives none. The name includes that of a view, so that this pipeline can run beside those for the
- * database's collections and for other views.
+ * gives no name. The name includes a view's name, as in {@code shop-view-sales}. So it does not
+ * collide with the pipelines that replicate the same database's collections or other views.
  */
 final class ViewPipelineNames {
-  private final String ofDatabase;
+  private final String defaultName;
   private final Function<String, MillraceConfig> configOfName;
   private final List<Namespace> views;
 
   /**
-   * @param ofDatabase the default name of the pipeline for the database's collections. Earlier
+   * @param defaultName the default name of the pipeline for the database's collections. Earlier
    *     versions of Millrace used it for views too
-   * @param configOfName returns the configuration of the same arguments under another name
+   * @param configOfName builds the configuration from the user's command line, with the given
+   *     pipeline name
    */
-  ViewPipelineNames(String ofDatabase, Function<String, MillraceConfig> configOfName) {
-    this.ofDatabase = ofDatabase;
+  ViewPipelineNames(String defaultName, Function<String, MillraceConfig> configOfName) {
+    this.defaultName = defaultName;
     this.configOfName = configOfName;
-    PipelineConfig pipeline = configOfName.apply(ofDatabase).pipelines().getFirst();
+    PipelineConfig pipeline = configOfName.apply(defaultName).pipelines().getFirst();
     String database = pipeline.source().database().orElseThrow();
     this.views =
         pipeline.source().views().names().stream()
@@ -42,19 +43,23 @@ final class ViewPipelineNames {
 
   /** Returns the pipeline name to use if no pipeline has written these views to the target yet. */
   String ofNewPipeline() {
-    String own = nameAfter(views.getFirst());
-    return canUseName(own) ? own : ofDatabase;
+    String name = nameFor(views.getFirst());
+    return canUseName(name) ? name : defaultName;
   }
 
   /**
-   * Whether the pipeline can have this name instead of the default one. Some targets derive their
-   * stream or namespace from the pipeline's name, so readers would not find the views where they
-   * expect them. Therefore the name must not affect the target's settings. The exception is a
-   * target that needs a separate place for each pipeline's resume position, such as Kafka's state
-   * topic: there the name must change that place.
+   * Whether the pipeline can have this name instead of the default name.
+   *
+   * <p>Normally, the target's settings must be equal under both names. Some targets derive their
+   * stream or namespace from the pipeline's name, and another name would put the views where
+   * readers do not expect them.
+   *
+   * <p>Other targets have a place that only one pipeline may write to ({@code exclusive}), such as
+   * the Kafka topic for the resume position. Such a target must store the resume position itself,
+   * and the two names must lead to different places.
    */
   private boolean canUseName(String name) {
-    Target first = target(ofDatabase);
+    Target first = target(defaultName);
     Target second = target(name);
     return first.exclusive().isEmpty()
         ? first.equals(second)
@@ -66,31 +71,36 @@ final class ViewPipelineNames {
   }
 
   /**
-   * Returns the pipeline that already follows one of the views, or else {@link #ofNewPipeline}. So
-   * if the user adds a view to {@code --views}, the existing pipeline continues.
+   * Returns the name of the pipeline that already replicates one of the views, or else {@link
+   * #ofNewPipeline}. So if the user adds a view to {@code --views}, the existing pipeline
+   * continues.
    *
    * @throws dev.millrace.model.MillraceException if the resume positions cannot be read
    */
   String inTarget() {
-    String ofNew = ofNewPipeline();
-    if (ofNew.equals(ofDatabase)) {
-      return ofNew;
+    String newName = ofNewPipeline();
+    if (newName.equals(defaultName)) {
+      return newName;
     }
-    List<String> candidates = new ArrayList<>(List.of(ofDatabase));
+    List<String> candidates = new ArrayList<>(List.of(defaultName));
     if (views.size() > 1) {
-      views.forEach(view -> candidates.add(nameAfter(view)));
+      views.forEach(view -> candidates.add(nameFor(view)));
     }
-    return candidates.stream().filter(this::followsAView).findFirst().orElse(ofNew);
+    return candidates.stream().filter(this::followsAView).findFirst().orElse(newName);
   }
 
   /**
    * Derives a pipeline name from a view. Never change this format, because resume positions are
    * stored under these names.
    */
-  private String nameAfter(Namespace view) {
-    return ofDatabase + "-view-" + PipelineArguments.legalName(view.collection());
+  private String nameFor(Namespace view) {
+    return defaultName + "-view-" + PipelineArguments.legalName(view.collection());
   }
 
+  /**
+   * Whether the pipeline of this name has a checkpoint whose scope, the record of what it
+   * replicates, includes one of the views.
+   */
   private boolean followsAView(String name) {
     MillraceConfig config = configOfName.apply(name);
     try (CheckpointStore store = new Wiring(config).store(config.pipelines().getFirst())) {

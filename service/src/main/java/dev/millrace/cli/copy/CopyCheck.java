@@ -41,7 +41,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the checks of {@code millrace check}, and the stricter ones of {@code copy}. Moves no data.
+ * Decides whether the command {@code millrace copy} may begin. It runs the checks of {@code
+ * millrace check}, and stricter checks that protect the target's existing data. Moves no data.
+ *
+ * <p>A <em>copy</em> is a run of that command. In {@code CopyState}, {@code CollectionCopy} and
+ * {@code CopySource}, however, the word means a snapshot. The <em>scope</em> of a checkpoint is a
+ * text that identifies the replicated collections and their rules, such as filters.
  */
 final class CopyCheck {
   /**
@@ -60,6 +65,7 @@ final class CopyCheck {
   private static final List<Duration> PAUSES_IF_THROTTLED =
       List.of(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(3));
 
+  /** The maximum number of collections from which {@code secretFields} reads more documents. */
   private static final int SAMPLED_COLLECTIONS = 5;
 
   /**
@@ -69,13 +75,15 @@ final class CopyCheck {
    */
   private static final int TRIED_COLLECTIONS = 25;
 
-  private static final String FOREIGN = "MR-POSITION-FOREIGN";
+  private static final String POSITION_OF_OTHER_SOURCE = "MR-POSITION-FOREIGN";
 
   private final MillraceConfig config;
   private final PipelineConfig pipeline;
   private final Wiring wiring;
 
   /**
+   * The result of a check that allows the copy to begin.
+   *
    * @param before the snapshot progress of earlier runs
    * @param foreign the collections whose tables have rows of another writer
    * @param scans whether the pipeline reads all documents instead of following a change stream
@@ -89,6 +97,8 @@ final class CopyCheck {
   }
 
   /**
+   * Runs the checks, and repeats them after a pause if a server throttles the requests.
+   *
    * @throws CommandFailure if the copy must not begin
    */
   Passed run(boolean overwrite) {
@@ -120,12 +130,17 @@ final class CopyCheck {
     Checks checks = new Checks(config);
     Checks.SourceCheck source = checks.source(pipeline, /* readsAll= */ overwrite);
     refuseErrors(
-        source.findings().stream().filter(it -> !overwrite || !it.code().equals(FOREIGN)).toList());
+        source.findings().stream()
+            .filter(it -> !overwrite || !it.code().equals(POSITION_OF_OTHER_SOURCE))
+            .toList());
     source.stored().ifPresent(this::refuseIfRunning);
     Optional<Checkpoint> checkpoint = source.stored().flatMap(Stored::checkpoint);
     checkpoint.ifPresent(this::refuseOtherDocuments);
     checkpoint.ifPresent(this::refuseDeletingKeptRows);
     CopyState before = checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
+    // Reuse the collections that the source check has found, unless it could not read the resume
+    // position from the target (ofTarget is that error), or a user has changed the collections of
+    // the running pipeline (edits).
     Set<Namespace> collections =
         source.ofTarget().isEmpty() && before.edits().equals(CopyState.Edits.NONE)
             ? source.sample().collections()
@@ -179,6 +194,7 @@ final class CopyCheck {
         findings.stream().anyMatch(it -> it.code().equals("MR-SCAN")));
   }
 
+  /** Before the first copy, asks the target for a setting that would suit the data better. */
   private Optional<String> suggestion(CopyState before, Set<Namespace> collections) {
     if (before.active() || !(pipeline.target() instanceof ColumnTarget target)) {
       return Optional.empty();
@@ -189,6 +205,10 @@ final class CopyCheck {
     }
   }
 
+  /**
+   * Returns a warning if sample documents have fields that look like secrets. It reads more samples
+   * from collections whose names suggest user accounts.
+   */
   private Optional<Finding> secretFields(Checks.SourceCheck source) {
     SecretFields secrets = new SecretFields();
     source.sample().documents().forEach(it -> secrets.add(it.namespace(), it.document()));
@@ -203,7 +223,10 @@ final class CopyCheck {
     return secrets.warning().map(text -> Finding.warning(CopyCodes.SECRETS, text));
   }
 
-  /** Whether an interrupted run has stored its {@code --overwrite}, but not begun the snapshot. */
+  /**
+   * Whether an earlier run with {@code --overwrite} has recorded that this collection's rows must
+   * be replaced, but stopped before the snapshot began. The user need not give the option again.
+   */
   private static boolean awaitsOverwriting(@Nullable CollectionCopy it) {
     return it != null && it.isPending() && it.uuid() == null && it.recovery().removalRequested();
   }
@@ -230,7 +253,7 @@ final class CopyCheck {
     Finding first = errors.getFirst();
     List<String> lines = new ArrayList<>(List.of(first.message()));
     errors.stream().skip(1).map(CopyCheck::line).forEach(lines::add);
-    if (first.code().equals(FOREIGN)) {
+    if (first.code().equals(POSITION_OF_OTHER_SOURCE)) {
       lines.add(
           "The target has a copy from another MongoDB. If MongoDB has lost its data, that may be the last copy, so restore MongoDB first. Otherwise choose another target. To replace that copy, add --overwrite.");
     }
@@ -269,6 +292,11 @@ final class CopyCheck {
     }
   }
 
+  /**
+   * Refuses to continue a pipeline that deliberately kept the rows of deleted documents or dropped
+   * collections, because this copy would delete them. {@code keptBy} names the settings that kept
+   * those rows.
+   */
   private void refuseDeletingKeptRows(Checkpoint stored) {
     if (!pipeline.keptRows().names().containsAll(stored.copy().keptBy())
         || omitsRemovals(stored.scope())) {
@@ -314,8 +342,9 @@ final class CopyCheck {
   }
 
   /**
-   * Returns the error if a name matches nothing. Unlike {@code run}, a copy does not wait for
-   * collections.
+   * Returns an error message if there is no collection to copy, or if a name in {@code
+   * --collections} matches none. Unlike {@code millrace run}, a copy does not wait for collections
+   * to be created.
    *
    * @param overwritten with {@code --overwrite}, the snapshot progress of the earlier copy. Its
    *     collections count as found even if they no longer exist, because the user wants their rows

@@ -27,11 +27,16 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
-/** Drives a started pipeline until the target has all data that the source had at the start. */
+/**
+ * Performs {@code millrace copy} on a started pipeline, until the target has all data that the
+ * source had at the start.
+ */
 final class CopySteps {
   private final Wiring wiring;
   private final PipelineConfig config;
   private final Supervisor pipeline;
+
+  /** Waits for the pipeline and shows its progress. {@code ask} waits for a request's result. */
   private final CopyWatch watch;
 
   CopySteps(MillraceConfig config, Supervisor pipeline, CopyWatch watch) {
@@ -41,44 +46,53 @@ final class CopySteps {
     this.watch = watch;
   }
 
+  /**
+   * Waits for the pending changes and the snapshots, retries the dead letters (documents that the
+   * target has rejected), and waits for the columns that the target has yet to add.
+   */
   CopySummary run(CopyCheck.Passed checked, boolean overwrite, Consumer<String> warn) {
     watch.ask(pipeline::catchUp);
-    // Compare with the stored settings only after the start. Some targets, such as NATS, keep the
-    // checkpoint in their messages, where only a starting pipeline reads it.
+    // Warn if a setting has changed that applies to existing rows only after a new snapshot (a
+    // "lasting" setting). The former values are in the checkpoint. This check cannot run before
+    // the pipeline has started: some targets, such as NATS, keep the checkpoint in their messages,
+    // where only a starting pipeline reads it.
     if (!overwrite
-        && !new SettingChanges(stored(), config.lastingSettings()).needSnapshot().isEmpty()) {
+        && !new SettingChanges(storedCheckpoint(), config.lastingSettings())
+            .needSnapshot()
+            .isEmpty()) {
       warn.accept(
           SettingChanges.CODE
               + ": an earlier copy had other settings. To take the new snapshot with this command, add --overwrite");
     }
-    CopyView view = watch.awaitSnapshots();
+    CopyView progress = watch.awaitSnapshots();
     Set<Namespace> withDeadLetters = withDeadLetters();
     Map<Namespace, CopySummary.Rejected> rejected = new HashMap<>();
     if (!withDeadLetters.isEmpty()) {
-      for (CopyView.Collection each : view.collections()) {
+      for (CopyView.Collection each : progress.collections()) {
         if (each.status() == CollectionCopy.Status.DONE
             && withDeadLetters.contains(each.namespace())) {
           replay(each.namespace(), rejected);
         }
       }
-      view = watch.awaitSnapshots();
+      progress = watch.awaitSnapshots();
     }
     watch.awaitPostponedChanges();
     return new CopySummary(
-        view,
+        progress,
         checked.before(),
         storedProgress(),
         pipeline.metrics().collections(),
         rejected,
-        columnGaps(view));
+        columnGaps(progress));
   }
 
-  private ColumnGaps columnGaps(CopyView view) {
+  /** Finds the values that the target's typed columns lack, although their rows were copied. */
+  private ColumnGaps columnGaps(CopyView progress) {
     if (!(config.target() instanceof ColumnTarget)) {
       return new ColumnGaps(pipeline.missingValues(), Map.of());
     }
     Set<Namespace> complete =
-        view.collections().stream()
+        progress.collections().stream()
             .filter(it -> it.status() == CollectionCopy.Status.DONE && !it.suspended())
             .map(CopyView.Collection::namespace)
             .collect(Collectors.toSet());
@@ -95,8 +109,11 @@ final class CopySteps {
   }
 
   /**
-   * Retries the dead letters of a collection. The user may have removed their cause since the last
-   * run, or a conflicting row may have changed.
+   * Retries the dead letters of a collection page by page, by making the pipeline read their
+   * documents again ({@code Renew}). The user may have removed their cause since the last run, or a
+   * conflicting row may have changed.
+   *
+   * @param remaining receives the count of the documents that are still rejected, with an example
    */
   private void replay(Namespace collection, Map<Namespace, CopySummary.Rejected> remaining) {
     DeadLetterReplay replay =
@@ -119,10 +136,10 @@ final class CopySteps {
   }
 
   private CopyState storedProgress() {
-    return stored().map(Checkpoint::copy).orElse(CopyState.NONE);
+    return storedCheckpoint().map(Checkpoint::copy).orElse(CopyState.NONE);
   }
 
-  private Optional<Checkpoint> stored() {
+  private Optional<Checkpoint> storedCheckpoint() {
     try (CheckpointStore store = wiring.store(config)) {
       return store.read().flatMap(CheckpointStore.Stored::checkpoint);
     }

@@ -28,16 +28,20 @@ import java.util.function.Function;
 import org.bson.BsonValue;
 
 /**
- * Runs a pipeline inside a command that needs it running, if no Millrace process runs it. Like
- * {@code millrace copy}, it serves the HTTP API on any free port, so that other commands can see
- * that the pipeline is running.
+ * Runs a pipeline in a command's own process, if the command needs a running pipeline and no other
+ * Millrace process (instance) runs it. Like {@code millrace copy}, it serves the HTTP API on any
+ * free port, so that other commands can see that the pipeline is running.
  */
 public final class TemporaryInstance implements LocalPipeline {
 
   private static final Duration RETRY_FOR = Duration.ofSeconds(30);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(25);
 
-  /** An idle MongoDB advances its time every 10 s, and a pipeline saves that within 10 s more. */
+  /**
+   * The longest expected time between two saves of a running pipeline's resume position, with a
+   * margin. An idle MongoDB advances its cluster time every 10 s, and the pipeline saves the new
+   * position within 10 s more.
+   */
   private static final int SECONDS_BETWEEN_SAVES = 22;
 
   private final RunningProgram program;
@@ -67,6 +71,7 @@ public final class TemporaryInstance implements LocalPipeline {
   public static TemporaryInstance start(
       MillraceConfig config, boolean hasAddresses, Console console) {
     PipelineConfig pipeline = config.pipelines().getFirst();
+    // Such a target writes to standard output, as in a shell pipe.
     if (pipeline.target().endsWithItsReader()) {
       throw notStarted("it writes to another program. Start it with `millrace run`", pipeline);
     }
@@ -140,6 +145,7 @@ public final class TemporaryInstance implements LocalPipeline {
           store
               .read()
               .orElseThrow(() -> notStarted("it never ran. Run `millrace copy` first", pipeline));
+      // The scope is a fingerprint of the replicated collections and their rules, such as filters.
       Optional<Checkpoint> last = stored.checkpoint().filter(it -> !it.scope().isEmpty());
       if (last.isPresent()
           && !last.get().scope().equals(wiring.scope(pipeline, last.get().copy().edits()))) {
@@ -169,8 +175,9 @@ public final class TemporaryInstance implements LocalPipeline {
     String owner = address.isEmpty() ? "another command" : "the instance at " + address;
     boolean isRemote = !address.isEmpty() && !address.contains(HttpConfig.LOOPBACK);
     if (isRemote && store.hasCostlySaves() && store.isOwnerConnected().isEmpty()) {
-      // Where saves are costly, as in Iceberg, an idle pipeline rarely saves its position. So a
-      // wait without a save would not prove that it has stopped.
+      // This store cannot report whether the owner is connected. And because its saves are costly,
+      // as in Iceberg, an idle pipeline rarely saves its position. So a wait without a save would
+      // not prove that the owner has stopped.
       throw new CommandFailure(
           ExitCode.RUNNING,
           "MR-RUNNING",
@@ -189,7 +196,8 @@ public final class TemporaryInstance implements LocalPipeline {
         return;
       }
       // Check only in the last second whether the owner is connected, because the connection of a
-      // killed process takes a moment to close.
+      // killed process takes a moment to close. The term is a number that grows whenever a process
+      // takes over the pipeline.
       if ((i == seconds - 1 && store.isOwnerConnected().orElse(false))
           || !now.term().equals(before.term())
           || !now.checkpoint()
@@ -230,7 +238,10 @@ public final class TemporaryInstance implements LocalPipeline {
     }
   }
 
-  /** Waits until the snapshots are complete, and the target has added all postponed columns. */
+  /**
+   * Waits until the snapshots are complete, and the target has added the columns that it could not
+   * add at once. After this command has exited, no process would be left to add them.
+   */
   @Override
   public void settle() {
     try (CopyWatch watch = watch()) {
@@ -250,6 +261,7 @@ public final class TemporaryInstance implements LocalPipeline {
         .toList();
   }
 
+  /** Reads these documents from the source again, and waits until the target has them. */
   @Override
   public void refresh(Namespace collection, List<BsonValue> ids) {
     await(it -> it.request(new CopyRequest.Renew(collection, ids)));

@@ -18,9 +18,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Switches a pipeline to the credentials in its secret files when a server refuses the current
- * ones. A changed file alone is not enough, because the server may get the new password later.
- * Thread-safe.
+ * Switches a pipeline to a new login (its credentials for the source or the target) from its secret
+ * files, when the server refuses the login in use. It does not switch as soon as a file changes,
+ * because the server may not accept the new password yet. Thread-safe.
  */
 final class LoginRotation implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LoginRotation.class);
@@ -33,11 +33,15 @@ final class LoginRotation implements AutoCloseable {
   private final Rotated pipeline;
   private final Thread watcher =
       Thread.ofPlatform().daemon().name("millrace-logins").unstarted(this::watch);
-  private final Map<Server, List<ConfigProblem>> reported = new ConcurrentHashMap<>();
+
+  /** The problems of the last read of each server's files, so that they are logged only once. */
+  private final Map<Server, List<ConfigProblem>> loggedProblems = new ConcurrentHashMap<>();
+
   private volatile boolean closed;
 
-  /** The pipeline whose logins are rotated, on the leader or a follower. */
+  /** The pipeline whose logins are rotated. In a cluster, followers rotate their logins too. */
   interface Rotated {
+    /** Returns the pipeline's current settings, which include its logins. */
     PipelineConfig inUse();
 
     /**
@@ -59,6 +63,7 @@ final class LoginRotation implements AutoCloseable {
     this.pipeline = pipeline;
   }
 
+  /** Starts the periodic checks, if any login comes from a file. */
   void start() {
     if (Stream.of(Server.values()).anyMatch(pipeline.inUse().logins()::has)) {
       watcher.start();
@@ -70,12 +75,16 @@ final class LoginRotation implements AutoCloseable {
     boolean changed = false;
     for (Server server : RefusedLogins.suspects(code)) {
       PipelineConfig old = pipeline.inUse();
-      changed |= read(old, server).filter(next -> use(old, next, server)).isPresent();
+      changed |=
+          readChangedLogin(old, server).filter(next -> switchLogin(old, next, server)).isPresent();
     }
     return changed;
   }
 
-  /** Opens an additional connection, and retries once if the login was outdated. */
+  /**
+   * Calls {@code opener}, which connects with the pipeline's settings. If the server refuses the
+   * login and the files have a new one, switches to it and calls {@code opener} once more.
+   */
   <T> T open(Function<PipelineConfig, T> opener) {
     try {
       return opener.apply(pipeline.inUse());
@@ -93,12 +102,11 @@ final class LoginRotation implements AutoCloseable {
    * This method connects only if a file differs from the login in use.
    */
   void checkLogins() {
-
     for (Server server : Server.values()) {
       PipelineConfig old = pipeline.inUse();
-      read(old, server)
+      readChangedLogin(old, server)
           .filter(next -> isRefusedBy(server) || acceptsOnlyNewLogin(next, old, server))
-          .ifPresent(next -> use(old, next, server));
+          .ifPresent(next -> switchLogin(old, next, server));
     }
   }
 
@@ -112,21 +120,23 @@ final class LoginRotation implements AutoCloseable {
     if (pipeline.answers(old, server)) {
       return false;
     }
-    // Try the old login once more. Its first failure may have been an outage that has just ended.
-    // Success with the new login alone proves nothing, because some connection tests do not log in.
+    // If the new login works, try the old login once more, because its first failure may have been
+    // an outage that has just ended. Some connection tests do not log in, and so would then
+    // succeed even with a wrong new password.
     return pipeline.answers(next, server) && !pipeline.answers(old, server);
   }
 
-  private Optional<PipelineConfig> read(PipelineConfig old, Server server) {
+  /** Returns the settings with the login now in the files; empty if it is unchanged or invalid. */
+  private Optional<PipelineConfig> readChangedLogin(PipelineConfig old, Server server) {
     List<ConfigProblem> problems = new ArrayList<>();
     Optional<PipelineConfig> next = old.logins().readAgain(server, problems::add);
-    if (!problems.equals(reported.put(server, problems))) {
+    if (!problems.equals(loggedProblems.put(server, problems))) {
       problems.forEach(it -> LOG.warn("pipeline {}: keeps its login: {}", old.name(), it));
     }
     return next;
   }
 
-  private boolean use(PipelineConfig old, PipelineConfig next, Server server) {
+  private boolean switchLogin(PipelineConfig old, PipelineConfig next, Server server) {
     boolean replaced = !closed && pipeline.replace(old, next);
     if (replaced) {
       LOG.info(

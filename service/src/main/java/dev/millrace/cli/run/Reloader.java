@@ -169,7 +169,7 @@ final class Reloader implements Reload {
           throw new MillraceException(stopped.failure(), null);
         }
         if (now instanceof PipelineState.Retrying retrying
-            && RefusedLogins.isOfFile(retrying.failure().code(), config)) {
+            && RefusedLogins.isRefusalOfFileLogin(retrying.failure().code(), config)) {
           throw new MillraceException(retrying.failure(), null);
         }
         return "pipeline " + name + " was restarted" + stateSuffix(now);

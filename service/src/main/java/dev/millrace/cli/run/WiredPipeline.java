@@ -81,7 +81,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
    */
   private boolean isRotation(Failure failure) {
     return rotation.rotateAfterError(failure.code())
-        || (!canEnd(config) && RefusedLogins.isOfFile(failure.code(), config));
+        || (!canEnd(config) && RefusedLogins.isRefusalOfFileLogin(failure.code(), config));
   }
 
   /** Begins to stop; returns the threads to wait for. */

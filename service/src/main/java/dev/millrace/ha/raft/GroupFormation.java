@@ -10,15 +10,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Decides which instances form the Raft group. Every instance applies these rules to the same
- * roster (the list of registered instances), and the first to store its result wins.
+ * Decides which instances (Millrace processes) form the Raft group. Instances register and send
+ * heartbeats in a shared database; that list is the <em>roster</em>. Every instance applies these
+ * rules to the same roster, and the first to store its result wins.
  *
- * <p>These rules do not prevent two leaders: a replaced group may still have one. That leader is
- * stopped by the checkpoint store, in which each new leader stores a higher number (its term), and
- * which rejects writes with a lower one.
+ * <p>These rules do not prevent two leaders, because a replaced group may still have its leader.
+ * The checkpoint store stops that old leader: each new leader stores a higher number there (its
+ * term), and the store rejects writes with a lower term.
  *
  * @param size the configured number of instances
- * @param replaceAfter how long a member may be silent before a new instance replaces it
+ * @param replaceAfter how long a member may be silent (send no heartbeat) before a new instance
+ *     replaces it
  */
 record GroupFormation(int size, Duration replaceAfter) {
   /** The decision for a roster. */
@@ -40,6 +42,7 @@ record GroupFormation(int size, Duration replaceAfter) {
    *     silence of other members does not count, because they may have been cut off too
    */
   Next next(Roster roster, Instant steadySince) {
+    // The live instances outside the group, the longest waiting first.
     List<Instance> waiting = roster.waiting();
     if (roster.group().isEmpty()) {
       return waiting.size() >= size
@@ -49,15 +52,16 @@ record GroupFormation(int size, Duration replaceAfter) {
                   .formatted(waiting.size(), size));
     }
     Group group = roster.group().get();
-    Map<String, String> moved = withCurrentAddresses(group, roster);
-    if (!moved.equals(group.members())) {
-      return new Next.Form(moved);
+    Map<String, String> readdressed = withCurrentAddresses(group, roster);
+    if (!readdressed.equals(group.members())) {
+      return new Next.Form(readdressed);
     }
     if (waiting.isEmpty()) {
       return new Next.Settled();
     }
+    // Members send heartbeats only while an instance waits, so earlier silence means nothing.
     Instant countFrom = later(steadySince, waiting.getFirst().since());
-    return admit(roster, moved, waiting, countFrom);
+    return admit(roster, readdressed, waiting, countFrom);
   }
 
   /** Returns the members with their current addresses, which a restart can have changed. */
@@ -70,6 +74,10 @@ record GroupFormation(int size, Duration replaceAfter) {
     return members;
   }
 
+  /**
+   * Gives waiting instances the free places and the places of silent members, provided that a
+   * majority of the resulting group responds.
+   */
   private Next admit(
       Roster roster, Map<String, String> members, List<Instance> waiting, Instant countFrom) {
     // An instance counts as dead once it has been silent for Roster.FRESH.

@@ -24,8 +24,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes part in the elections of one Raft group at a time, with Apache Ratis. The Raft log contains
- * only elections, so losing it loses no data.
+ * Lets this instance (Millrace process) take part in the leader elections of one Raft group at a
+ * time, with Apache Ratis. The Raft log contains only elections, so losing it loses no data.
  */
 final class RaftNode implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(RaftNode.class);
@@ -46,12 +46,15 @@ final class RaftNode implements AutoCloseable {
   /** After this many checks without a working leader, this instance discards its Raft log. */
   private static final int MAX_STALLED_CHECKS = 15;
 
-  private final Path log;
+  private final Path logFolder;
   private final RaftServers servers;
   private final RaftPeerId self;
   private final ClientId clientId = ClientId.randomId();
-  private final AtomicLong calls = new AtomicLong();
+  private final AtomicLong lastCallId = new AtomicLong();
+
+  /** Records whether this instance is the leader, and reports each change to the listener. */
   private final LeadHolder lead;
+
   private final ElectionTimeouts timeouts = new ElectionTimeouts();
   private volatile @Nullable RaftGroupId group;
   private volatile RaftServer server;
@@ -60,18 +63,22 @@ final class RaftNode implements AutoCloseable {
   private boolean hasCachedPeers;
 
   /** The number of consecutive checks without a leader, since the last reconnection. */
-  private int leaderless;
+  private int leaderlessChecks;
 
   /**
-   * The number of consecutive checks that found either no leader although the Raft log has entries,
-   * or a leader from whose term this instance has applied no entry.
+   * The number of consecutive checks without a working leader. Either there was no leader although
+   * the Raft log has entries, or there was a leader, but this instance had applied no log entry of
+   * the current Raft term.
    */
-  private int stalled;
+  private int stalledChecks;
 
   /** Whether the running Raft server has other timeouts than {@link #timeouts} requires. */
   private boolean timeoutsChanged;
 
-  /** Since when this instance has been elected but not ready, as {@link System#nanoTime}. */
+  /**
+   * Since when this instance has been elected but not confirmed by a majority, as {@link
+   * System#nanoTime}; null if it is not in that state.
+   */
   private @Nullable Long unreadySince;
 
   private RaftNode(
@@ -79,7 +86,7 @@ final class RaftNode implements AutoCloseable {
       RaftServers servers,
       int port,
       Consumer<Optional<ElectedLead>> listener) {
-    this.log = folder.log();
+    this.logFolder = folder.log();
     this.servers = servers;
     this.self = RaftPeerId.valueOf(folder.id());
     this.lead =
@@ -124,14 +131,16 @@ final class RaftNode implements AutoCloseable {
   void follow(Optional<Group> next) throws IOException {
     Optional<RaftGroupId> wanted = next.map(it -> RaftGroupId.valueOf(it.id()));
     boolean isJoined = false;
-    for (RaftGroupId one : server.getGroupIds()) {
+    for (RaftGroupId groupId : server.getGroupIds()) {
       hasCachedPeers = true;
-      if (wanted.equals(Optional.of(one)) && knowsMembers(one) && !mustDiscardLog(one)) {
+      if (wanted.equals(Optional.of(groupId))
+          && knowsMembers(groupId)
+          && !mustDiscardLog(groupId)) {
         isJoined = true;
       } else {
         lead.lost();
         manageGroup(
-            GroupManagementRequest.newRemove(clientId, self, nextCallId(), one, true, false));
+            GroupManagementRequest.newRemove(clientId, self, nextCallId(), groupId, true, false));
       }
     }
     if (next.isPresent() && !isJoined) {
@@ -140,24 +149,26 @@ final class RaftNode implements AutoCloseable {
         restartServer();
       }
       // Delete unreadable files that a killed process may have left for this group.
-      FileUtils.deleteFully(log.resolve(next.get().id().toString()));
+      FileUtils.deleteFully(logFolder.resolve(next.get().id().toString()));
       manageGroup(GroupManagementRequest.newAdd(clientId, self, nextCallId(), groupOf(next.get())));
     }
     group = wanted.orElse(null);
-    // Align the recorded leadership with the Raft server's role, in case a report was wrong.
+    // Ratis reports leader changes through callbacks. In case such a report was wrong, correct
+    // `lead` from the Raft server's actual role.
     lead.correctLead(this::isUnready);
     adaptTimeouts();
-    leaderless = electionState().leader().isEmpty() ? leaderless + 1 : 0;
-    if (leaderless == MAX_LEADERLESS_CHECKS) {
-      leaderless = 0;
+    leaderlessChecks = electionState().leader().isEmpty() ? leaderlessChecks + 1 : 0;
+    if (leaderlessChecks == MAX_LEADERLESS_CHECKS) {
+      leaderlessChecks = 0;
       next.ifPresent(this::reconnectPeers);
     }
     repeatStalledElection();
   }
 
   /**
-   * Restarts the Raft server if the election timeouts have changed, because Ratis reads them only
-   * at its start. A leader postpones this until it is no longer the leader.
+   * Adapts the election timeouts, which grow if the instances are too slow to keep a leader. A
+   * change restarts the Raft server, because Ratis reads the timeouts only at its start. A leader
+   * postpones the restart until it is no longer the leader.
    */
   private void adaptTimeouts() {
     ElectionState electionState = electionState();
@@ -178,6 +189,10 @@ final class RaftNode implements AutoCloseable {
     }
   }
 
+  /**
+   * Forces a new election by restarting the Raft server, if this instance was elected but no
+   * majority has confirmed it within {@code READY_WITHIN}.
+   */
   private void repeatStalledElection() {
     Long since = unreadySince;
     if (!isUnready() && !lead.isUnconfirmed()) {
@@ -242,9 +257,10 @@ final class RaftNode implements AutoCloseable {
   /**
    * Counts one check, and returns whether elections have been stuck long enough to discard the log.
    *
-   * <p>A candidate with committed entries ignores the vote of an instance with an empty log, and
-   * that instance cannot win either. So a majority in which one log is lost elects no leader until
-   * all its logs are empty. Discarding also repairs a follower that cannot append to its log.
+   * <p>Suppose that only A and B of three members run, and B has lost its log. A cannot win,
+   * because a candidate with committed entries ignores the vote of an instance with an empty log. B
+   * cannot win, because its log is behind. They elect a leader only after A has discarded its log
+   * too. Discarding also repairs a follower that cannot append to its log.
    */
   private boolean mustDiscardLog(RaftGroupId groupId) throws IOException {
     RaftServer.Division division = server.getDivision(groupId);
@@ -253,11 +269,11 @@ final class RaftNode implements AutoCloseable {
         division.getInfo().getLeaderId() == null
             ? division.getRaftLog().getLastEntryTermIndex() != null
             : applied == null || applied.getTerm() != division.getInfo().getCurrentTerm();
-    stalled = isStalled ? stalled + 1 : 0;
-    if (stalled < MAX_STALLED_CHECKS) {
+    stalledChecks = isStalled ? stalledChecks + 1 : 0;
+    if (stalledChecks < MAX_STALLED_CHECKS) {
       return false;
     }
-    stalled = 0;
+    stalledChecks = 0;
     LOG.info("cluster: no election succeeds; this instance discards its log of elections");
     return true;
   }
@@ -278,7 +294,7 @@ final class RaftNode implements AutoCloseable {
   }
 
   private long nextCallId() {
-    return calls.incrementAndGet();
+    return lastCallId.incrementAndGet();
   }
 
   private RaftServer runningServer() {

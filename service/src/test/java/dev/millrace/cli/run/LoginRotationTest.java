@@ -110,13 +110,13 @@ class LoginRotationTest {
     errors.add(code);
     rotation.checkLogins();
     assertThat(inUse).isNotEqualTo(old);
-    assertThat(RefusedLogins.isOfFile(code, old)).isTrue();
+    assertThat(RefusedLogins.isRefusalOfFileLogin(code, old)).isTrue();
   }
 
   @Test
   void otherErrorsStillStopAFirstStart() {
     assertThat(List.of("MR-SOURCE-CREDENTIALS", "MR-NATS-NO-JETSTREAM"))
-        .noneMatch(code -> RefusedLogins.isOfFile(code, old));
+        .noneMatch(code -> RefusedLogins.isRefusalOfFileLogin(code, old));
   }
 
   @Test

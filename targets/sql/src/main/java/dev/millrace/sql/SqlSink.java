@@ -69,9 +69,10 @@ import org.bson.BsonValue;
 public final class SqlSink extends TableWriter {
 
   /**
-   * An idle sink checks that the database has not lost its last batch, as in a failover. If the
-   * server suspends itself while idle, frequent checks would keep it awake. So it is checked this
-   * long after the last rows, and then only every {@code LATER_CHECKS}.
+   * An idle sink checks that the database has not lost the last batch, as it can in a failover.
+   * Frequent checks would keep a serverless database from suspending itself. So the sink checks
+   * such a database once, this long after it last wrote rows, and then only every {@code
+   * LATER_CHECKS}.
    */
   private static final Duration FIRST_CHECK = Duration.ofSeconds(10);
 
@@ -81,22 +82,43 @@ public final class SqlSink extends TableWriter {
   private final TableOptions config;
   private final Function<RawValue, String> key;
   private final StateTable state;
+
+  /** Records in {@code millrace_commits} the cluster time at which the tables equal the source. */
   private final CommitTable commits;
+
   private final DeadLetters deadLetters;
   private final DeadLetterStore deadLetterStore;
   private final RetriedDocuments retries = new RetriedDocuments();
+
+  /** Repeats failed transactions, or gives them up. */
   private final Recovery recovery;
+
+  /** Writes the rows of a table, and handles the rows that the table rejects. */
   private final RowSteps rowSteps;
+
+  /**
+   * The collections whose changes are skipped, because their tables reject writes or need a new
+   * snapshot.
+   */
   private final SuspendedTables suspended;
+
+  /** Records in {@code millrace_freshness} the time up to which each table is complete. */
   private final FreshnessTable freshness;
+
   private final WritingThread writer;
   private final JsonBuffer json = new JsonBuffer();
   private volatile Optional<Catalog> catalog = Optional.empty();
+
+  /** Alters tables between batches, if a change such as a new column could not be made at once. */
   private volatile Optional<PostponedWork> postponed = Optional.empty();
+
+  /** The rules by which a batch converts documents to rows. */
   private volatile TableParcel.Form form;
+
   private volatile Duration checkAfter = LATER_CHECKS;
 
-  private final BatchChain batches = new BatchChain(System::nanoTime);
+  /** Numbers the batches, to detect a database that has lost commits. */
+  private final BatchChain batchChain = new BatchChain(System::nanoTime);
 
   /**
    * Closing the sink closes the database.
@@ -129,6 +151,7 @@ public final class SqlSink extends TableWriter {
             database::closed);
   }
 
+  /** Returns the records that the sink stores in the same transactions as the rows. */
   @Override
   protected Bookkeeping<Connection, SQLException> books() {
     return new Bookkeeping<>(suspended, deadLetters, commits);
@@ -143,7 +166,12 @@ public final class SqlSink extends TableWriter {
         layout.hasColumns() ? CellReader.withOptionalCells(config.columns().rules()) : null);
   }
 
-  /** Takes the pipeline over from former leaders, and returns the checkpoint to resume from. */
+  /**
+   * Takes the pipeline over from former leaders, and returns the checkpoint to resume from.
+   *
+   * @param term this leader's number, which grows with each takeover
+   * @param stored the checkpoint from the pipeline's checkpoint store
+   */
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     database.prepare();
@@ -158,10 +186,11 @@ public final class SqlSink extends TableWriter {
   private Optional<Checkpoint> fence(Connection connection, Term term, Optional<Checkpoint> stored)
       throws SQLException {
     Takeover.Result start =
-        new Takeover(database, config, state, commits, deadLetters, suspended, batches)
+        new Takeover(database, config, state, commits, deadLetters, suspended, batchChain)
             .run(connection, term, stored);
     form = form(start.layout());
     catalog = Optional.of(start.tables());
+    // A TrialDatabase serves `millrace check`, and rolls back all writes at the end.
     if (!(database instanceof TrialDatabase)) {
       postponed = Optional.of(new PostponedWork(database, state, start.tables(), start.layout()));
       freshness.start(connection, start.checkpoint().orElse(null));
@@ -184,6 +213,7 @@ public final class SqlSink extends TableWriter {
         connection -> requireCatalog().rowSecurity().findings(database, replicated));
   }
 
+  /** Sets the policy that chooses the remedy for an error, such as a retry or a new connection. */
   @Override
   public void escalateWith(Escalation escalation) {
     recovery.escalateWith(escalation);
@@ -214,7 +244,10 @@ public final class SqlSink extends TableWriter {
         connection -> tables.inventory().isUnversioned(namespace));
   }
 
-  /** Returns the collections for which {@code copiesBeside} is false. */
+  /**
+   * Returns the collections whose snapshots must end before their change events are delivered:
+   * those for which {@code copiesBeside} is false.
+   */
   @Override
   public Set<Namespace> copiesFirst(Set<Namespace> collections) {
     Catalog tables = requireCatalog();
@@ -250,6 +283,7 @@ public final class SqlSink extends TableWriter {
     return catalog.map(it -> it.mismatches().total()).orElse(0L);
   }
 
+  /** Counts the values that did not fit their columns, by collection and field. */
   @Override
   public Map<Namespace, Map<String, Long>> missingValues() {
     return catalog.map(it -> it.mismatches().byField()).orElse(Map.of());
@@ -261,6 +295,7 @@ public final class SqlSink extends TableWriter {
     return call(() -> retries.next(deadLetterStore::page, suspended().keySet()));
   }
 
+  /** Returns an empty batch, which the pipeline fills with changes and then sends. */
   @Override
   public Parcel newParcel() {
     return new TableLimitBatch(
@@ -270,13 +305,16 @@ public final class SqlSink extends TableWriter {
   }
 
   /**
-   * Whether the sink needs a batch (a {@code Parcel}) even without changes: to report a removed
-   * database, to check for lost commits, or to run postponed changes of tables.
+   * Whether the sink needs a batch (a {@code Parcel}) even if no document has changed. Writing an
+   * empty batch reports a database whose storage was removed, checks for lost commits, and runs
+   * postponed alterations of tables.
    */
   @Override
   public boolean needsParcel() {
     return database.isLost()
-        || (database.dialect().maySleep() ? batches.isCheckDue(checkAfter) : batches.isCheckDue())
+        || (database.dialect().maySleep()
+            ? batchChain.isCheckDue(checkAfter)
+            : batchChain.isCheckDue())
         || postponed.filter(PostponedWork::isDue).isPresent();
   }
 
@@ -285,8 +323,15 @@ public final class SqlSink extends TableWriter {
     return postponed.map(PostponedWork::notices).orElse(List.of());
   }
 
+  /**
+   * Starts to write a batch on the writing thread. The result lets the caller wait for the commit.
+   *
+   * @param steps the batch's operations on tables, in order
+   * @param through the checkpoint after the batch's last change
+   */
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     checkAfter = steps.isEmpty() ? LATER_CHECKS : FIRST_CHECK;
+    // sweepCheck() decides which rows may be deleted because a snapshot did not find them.
     Parts parts =
         new Parts(
             database,
@@ -297,7 +342,7 @@ public final class SqlSink extends TableWriter {
             suspended,
             recovery,
             sweepCheck());
-    BatchWrite batch = new BatchWrite(parts, state, freshness, batches, steps, through);
+    BatchWrite batch = new BatchWrite(parts, state, freshness, batchChain, steps, through);
     return writer.start(() -> {
       Checkpoint stored = recovery.repeating(batch::write);
       // Run postponed changes of tables outside the retry above: the batch is committed, and must

@@ -342,7 +342,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   private long write(Connection connection, Part part) throws SQLException {
     Catalog tables = new Catalog(database, connection, config, true, pipeline);
     tables.create();
-    tables.keepPrivateNotes();
+    tables.skipPrivateFieldUpdates();
     String table = part.table();
     // Opening the table adds Millrace's own columns.
     tables.table(part.namespace());

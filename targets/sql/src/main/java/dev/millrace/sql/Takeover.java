@@ -43,6 +43,11 @@ import org.slf4j.LoggerFactory;
  * The first transaction of a sink. It stores the new leader's term (a number that grows with each
  * takeover), so that the writes of former leaders fail. It also creates Millrace's own tables, and
  * compares the collections' tables with the settings.
+ *
+ * <p>A pipeline can have two checkpoints: {@code stored} comes from its checkpoint store, and
+ * {@code inTarget} was committed in this database with the last batch. A checkpoint's <em>mark</em>
+ * identifies the target's data by a random id and a number that grows with each batch, so that a
+ * recreated or restored database is noticed.
  */
 final class Takeover {
   private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
@@ -55,10 +60,22 @@ final class Takeover {
   private final Database database;
   private final TableOptions config;
   private final StateTable state;
+
+  /**
+   * Tells users the cluster time at which the tables equal the source. That statement is
+   * <em>withdrawn</em> when it is no longer true.
+   */
   private final CommitTable commits;
+
   private final DeadLetters deadLetters;
+
+  /**
+   * The collections whose changes are skipped, because their tables reject writes or need a new
+   * snapshot.
+   */
   private final SuspendedTables suspended;
-  private final BatchChain batches;
+
+  private final BatchChain batchChain;
 
   Takeover(
       Database database,
@@ -67,14 +84,14 @@ final class Takeover {
       CommitTable commits,
       DeadLetters deadLetters,
       SuspendedTables suspended,
-      BatchChain batches) {
+      BatchChain batchChain) {
     this.database = database;
     this.config = config;
     this.state = state;
     this.commits = commits;
     this.deadLetters = deadLetters;
     this.suspended = suspended;
-    this.batches = batches;
+    this.batchChain = batchChain;
   }
 
   /**
@@ -82,15 +99,17 @@ final class Takeover {
    */
   Result run(Connection connection, Term term, Optional<Checkpoint> stored) throws SQLException {
     state.create(connection);
-    // Read the state row first, because its format version also applies to Millrace's other tables.
-    // Locking the row waits for any batch of an earlier start whose COMMIT is under way, so the
-    // checkpoint that is read includes that batch.
+    // Read the pipeline's row in millrace_state first. It has the format version of all Millrace's
+    // own tables, which must be checked before they are used. Locking the row waits for any batch
+    // of an earlier start whose COMMIT is under way, so the checkpoint that is read includes that
+    // batch.
     Optional<Stored> before = state.readToWrite(connection);
     Layout layout = layout(connection, before.flatMap(Stored::checkpoint));
-    Catalog opened =
+    Catalog catalog =
         new Catalog(database, connection, config, layout.hasColumns(), state.pipeline());
-    opened.create();
-    opened.prepareSweeps(state.pipeline());
+    catalog.create();
+    // A sweep deletes the rows whose documents a snapshot did not find.
+    catalog.prepareSweeps(state.pipeline());
     commits.create(connection);
     deadLetters.create(connection);
     deadLetters.load(connection);
@@ -100,61 +119,72 @@ final class Takeover {
       throw state.fencingError(term, before.get().term());
     }
     Optional<Checkpoint> inTarget = before.flatMap(Stored::checkpoint);
-    // Choose between the two checkpoints. This fails if the store's checkpoint belongs to other
-    // data than the target has.
+    // Choose between the two checkpoints. This fails if their marks show that the store's
+    // checkpoint was written for another database.
     Optional<Checkpoint> resumeFrom = DataMark.holding(inTarget, stored, database.name());
-    // `millrace check` also tries the tables whose changes are being skipped after an error.
+    // If this is only the trial run of `millrace check`, let it write to suspended tables too.
     resumeFrom.ifPresent(suspended::retryIfTrial);
-    batches.startAfter(inTarget);
-    continueClock(connection, opened, inTarget);
+    batchChain.startAfter(inTarget);
+    continueClock(connection, catalog, inTarget);
     state.setTerm(connection, term);
     if (layout.hasColumns()) {
       state.setLayout(connection, layout);
     }
     warnOfLayout(layout);
-    Set<Namespace> droppedByUser = reviewTables(connection, opened, inTarget);
+    Set<Namespace> droppedByUser = reviewTables(connection, catalog, inTarget);
     return new Result(
-        resumeFrom.map(it -> withNewSnapshots(droppedByUser, it).marked(batches.mark())),
+        resumeFrom.map(it -> withNewSnapshots(droppedByUser, it).marked(batchChain.mark())),
         layout,
-        opened);
+        catalog);
   }
 
-  private void continueClock(Connection connection, Catalog opened, Optional<Checkpoint> inTarget)
+  /**
+   * Makes the values of the column {@code changed_at} continue above those of earlier runs. Users
+   * who poll for higher values would otherwise miss rows.
+   */
+  private void continueClock(Connection connection, Catalog catalog, Optional<Checkpoint> inTarget)
       throws SQLException {
-    opened.clock().continueAfter(inTarget);
+    catalog.clock().continueAfter(inTarget);
     if (inTarget.isPresent() && inTarget.get().mark().isEmpty()) {
       // The checkpoint's mark normally holds the highest changed_at so far. `millrace position set`
       // has removed it, and may have moved the position back. Read the highest value from the
       // tables instead, so that changed_at keeps growing.
-      for (String table : opened.parts().names().ofPipeline(inTarget.get()).values()) {
-        RowTimes.latest(connection, database.dialect(), table).ifPresent(opened.clock()::skipPast);
+      for (String table : catalog.parts().names().ofPipeline(inTarget.get()).values()) {
+        RowTimes.latest(connection, database.dialect(), table).ifPresent(catalog.clock()::skipPast);
       }
     }
   }
 
-  /** Returns this pipeline's collections whose tables a user has dropped. */
+  /**
+   * Compares the existing tables with Millrace's records and the settings, and warns of problems.
+   * Returns this pipeline's collections whose tables a user has dropped.
+   */
   private Set<Namespace> reviewTables(
-      Connection connection, Catalog opened, Optional<Checkpoint> inTarget) throws SQLException {
-    opened.unrecorded().review(inTarget);
-    TableInventory.Findings found = opened.inventory().findUnversionedAndDropped();
+      Connection connection, Catalog catalog, Optional<Checkpoint> inTarget) throws SQLException {
+    // Rebuild the list of tables in millrace_collections if it was lost.
+    catalog.unrecorded().review(inTarget);
+    TableInventory.Findings found = catalog.inventory().findUnversionedAndDropped();
     warnOfUnversioned(found.unversioned());
-    opened.foreignKeys().review(Set.of());
+    catalog.foreignKeys().review(Set.of());
     if (inTarget.isEmpty()) {
-      warnOfExistingRows(opened);
+      warnOfExistingRows(catalog);
     }
     Set<Namespace> droppedByUser = found.droppedByUser();
-    opened.markForRecreation(droppedByUser);
+    catalog.markForRecreation(droppedByUser);
     inTarget.ifPresent(
         checkpoint -> droppedByUser.removeIf(it -> !TableOwners.isOwn(config, it, checkpoint)));
     if (!droppedByUser.isEmpty()) {
       commits.withdraw(connection, "a table no longer exists");
     }
-    if (opened.parts().typed().isPresent()) {
-      applySettings(connection, opened, inTarget);
+    // "Typed" tables have columns for fields.
+    if (catalog.parts().typed().isPresent()) {
+      applySettings(connection, catalog, inTarget);
     }
     if (inTarget.isPresent()) {
-      opened.settings().reviewPrivateRows(inTarget.get().copy());
-      opened.settings().reviewNames(state, inTarget.get());
+      // Warn of rows that were written before the settings concealed one of their fields. copy()
+      // is the progress of the snapshots.
+      catalog.settings().reviewPrivateRows(inTarget.get().copy());
+      catalog.settings().reviewNames(state, inTarget.get());
     }
     return droppedByUser;
   }
@@ -183,16 +213,16 @@ final class Takeover {
     }
   }
 
-  private void warnOfExistingRows(Catalog opened) throws SQLException {
-    Map<Namespace, String> reachable = opened.known();
+  private void warnOfExistingRows(Catalog catalog) throws SQLException {
+    Map<Namespace, String> replicated = catalog.known();
     DeclaredTypes source = config.columns().declared();
-    reachable
+    replicated
         .keySet()
         .removeIf(it ->
             !source.readsDatabase(it.database()) || !source.replicates(it, CopyState.Edits.NONE));
     ExistingRows.of(
             config,
-            opened.inventory().filled(reachable.values()),
+            catalog.inventory().filled(replicated.values()),
             "stop the pipeline now and choose")
         .ifPresent(rows ->
             LOG.warn(
@@ -203,30 +233,33 @@ final class Takeover {
   }
 
   /**
-   * Creates the configured child tables and history tables, and asks for the snapshots that changed
-   * settings require.
+   * Stores the column settings, and asks for the snapshots that a change of them requires. Also
+   * creates the configured child tables (for the elements of arrays) and history tables (for past
+   * states of documents).
    */
   private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> inTarget)
       throws SQLException {
+    // The former settings are returned only if they differ from the new ones.
     Optional<ColumnRules> before =
         new ColumnSettings(database.dialect(), state.pipeline())
             .replace(connection, config.columns().rules());
-    Set<String> lacking =
+    Set<String> withMissingColumns =
         new ColumnCatalog(database.dialect(), connection).tablesWithMissingColumns();
-    // With `document: rest`, a value is stored only in its column. So check all tables: a user may
-    // have dropped a column, and with it the values, while the pipeline was stopped.
+    // Check all tables if the settings have changed, and always with `document: rest`. That
+    // setting stores a value only in its column, so the values are lost if a user has dropped a
+    // column while the pipeline was stopped.
     boolean reviewsAll = before.isPresent() || config.columns().storesRest();
     if (inTarget.isEmpty()
-        || (!reviewsAll && lacking.isEmpty() && !tables.settings().hasRelatedTables())) {
+        || (!reviewsAll && withMissingColumns.isEmpty() && !tables.settings().hasRelatedTables())) {
       return;
     }
     Map<Namespace, String> ownTables = tables.parts().names().ofPipeline(inTarget.get());
     ownTables.keySet().removeIf(it -> !TableOwners.isOwn(config, it, inTarget.get()));
     if (before.isPresent()) {
-      // A suspended collection is one whose changes are being skipped. If its column settings have
-      // changed, request a snapshot, because replaying the skipped changes would not fill new
-      // columns. Otherwise prefer the replay, because a snapshot misses the documents that were
-      // inserted and deleted meanwhile.
+      // A suspended collection catches up either by a replay of its skipped changes or by a
+      // snapshot. If its column settings have changed, request a snapshot, because a replay would
+      // not fill new columns. If they have not changed, prefer the replay, because a snapshot
+      // misses the documents that were inserted and deleted meanwhile.
       ownTables.keySet().stream()
           .filter(suspended::contains)
           .filter(it ->
@@ -241,7 +274,7 @@ final class Takeover {
     // user may have added a dropped column again, and that column lacks its values.
     Map<Namespace, String> toReview = new HashMap<>(ownTables);
     if (!reviewsAll) {
-      toReview.values().retainAll(lacking);
+      toReview.values().retainAll(withMissingColumns);
     }
     tables.settings().settingsChanged(before.orElse(config.columns().rules()), toReview);
     tables.settings().createRelatedTables(ownTables);
@@ -250,17 +283,18 @@ final class Takeover {
   }
 
   /**
-   * Returns whether the tables have columns for fields: as stored, or as configured if the pipeline
-   * is new.
+   * Returns the layout, which says whether the tables have columns for fields. A new pipeline gets
+   * the configured layout. Any other keeps its stored layout, and fails if the settings contradict
+   * it.
    */
   private Layout layout(Connection connection, Optional<Checkpoint> inTarget) throws SQLException {
     TableNames tables = new TableNames(database.dialect(), connection, config.name());
     // A pipeline that has only a position from `position set` is still new.
-    boolean began =
+    boolean hasWritten =
         inTarget.isPresent()
             && (!inTarget.get().mark().isEmpty() || (tables.exists() && !tables.known().isEmpty()));
     Optional<ColumnOptions.Choice> chosen = config.columns().chosen();
-    if (!began) {
+    if (!hasWritten) {
       if (config.columns().storesRest()) {
         return Layout.REST;
       }

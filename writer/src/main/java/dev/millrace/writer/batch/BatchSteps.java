@@ -28,44 +28,50 @@ import org.jspecify.annotations.Nullable;
  * rejects writes. A <em>commit point</em> tells readers whether the tables are consistent, and as
  * of which time.
  *
+ * <p>A {@code Reset} step begins a collection's snapshot. A {@code Sweep} step ends it, and removes
+ * the rows that the snapshot did not find. A step's <em>version</em> is a text that sorts in the
+ * order of the changes in the source.
+ *
  * @param <T> the open transaction
  * @param <E> the exception of the storage
  */
 @Unlisted
 public final class BatchSteps<T, E extends Exception> {
   private final TableOptions options;
-  private final Bookkeeping<T, E> books;
+  private final Bookkeeping<T, E> bookkeeping;
   private final StoredSuspensions<T, E> suspensions;
   private final DeadLetterRules<T, E> deadLetters;
   private final CommitPoints<T, E> commitPoints;
   private final T transaction;
   private final Tables<E> tables;
-  private final Checkpoint through;
+  private final Checkpoint checkpoint;
+
+  /** The batch's last accepted commit point, which {@code finish} stores; null if there is none. */
   private @Nullable CommitPoint commitPoint;
 
   /**
-   * @param through the checkpoint of the batch
+   * @param checkpoint the checkpoint at the end of the batch
    */
   public BatchSteps(
       TableOptions options,
-      Bookkeeping<T, E> books,
+      Bookkeeping<T, E> bookkeeping,
       T transaction,
       Tables<E> tables,
-      Checkpoint through) {
+      Checkpoint checkpoint) {
     this.options = options;
-    this.books = books;
-    this.suspensions = books.suspensions();
-    this.deadLetters = books.deadLetters();
-    this.commitPoints = books.commitPoints();
+    this.bookkeeping = bookkeeping;
+    this.suspensions = bookkeeping.suspensions();
+    this.deadLetters = bookkeeping.deadLetters();
+    this.commitPoints = bookkeeping.commitPoints();
     this.transaction = transaction;
     this.tables = tables;
-    this.through = through;
+    this.checkpoint = checkpoint;
   }
 
   public void apply(List<TableStep> steps) throws E {
     // The tables are inconsistent during a snapshot. The engine sends a commit point that says so,
     // but rows may arrive before it, so mark the stored commit point as inconsistent now.
-    if (through.copy().isAnyPending()) {
+    if (checkpoint.copy().isAnyPending()) {
       commitPoints.withdraw(transaction, "a snapshot is not complete");
     }
     // End the suspensions of the collections that the engine resumes with this batch.
@@ -93,7 +99,7 @@ public final class BatchSteps<T, E extends Exception> {
         // Run the queued work first. It may suspend a collection, and then the tables must not be
         // reported as consistent.
         tables.runQueued();
-        if (!point.consistent() || !suspensions.preventCommitPoint(through)) {
+        if (!point.consistent() || !suspensions.preventCommitPoint(checkpoint)) {
           commitPoint = point;
         }
       }
@@ -106,12 +112,17 @@ public final class BatchSteps<T, E extends Exception> {
     return new TableStep.Rows(rows, step.renewed(), step.softDeletes(), step.retried());
   }
 
+  /** Runs work on a table, unless its collection is suspended. An error may suspend it. */
   private void attempt(Namespace collection, Tables.Work<E> work) throws E {
     if (!suspensions.skips(collection)) {
       tables.attempt(collection, work);
     }
   }
 
+  /**
+   * Drops a collection. {@code attemptAlone} first runs all queued work, and then runs the drop
+   * even if the collection is suspended.
+   */
   private void drop(Namespace collection, String version) throws E {
     if (isReplacedAfter(collection, version)) {
       return;
@@ -136,7 +147,7 @@ public final class BatchSteps<T, E extends Exception> {
     Set<Namespace> collections = new LinkedHashSet<>(tables.collections(database));
     collections.addAll(new TreeSet<>(suspensions.all().keySet()));
     for (Namespace name : collections) {
-      if (name.database().equals(database) && TableOwners.isOwn(options, name, through)) {
+      if (name.database().equals(database) && TableOwners.isOwn(options, name, checkpoint)) {
         drop(name, version);
       }
     }
@@ -171,7 +182,10 @@ public final class BatchSteps<T, E extends Exception> {
     }
   }
 
-  /** Whether a step of this version belongs to a collection that a later rename has replaced. */
+  /**
+   * Whether another collection was renamed to this name after {@code version}. A step of that
+   * version is then a repetition after a crash, and must not touch the other collection's table.
+   */
   private boolean isReplacedAfter(Namespace collection, String version) {
     return tables.renameVersion(collection).compareTo(version) > 0;
   }
@@ -195,12 +209,12 @@ public final class BatchSteps<T, E extends Exception> {
   /** Stores the suspensions, and the last commit point with the number of dead letters. */
   public void finish() throws E {
     if (commitPoint != null
-        && !(commitPoint.consistent() && suspensions.preventCommitPoint(through))) {
-      long rejected = deadLetters.recount(transaction);
-      commitPoints.write(transaction, commitPoint, rejected, isExact());
+        && !(commitPoint.consistent() && suspensions.preventCommitPoint(checkpoint))) {
+      long deadLetterCount = deadLetters.recount(transaction);
+      commitPoints.write(transaction, commitPoint, deadLetterCount, isExact());
     }
     deadLetters.prepareCommit(transaction);
-    books.saveSuspensions(transaction, through);
+    bookkeeping.saveSuspensions(transaction, checkpoint);
     commitPoints.writeExact(transaction, isExact());
   }
 
@@ -210,6 +224,6 @@ public final class BatchSteps<T, E extends Exception> {
    * never stored as exact.
    */
   private boolean isExact() {
-    return through.isExact() && !deadLetters.mayHaveAny();
+    return checkpoint.isExact() && !deadLetters.mayHaveAny();
   }
 }

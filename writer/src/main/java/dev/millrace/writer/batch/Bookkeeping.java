@@ -24,8 +24,8 @@ public record Bookkeeping<T, E extends Exception>(
    * Stores the suspensions, and marks the commit point as inconsistent if a suspended collection
    * lacks changes.
    */
-  public void saveSuspensions(T transaction, Checkpoint through) throws E {
-    if (suspensions.preventCommitPoint(through)) {
+  public void saveSuspensions(T transaction, Checkpoint checkpoint) throws E {
+    if (suspensions.preventCommitPoint(checkpoint)) {
       commitPoints.withdraw(transaction, "a collection is suspended");
     }
     suspensions.saveIn(transaction);

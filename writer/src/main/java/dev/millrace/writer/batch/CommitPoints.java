@@ -10,8 +10,9 @@ import org.jspecify.annotations.Nullable;
  * A pipeline's last commit point, which tells readers whether the tables are consistent, and as of
  * which time. A subclass supplies the storage. Only the sink's writing thread may use this class.
  *
- * <p>The stored point also has the flag <em>exact</em>. It means that the tables, as they are now,
- * are in a state that the source once had.
+ * <p><em>Consistent</em> means that the tables have every change up to the point's time; they may
+ * also have some later changes. The stored flag <em>exact</em> promises more: the tables, as they
+ * are now, are in a state that the source once had.
  *
  * @param <T> the open transaction
  * @param <E> the exception of the storage
@@ -21,21 +22,25 @@ public abstract class CommitPoints<T, E extends Exception> {
   /** False if the stored point is known to say "inconsistent", so that it needs no update. */
   private boolean mayBeConsistent = true;
 
-  private boolean mayBeConsistentAtLastCommit = true;
+  private boolean mayBeConsistentBeforeTransaction = true;
 
   /** Whether the stored point says "exact"; null while that is unknown. */
   private @Nullable Boolean exact;
 
-  private @Nullable Boolean exactAtLastCommit;
+  private @Nullable Boolean exactBeforeTransaction;
 
   /**
-   * @param deadLetters the tables lack the changes of this many documents, even if consistent
+   * Replaces the stored commit point.
+   *
+   * @param deadLetters the number of rejected documents. The tables lack their changes, even if the
+   *     point is consistent
    */
   protected abstract void store(T transaction, CommitPoint point, long deadLetters) throws E;
 
   /**
-   * Records whether the tables are in a state that the source had, unless the stored point is
-   * inconsistent. Only a target whose batches are transactions can promise that.
+   * Sets the stored flag "exact", unless the stored point is inconsistent. The default does
+   * nothing, because only a target that writes each batch in one transaction can promise an exact
+   * state.
    */
   protected void markExact(T transaction, boolean isExact) throws E {}
 
@@ -76,19 +81,23 @@ public abstract class CommitPoints<T, E extends Exception> {
   }
 
   final void committed() {
-    exactAtLastCommit = exact;
-    mayBeConsistentAtLastCommit = mayBeConsistent;
+    exactBeforeTransaction = exact;
+    mayBeConsistentBeforeTransaction = mayBeConsistent;
   }
 
   final void rolledBack() {
-    if (!Objects.equals(exact, exactAtLastCommit)) {
-      // A commit whose answer was lost may have stored either value.
+    if (!Objects.equals(exact, exactBeforeTransaction)) {
+      // If only the reply to the commit was lost, the transaction has succeeded after all. So the
+      // target may have the old value or the new one.
       exact = null;
     }
-    mayBeConsistent |= mayBeConsistentAtLastCommit;
+    mayBeConsistent |= mayBeConsistentBeforeTransaction;
   }
 
-  /** The collections that a point does not cover, as a JSON array. */
+  /**
+   * Returns, as a JSON array, the collections that the point does not cover because an operator has
+   * removed them from the running pipeline.
+   */
   public static JsonBuffer excluded(CommitPoint point) {
     JsonBuffer json = new JsonBuffer(64).ascii('[');
     String separator = "";

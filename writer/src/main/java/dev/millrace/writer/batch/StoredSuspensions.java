@@ -35,19 +35,23 @@ public abstract class StoredSuspensions<T, E extends Exception> extends Suspensi
     return contains(collection);
   }
 
-  /** Whether a batch must skip the changes of this collection's documents. */
+  /**
+   * Whether a batch must skip the changes of this collection's documents. Unlike {@code skips},
+   * this is false if the table works, and the collection was suspended only to request a snapshot.
+   */
   public boolean skipsRows(Namespace collection) {
     return skips(collection) && !acceptsRows(collection);
   }
 
   /**
-   * Ends the suspension, unless the snapshot's cluster time, {@code since}, is too early to repair
-   * the table.
+   * Called when a snapshot of the collection begins. Ends the suspension, unless the snapshot's
+   * cluster time, {@code since}, is too early to include the skipped changes.
    */
   protected void beginSnapshot(Namespace collection, long since) {
     snapshotBegins(collection, since);
   }
 
+  /** Called when the snapshot is complete, for a subclass that ends suspensions only then. */
   protected void endSnapshot(Namespace collection) {}
 
   /** Transfers a suspension to the collection's new name. */
@@ -56,14 +60,17 @@ public abstract class StoredSuspensions<T, E extends Exception> extends Suspensi
   }
 
   /**
-   * Stops the pipeline if collections lack changes, and snapshots are off.
+   * Stops the pipeline if suspended collections lack changes, and the settings forbid the snapshot
+   * that would repair them.
    *
+   * @param code the error code to report
    * @param target the target's name in messages
-   * @param records where the target stores suspensions, such as {@code the table x}
+   * @param records where the target stores suspensions, in words for the message, such as "the
+   *     table millrace_suspended"
    */
   public final void requireRepairable(
-      Checkpoint through, String code, String target, String records) {
-    if (cannotBeRepaired(through)) {
+      Checkpoint checkpoint, String code, String target, String records) {
+    if (cannotBeRepaired(checkpoint)) {
       throw Failure.fatal(
           code,
           "%s: the tables of these collections lack changes, because they rejected writes: %s. With `snapshot: never` Millrace cannot read them again. Set `snapshot: initial`, or, to accept missing changes, delete the records of these collections from %s"

@@ -15,10 +15,12 @@ public final class TableOwners {
 
   /**
    * Whether the pipeline replicates the collection. An operation on many tables, such as the drop
-   * of a database, may remove or replace only the tables of such collections. A change event that
-   * names one collection needs no such check.
+   * of a database, may remove or replace a table only if this is true. A change event that names
+   * one collection needs no check, because the pipeline receives it only for its own collections.
    */
   public static boolean isOwn(TableOptions options, Namespace collection, Checkpoint checkpoint) {
+    // declared() knows which collections the configuration selects. edits() lists the collections
+    // that were added to or removed from the running pipeline.
     return options.columns().declared().replicates(collection, checkpoint.copy().edits());
   }
 }

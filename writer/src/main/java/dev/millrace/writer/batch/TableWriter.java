@@ -18,6 +18,10 @@ import java.util.Set;
  * dead letters and suspended collections from the {@link Bookkeeping}. A subclass implements {@code
  * fence}, which takes the pipeline over from a former leader, and passes each batch to {@link
  * BatchSteps}.
+ *
+ * <p>A collection is <em>suspended</em> while its changes are skipped, usually because its table
+ * rejects writes. A <em>sweep</em> ends a snapshot: it deletes the rows whose documents the
+ * snapshot did not find.
  */
 @Unlisted
 public abstract class TableWriter
@@ -29,9 +33,10 @@ public abstract class TableWriter
     this.options = options;
   }
 
+  /** Returns the pipeline's bookkeeping, which includes its dead letters and suspensions. */
   protected abstract Bookkeeping<?, ?> books();
 
-  /** Ends all waits for the target at once, and closes its connections. Thread-safe. */
+  /** Closes the connections, and unblocks every call that waits for the target. Thread-safe. */
   protected abstract void disconnect();
 
   @Override
@@ -52,15 +57,15 @@ public abstract class TableWriter
     return books().deadLetters().count();
   }
 
+  /** Returns the suspended collections, each with the reason. */
   @Override
   public final Map<Namespace, String> suspended() {
     return books().suspensions().reasons();
   }
 
   /**
-   * Returns the positions from which suspended collections can catch up without a snapshot. A
-   * collection is suspended while its changes are skipped, usually because its table rejects
-   * writes.
+   * Returns the change stream positions from which suspended collections can catch up without a
+   * snapshot.
    */
   @Override
   public final Map<Namespace, String> bookmarks() {
@@ -82,7 +87,10 @@ public abstract class TableWriter
     return options.keepOnDrop();
   }
 
-  /** True, because this sink obeys a snapshot's flag to keep the rows of deleted documents. */
+  /**
+   * True, because this sink deletes no rows for a snapshot that has the flag {@code keepsRows}. The
+   * flag is set if the settings keep rows whose documents no longer exist.
+   */
   @Override
   public final boolean handlesKeptRows() {
     return true;
@@ -97,6 +105,7 @@ public abstract class TableWriter
   @Override
   public final void close() {
     disconnect();
+    // Close the provider of the source's field types.
     options.columns().declared().close();
   }
 }

@@ -13,6 +13,9 @@ import java.util.Set;
  * snapshots. An implementation only stores the dead letters of rejected rows, and suspends a
  * collection whose table fails, so that its later changes are skipped.
  *
+ * <p>A <em>version</em> is a text that identifies when a change happened in the source. Versions
+ * sort in the order of the changes.
+ *
  * @param <E> the exception of the storage
  */
 @Unlisted
@@ -32,16 +35,20 @@ public interface Tables<E extends Exception> {
   /** Creates the collection's table, unless it exists. */
   void create(Namespace collection) throws E;
 
-  /** Does nothing if the collection has no table. */
+  /**
+   * Applies the drop of a collection to its table, in the way that {@code action} specifies. Does
+   * nothing if the collection has no table.
+   */
   void drop(Namespace collection, DropAction action, String version) throws E;
 
   /**
-   * Gives the rows of one collection to another.
+   * Applies the rename of a collection, so that its rows are found under the new name.
    *
-   * @param replaced what happens to the rows that had the new name
+   * @param replaced what happens to the rows of an existing collection that the rename replaces
    */
   void rename(TableStep.Rename step, DropAction replaced) throws E;
 
+  /** Prepares the collection's table for a new snapshot. */
   void beginSnapshot(TableStep.Reset step) throws E;
 
   /** Removes the rows that the snapshot did not find, unless the step keeps them. */
@@ -74,8 +81,10 @@ public interface Tables<E extends Exception> {
   default void beforeRemovingRows(Namespace collection) throws E {}
 
   /**
-   * The version of the rename that gave the collection its name, or the empty text. Only a target
-   * that stores its position apart from its rows needs it, to recognize steps that arrive again.
+   * Returns the version of the rename that gave the collection its name, or an empty string. A
+   * target must override this only if it does not store the resume position atomically with the
+   * rows. Steps can then arrive again after a crash, and this version shows which are older than
+   * the rename.
    */
   default String renameVersion(Namespace collection) {
     return "";

@@ -12,8 +12,9 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Runs a sink's calls in order on one thread, so that the engine converts the next batch meanwhile.
- * Closing it ends every wait at once, even if the target does not respond. Thread-safe.
+ * Runs a sink's calls in order on one background thread, so that the calling thread can prepare the
+ * next batch meanwhile. After {@code close}, every caller that waits for a result gets an error at
+ * once, even if the target does not respond. Thread-safe.
  */
 @Unlisted
 public final class WritingThread implements AutoCloseable {
@@ -41,7 +42,7 @@ public final class WritingThread implements AutoCloseable {
     try {
       Future<T> result = thread.submit(call::get);
       unfinished.add(result);
-      // This waits for the future, and throws the error of the call instead of its wrapper.
+      // await() is like Future.get(), but throws the call's own error, not an ExecutionException.
       return () -> WrittenBeside.await(result, target, closedError);
     } catch (RejectedExecutionException e) {
       throw closedError.apply(e);

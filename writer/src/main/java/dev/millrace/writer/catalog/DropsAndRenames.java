@@ -20,13 +20,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops and renames tables without a transaction. A {@link TableEntry} records each step first, and
- * the next start of the same pipeline completes it. Another pipeline completes it only if it now
- * replicates that collection itself. Otherwise it could drop or rename a new table that the first
- * pipeline has meanwhile created under the same name.
+ * Drops and renames tables without a transaction. Each drop or rename, called a <em>step</em>, is
+ * first recorded in the collection's stored {@link TableEntry}. If a crash interrupts the step, the
+ * next start of the same pipeline completes it. Another pipeline completes the step only if it now
+ * replicates that collection itself. If any pipeline could do so, it might drop or rename a new
+ * table that the first pipeline has meanwhile created under the same name.
  *
- * <p>A failed step fails its batch instead of suspending the collection, because no row may be
- * written to that table until the step is complete.
+ * <p>If a step fails, the whole batch fails, because no row may be written to that table until the
+ * step is complete. The pipeline does not just suspend the collection (skip its changes) and
+ * continue.
+ *
+ * <p>A <em>version</em> is a text that sorts in the order of the changes in the source. Each row
+ * stores the version of its last change. The parameter {@code version} is that of the drop or
+ * rename.
  */
 @Unlisted
 public final class DropsAndRenames {
@@ -37,6 +43,8 @@ public final class DropsAndRenames {
   private final TableEntries entries;
   private final TableCatalog catalog;
   private final RowWrites rows;
+
+  /** The tables that users have created or customized. Millrace never drops such a table. */
   private final Optional<UserTables> userTables;
 
   public DropsAndRenames(
@@ -72,16 +80,23 @@ public final class DropsAndRenames {
     if (entry.isDropping()) {
       remove(collection);
     } else if (!entry.movingFrom().isEmpty()) {
-      finishMove(collection, entry);
+      finishRename(collection, entry);
     }
   }
 
+  /**
+   * Applies the drop of a collection to its table.
+   *
+   * @param action whether to leave the rows unchanged, mark them as deleted, or remove them
+   */
   public void drop(Namespace collection, DropAction action, String version) {
     finishInheritedSteps(collection);
     if (action == DropAction.KEEP || entries.of(collection).isEmpty()) {
       return;
     }
     if (action == DropAction.MARK) {
+      // Reset the collection's counts of values that did not fit their columns. Then mark all rows
+      // up to and including this version as deleted.
       rows.missingValues().forget(collection);
       rows.remove(collection, catalog.open(collection), new StaleRows(version, true, Set.of()));
     } else {
@@ -106,16 +121,21 @@ public final class DropsAndRenames {
   }
 
   /**
-   * If the rename replaces a collection whose rows must be kept, that table gets another name.
+   * Applies the rename of a collection to its table. If the rename replaces a collection whose rows
+   * must be kept, the table of the replaced collection gets another name.
    *
    * <p>After a restart, a rename and the changes before it can arrive again. These changes recreate
    * the old table, which is then dropped (except with {@code on_drop: keep}), because the renamed
-   * table has them already.
+   * table already contains these changes.
+   *
+   * @param onReplaced what happens to the rows of the collection that was named {@code to} until
+   *     now
    */
-  public void rename(Namespace from, Namespace to, DropAction replaced, String version) {
+  public void rename(Namespace from, Namespace to, DropAction onReplaced, String version) {
     finishInheritedSteps(from);
     finishInheritedSteps(to);
     if (entries.of(to).filter(it -> it.renameVersion().compareTo(version) >= 0).isPresent()) {
+      // This rename, or a later rename to the same name, has already been applied.
       if (DropAction.of(options, from) != DropAction.KEEP) {
         remove(from);
       }
@@ -123,35 +143,41 @@ public final class DropsAndRenames {
     }
     Optional<String> oldTable = entries.tableOf(from);
     if (oldTable.isPresent() && !calls.storage().canRenameTables()) {
-      requireNoForeignRows(from, to);
-      refill(from, to, replaced, version);
+      requireNoUnrelatedRows(from, to);
+      renameByCopying(from, to, onReplaced, version);
       return;
     }
     if (oldTable.isPresent() && hasUserTable(to) && calls.existingTables().test(oldTable.get())) {
-      refill(from, to, replaced, version);
+      renameByCopying(from, to, onReplaced, version);
       return;
     }
-    drop(to, replaced, version);
+    drop(to, onReplaced, version);
     if (oldTable.isEmpty()) {
       return;
     }
     catalog.close(from);
-    Optional<String> kept = entries.tableOf(to);
-    String next = kept.orElseGet(() -> catalog.claim(to));
-    Predicate<String> existing = calls.existingTables();
-    if (kept.isEmpty() && existing.test(next)) {
-      throw nameIsTaken(from, to, next);
+    Optional<String> replacedTable = entries.tableOf(to);
+    // Take the name of the replaced collection's table if drop() has kept that table. If there is
+    // no such table, claim() reserves an unused name.
+    String newTable = replacedTable.orElseGet(() -> catalog.claim(to));
+    Predicate<String> tableExists = calls.existingTables();
+    if (replacedTable.isEmpty() && tableExists.test(newTable)) {
+      throw nameIsTaken(from, to, newTable);
     }
-    TableEntry moving = TableEntry.moving(next, version, oldTable.get());
-    if (existing.test(next) && !existing.test(moving.movingFrom())) {
+    TableEntry moving = TableEntry.moving(newTable, version, oldTable.get());
+    if (tableExists.test(newTable) && !tableExists.test(moving.movingFrom())) {
       // Another program has dropped the table that should be renamed. Still move the table that has
       // the new name out of the way, or its rows would appear to belong to the renamed collection.
-      setAside(to, moving, existing);
+      setAside(to, moving, tableExists);
     }
-    move(to, moving);
+    renameTable(to, moving);
   }
 
-  private void requireNoForeignRows(Namespace from, Namespace to) {
+  /**
+   * Throws if {@code to} has no table yet, and a table with rows already has the name that its
+   * table would get.
+   */
+  private void requireNoUnrelatedRows(Namespace from, Namespace to) {
     entries.reloadNames();
     String table = entries.presentOrFreeName(to);
     if (entries.of(to).isEmpty() && calls.existingTables().test(table) && !calls.isEmpty(table)) {
@@ -168,8 +194,8 @@ public final class DropsAndRenames {
 
   /**
    * Whether the collection's table was created or customized by a user. If the collection has no
-   * table yet, this tests the table whose name it would get, and counts that table only if it is
-   * empty.
+   * table yet, the result is true if a user has prepared an empty table under the name that its
+   * table would get.
    */
   private boolean hasUserTable(Namespace collection) {
     entries.reloadNames();
@@ -179,45 +205,58 @@ public final class DropsAndRenames {
   }
 
   /**
-   * Applies a rename onto a user's table by copying the rows, which preserves its definition. The
-   * source table stays until the copy is complete, so a restart can repeat it. If the replaced rows
-   * must be kept, their table is renamed, and a new one with the same definition receives the copy.
-   * A storage that cannot rename tables adds the copy to the kept rows.
+   * Applies a rename by copying the rows to the table of {@code to}. This is needed if the storage
+   * cannot rename tables, or if a user has defined that table and its definition must be preserved.
+   * The table of {@code from} stays until all rows are copied, so a restart can copy them again.
+   *
+   * <p>If the rows of the replaced collection must be kept, their table is renamed, and a new table
+   * with the same definition receives the copied rows. If the storage cannot rename tables, the old
+   * rows and the copied rows share one table.
    */
-  private void refill(Namespace from, Namespace to, DropAction replaced, String version) {
+  private void renameByCopying(
+      Namespace from, Namespace to, DropAction onReplaced, String version) {
     UserTables tables = userTables.orElseThrow();
     String source = catalog.open(from);
     String table = catalog.open(to);
     rows.missingValues().forget(to);
-    if (replaced == DropAction.REMOVE || !calls.storage().canRenameTables()) {
+    if (onReplaced == DropAction.REMOVE || !calls.storage().canRenameTables()) {
       tables.readForCopy(source, table, version, page -> rows.write(to, table, page));
-      if (replaced != DropAction.KEEP) {
+      if (onReplaced != DropAction.KEEP) {
+        // The copied documents have the rename's version, so the rows with a lower version are
+        // left over from the replaced collection, or are already marked as deleted.
         rows.remove(to, table, new StaleRows(version, false, Set.of()));
       }
       entries.put(to, TableEntry.of(table, version));
     } else {
-      String next = calls.storage().tableName("millrace_refill_%s_%s".formatted(version, table));
-      drop(to, replaced, version);
-      tables.createLike(table, next);
-      calls.createTable(next);
-      tables.readForCopy(source, next, version, page -> rows.write(to, next, page));
-      move(to, TableEntry.moving(table, version, next));
+      String newTable =
+          calls.storage().tableName("millrace_refill_%s_%s".formatted(version, table));
+      drop(to, onReplaced, version);
+      tables.createLike(table, newTable);
+      calls.createTable(newTable);
+      tables.readForCopy(source, newTable, version, page -> rows.write(to, newTable, page));
+      renameTable(to, TableEntry.moving(table, version, newTable));
     }
     remove(from);
   }
 
-  private void move(Namespace to, TableEntry moving) {
+  /**
+   * Records the rename of a table, and then performs it.
+   *
+   * @param moving an entry with the old name in {@code movingFrom()} and the new name in {@code
+   *     table()}
+   */
+  private void renameTable(Namespace to, TableEntry moving) {
     catalog.close(to);
     entries.put(to, moving);
-    finishMove(to, moving);
+    finishRename(to, moving);
   }
 
-  /** Completes a recorded rename. Each step can be repeated after a crash. */
-  private void finishMove(Namespace to, TableEntry moving) {
-    Predicate<String> existing = calls.existingTables();
-    if (existing.test(moving.movingFrom())) {
-      if (existing.test(moving.table())) {
-        setAside(to, moving, existing);
+  /** Completes a recorded rename. It is safe to call this again after a crash at any point. */
+  private void finishRename(Namespace to, TableEntry moving) {
+    Predicate<String> tableExists = calls.existingTables();
+    if (tableExists.test(moving.movingFrom())) {
+      if (tableExists.test(moving.table())) {
+        setAside(to, moving, tableExists);
       }
       calls.renameTable(moving.movingFrom(), moving.table());
     }
@@ -231,12 +270,12 @@ public final class DropsAndRenames {
     entries.put(to, moving.moved());
   }
 
-  /** Renames the kept table of a replaced collection, to free its name. */
-  private void setAside(Namespace collection, TableEntry moving, Predicate<String> existing) {
+  /** Renames the table of a replaced collection, which frees its name and keeps its rows. */
+  private void setAside(Namespace collection, TableEntry moving, Predicate<String> tableExists) {
     TableStorage storage = calls.storage();
     String aside =
         storage.tableName("%s_until_%s".formatted(moving.table(), moving.renameVersion()));
-    while (existing.test(aside)) {
+    while (tableExists.test(aside)) {
       aside = storage.tableName("_" + aside);
     }
     calls.renameTable(moving.table(), aside);

@@ -22,7 +22,9 @@ import org.slf4j.LoggerFactory;
 public final class NameReview {
   private static final Logger LOG = LoggerFactory.getLogger(NameReview.class);
 
+  /** The setting {@code sink.table}, which may have placeholders such as {@code {collection}}. */
   private final TableName template;
+
   private final TableEntries entries;
   private final Set<Finding> logged = new HashSet<>();
 
@@ -32,14 +34,17 @@ public final class NameReview {
   }
 
   /**
-   * Warns of tables whose names differ from the setting. Returns no warnings if {@code sink.table}
-   * lacks the placeholder {@code {collection}}. If a user changes such a fixed name, {@link
-   * TableCatalog} stops the pipeline instead.
+   * Returns warnings about tables whose names differ from those that {@code sink.table} gives.
+   * Returns none if that setting is a fixed name, without the placeholder {@code {collection}}: if
+   * a user changes a fixed name, {@link TableCatalog} stops the pipeline instead of warning.
    *
    * @param isOwn false for the collections of other pipelines
    */
   public List<Finding> warnings(Predicate<Namespace> isOwn) {
     Map<Namespace, String> tables = tables();
+    // The lambda returns the name that a table should have. It returns the present name, which
+    // avoids a warning, if the table belongs to another pipeline, or if the configured name has
+    // the prefix that is reserved for Millrace's own tables.
     return template.isOfEachCollection()
         ? NameWarnings.ofTables(
             tables,
@@ -53,17 +58,20 @@ public final class NameReview {
 
   /**
    * Warns if a new table cannot get the configured name, because a collection of another database
-   * uses it.
+   * already has a table of that name.
+   *
+   * @param table the name that the new table has received
    */
   void warnIfNameWasTaken(Namespace collection, String table) {
     if (template.isOfEachCollection() && !table.equals(configured(collection))) {
-      Map<Namespace, String> rivals = entries.names();
-      rivals.values().retainAll(Set.of(configured(collection)));
-      rivals.put(collection, table);
-      log(NameWarnings.shared(rivals, this::configured, entries.renamingAdvice()));
+      Map<Namespace, String> competingTables = entries.names();
+      competingTables.values().retainAll(Set.of(configured(collection)));
+      competingTables.put(collection, table);
+      log(NameWarnings.shared(competingTables, this::configured, entries.renamingAdvice()));
     }
   }
 
+  /** Logs the warnings that have not been logged before. */
   void log(List<Finding> warnings) {
     for (Finding warning : warnings) {
       if (logged.add(warning)) {

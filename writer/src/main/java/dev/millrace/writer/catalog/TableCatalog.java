@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Chooses the names of the collections' tables, creates them, and notices missing ones. */
+/** Chooses a table name for each collection, creates the tables, and detects missing tables. */
 @Unlisted
 public final class TableCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(TableCatalog.class);
@@ -27,10 +27,12 @@ public final class TableCatalog {
   /** The setting {@code sink.table}, which may have placeholders such as {@code {collection}}. */
   private final TableName template;
 
+  /** The stored records of which collection has which table. */
   private final TableEntries entries;
+
   private final NameReview review;
 
-  /** The tables that are ready for rows. */
+  /** The names of the <em>open</em> tables: those that {@code open()} has made ready for writes. */
   private final Map<Namespace, String> open = new HashMap<>();
 
   public TableCatalog(StorageCalls calls, TableName template, TableEntries entries) {
@@ -41,22 +43,24 @@ public final class TableCatalog {
   }
 
   /**
-   * Compares the tables with the settings at a start.
+   * Checks the recorded tables when the pipeline starts: whether their names match the settings,
+   * and whether they still exist.
    *
-   * @param followed the collections in the pipeline's checkpoint
+   * @param replicated the collections that the pipeline replicates, according to its checkpoint
    * @return the pipeline's collections whose tables another program has dropped or replaced
    */
-  public Set<Namespace> review(Set<Namespace> followed) {
-    // nameOf throws if the settings now give an existing table another fixed name.
-    followed.stream().filter(it -> entries.of(it).isPresent()).forEach(this::nameOf);
-    review.log(review.warnings(it -> followed.isEmpty() || followed.contains(it)));
-    Predicate<String> existing = calls.existingTables();
+  public Set<Namespace> review(Set<Namespace> replicated) {
+    // Call nameOf only for its check: it throws if sink.table is now a fixed name (one without
+    // {collection}) that differs from the name of the existing table.
+    replicated.stream().filter(it -> entries.of(it).isPresent()).forEach(this::nameOf);
+    review.log(review.warnings(it -> replicated.isEmpty() || replicated.contains(it)));
+    Predicate<String> tableExists = calls.existingTables();
     Set<Namespace> missing = new TreeSet<>();
     entries
         .all()
         .forEach((collection, entry) -> {
-          if ((followed.contains(collection) || !entries.belongsToAnotherPipeline(collection))
-              && (!existing.test(entry.table()) || calls.storage().isReplaced(entry.table()))) {
+          if ((replicated.contains(collection) || !entries.belongsToAnotherPipeline(collection))
+              && (!tableExists.test(entry.table()) || calls.storage().isReplaced(entry.table()))) {
             missing.add(collection);
           }
         });
@@ -68,8 +72,12 @@ public final class TableCatalog {
   }
 
   /**
-   * Whether the collection's table name is settled. If not, {@link #open} may choose or change the
-   * name, and must not run for two collections at once.
+   * Whether the collection's table name is final. It is final if the table is open. It is also
+   * final if it is recorded, {@code sink.table} contains {@code {collection}}, and no drop or
+   * rename of the table is unfinished.
+   *
+   * <p>If the name is not final, {@link #open} may choose or change it. The caller must not open
+   * two such collections concurrently.
    */
   public boolean hasName(Namespace collection) {
     return isOpen(collection)
@@ -80,9 +88,9 @@ public final class TableCatalog {
 
   /** Returns the name of the collection's table, and creates the table if it is missing. */
   public String open(Namespace collection) {
-    String known = open.get(collection);
-    if (known != null) {
-      return known;
+    String openTable = open.get(collection);
+    if (openTable != null) {
+      return openTable;
     }
     boolean isNew = entries.of(collection).isEmpty();
     if (!isNew && !hasName(collection)) {
@@ -96,6 +104,8 @@ public final class TableCatalog {
     calls.of(collection).createTable(table);
     Optional<TableEntry> recorded = entries.of(collection).filter(it -> it.table().equals(table));
     if (recorded.isEmpty() || !entries.isOwn(collection)) {
+      // Record the table, with this pipeline as its owner. The empty string means that the
+      // collection did not get its name by a rename.
       entries.put(collection, recorded.orElse(TableEntry.of(table, "")));
     }
     open.put(collection, table);
@@ -152,15 +162,18 @@ public final class TableCatalog {
     return table;
   }
 
-  /** Whether each collection's table is empty. Omits those that are missing or cannot be read. */
+  /**
+   * Returns for each collection whether its table is empty. Omits a collection if its table is
+   * missing or cannot be read.
+   */
   public Map<Namespace, Boolean> areEmpty(Set<Namespace> collections) {
-    Predicate<String> existing = calls.existingTables();
+    Predicate<String> tableExists = calls.existingTables();
     Map<Namespace, Boolean> areEmpty = new HashMap<>();
     for (Namespace each : collections) {
       try {
         entries
             .tableOf(each)
-            .filter(existing)
+            .filter(tableExists)
             .ifPresent(table -> areEmpty.put(each, calls.of(each).isEmpty(table)));
       } catch (MillraceException e) {
         // Ignore only the errors that this table or one of its documents has caused.

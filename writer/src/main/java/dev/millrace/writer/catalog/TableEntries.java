@@ -23,9 +23,14 @@ import java.util.stream.Collectors;
  */
 @Unlisted
 public final class TableEntries {
+  /** Reads and writes Millrace's own tables in the target. */
   private final Records records;
+
   private final TableStorage storage;
+
+  /** The setting {@code sink.table}, which may have placeholders such as {@code {collection}}. */
   private final TableName template;
+
   private final String pipeline;
   private final Map<Namespace, TableEntry> entries = new TreeMap<>();
 
@@ -42,6 +47,7 @@ public final class TableEntries {
     this.pipeline = pipeline;
   }
 
+  /** Reloads the whole cache from the target, and returns this object. */
   public TableEntries read() {
     reloadNames();
     entries.clear();
@@ -60,11 +66,12 @@ public final class TableEntries {
     latest.putAll(stored);
   }
 
+  /** Returns a sentence that tells users how to give existing tables their configured names. */
   String renamingAdvice() {
     return storage.renamingAdvice();
   }
 
-  /** Returns a copy of all entries. */
+  /** Returns a copy of the entries of all pipelines, without claims. */
   public Map<Namespace, TableEntry> all() {
     return new TreeMap<>(entries);
   }
@@ -88,8 +95,9 @@ public final class TableEntries {
   }
 
   /**
-   * Lists the present or future tables of these collections that have neither the name of their
-   * collection nor the name that the settings ask for.
+   * Lists the tables of these collections whose names would surprise a user: the name is neither
+   * the collection's name nor the name that the settings ask for. Includes the tables that are yet
+   * to be created.
    */
   public UnexpectedNames unexpectedNames(TableOptions options, Collection<Namespace> collections) {
     UnexpectedNames names = new UnexpectedNames(options);
@@ -97,7 +105,10 @@ public final class TableEntries {
     return names;
   }
 
-  /** Tries the configured name, then {@code database.collection}, then leading underscores. */
+  /**
+   * Returns the first name that is not taken: the configured name, or else {@code
+   * database.collection}, with as many leading underscores as are needed.
+   */
   private String freeName(Namespace collection) {
     String name = configuredName(collection);
     if (isTaken(name, collection)) {
@@ -110,8 +121,9 @@ public final class TableEntries {
   }
 
   /**
-   * Whether the name has the prefix of Millrace's own tables, or another collection had or claimed
-   * it at the last read.
+   * Whether this collection cannot use the table name. That is so if the name has the prefix of
+   * Millrace's own tables, or if another collection was using or claiming the name when the entries
+   * were last read.
    */
   public boolean isTaken(String name, Namespace collection) {
     return TableEntry.isReserved(name)
@@ -120,9 +132,10 @@ public final class TableEntries {
   }
 
   /**
-   * Reserves an unused name for a collection without an entry, until {@link #put} confirms it. Each
-   * pipeline first writes its claim and then reads all entries. So if two pipelines claim the same
-   * name, at least one of them sees the other's claim, and chooses another name.
+   * Reserves an unused name for a collection that has no entry yet, and returns that name. {@link
+   * #put} later replaces the claim with a real entry. Each pipeline first writes its claim and then
+   * reads all entries. So if two pipelines claim the same name, at least one of them sees the
+   * other's claim, and chooses another name.
    */
   String claim(Namespace collection) {
     if (isTaken(configuredName(collection), collection)) {
@@ -139,6 +152,8 @@ public final class TableEntries {
             storage.name() + " did not store a row in millrace_collections",
             null);
       }
+      // A claim never overwrites a real entry. If another pipeline has meanwhile stored a real
+      // entry for this collection, use the table of that entry.
       if (!stored.isClaim() || !isTaken(stored.table(), collection)) {
         return stored.table();
       }
@@ -152,6 +167,9 @@ public final class TableEntries {
     return names;
   }
 
+  /**
+   * Whether this pipeline owns the collection's entry, which means that it wrote the entry last.
+   */
   public boolean isOwn(Namespace collection) {
     return of(collection).filter(it -> it.owner().equals(pipeline)).isPresent();
   }

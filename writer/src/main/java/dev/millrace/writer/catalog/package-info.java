@@ -1,2 +1,5 @@
-/** Which collection has which table, and drops and renames without a transaction. */
+/**
+ * Records which table stores which collection. Also drops and renames these tables without a
+ * transaction, in steps that a restart can complete.
+ */
 package dev.millrace.writer.catalog;

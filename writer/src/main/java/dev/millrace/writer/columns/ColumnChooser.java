@@ -15,7 +15,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * Lets a target without SQL choose its columns by the rules of the SQL targets. Not thread-safe.
+ * Chooses which fields of the documents get columns, and the columns' names and types, for a target
+ * that is not a SQL database. It follows the same rules as the SQL targets. Not thread-safe.
  */
 @Unlisted
 public final class ColumnChooser {
@@ -27,9 +28,12 @@ public final class ColumnChooser {
   /**
    * How a table's columns must change.
    *
+   * @param added the columns to add
    * @param maps the paths of objects whose keys turn out to be data, such as user ids. One column
    *     stores each such object whole
-   * @param needsSnapshot whether stored rows lack values for these columns
+   * @param needsSnapshot whether a new snapshot must rewrite the stored rows. That is so if an
+   *     object in {@code maps} had a column for each key until now, because the stored rows then
+   *     have no value in the column for the whole object
    */
   public record Choice(List<FieldColumn> added, Set<String> maps, boolean needsSnapshot) {
     public boolean isEmpty() {
@@ -38,8 +42,8 @@ public final class ColumnChooser {
   }
 
   /**
-   * @param warnings receives a code suffix, such as {@code FIELDS}, and a message. It can receive
-   *     the same warning several times
+   * @param warnings receives the last part of a warning's code ({@code FIELDS} or {@code JOIN}),
+   *     and the warning's message. It can receive the same warning several times
    */
   public ColumnChooser(
       ColumnNames names, ColumnOptions options, BiConsumer<String, String> warnings) {
@@ -52,23 +56,26 @@ public final class ColumnChooser {
   /**
    * Chooses columns for the fields of these rows.
    *
-   * @param known the existing columns for fields, including those that a user has dropped
-   * @param taken the names of all columns of the table
+   * @param fieldColumns the columns that were chosen earlier, even if a user has since dropped them
+   * @param takenNames the names of all columns of the table
    * @param rows the field values of each row, by its key
    * @param replacesAll whether the table is empty, or a snapshot will replace all its rows
    */
   public Choice choose(
       Namespace collection,
       String table,
-      List<FieldColumn> known,
-      Set<String> taken,
+      List<FieldColumn> fieldColumns,
+      Set<String> takenNames,
       Map<String, List<Cell>> rows,
       boolean replacesAll) {
     FieldRules rules = options.rules().of(collection);
-    TableColumns columns = columns(collection, table, known, taken);
+    TableColumns columns = columns(collection, table, fieldColumns, takenNames);
     ColumnPlan plan = planner.plan(columns, List.copyOf(rows.values()), replacesAll);
     Map<String, ColumnType> fields = new LinkedHashMap<>(plan.fields());
-    known.forEach(it -> fields.remove(it.field()));
+    fieldColumns.forEach(it -> fields.remove(it.field()));
+    // The column id stores some keys in quotes or as JSON, for example the string "7", to
+    // distinguish it from the number 7. A join on id misses such rows. Warn if no other column has
+    // their plain _id.
     boolean joinOnIdMissesRows = fields.isEmpty() && TextIds.areNeededFor(columns, rows.keySet());
     if (joinOnIdMissesRows) {
       warnings.accept("JOIN", TextIds.warning(columns));
@@ -77,7 +84,7 @@ public final class ColumnChooser {
         fields.isEmpty()
             ? List.of()
             : new NewColumns(names, rules, "")
-                .columns(fields, options.declared().of(collection), taken);
+                .columns(fields, options.declared().of(collection), takenNames);
     // plan.marked flags the columns whose types are unknown, because all their values were null.
     return new Choice(
         plan.marked(added),
@@ -86,29 +93,32 @@ public final class ColumnChooser {
   }
 
   private TableColumns columns(
-      Namespace collection, String table, List<FieldColumn> known, Set<String> taken) {
+      Namespace collection, String table, List<FieldColumn> fieldColumns, Set<String> takenNames) {
     List<ColumnEntry> entries =
-        known.stream().map(it -> new ColumnEntry(it, false, Optional.empty())).toList();
-    return new TableColumns(collection, table, "", options.rules().of(collection), entries, taken);
+        fieldColumns.stream().map(it -> new ColumnEntry(it, false, Optional.empty())).toList();
+    return new TableColumns(
+        collection, table, "", options.rules().of(collection), entries, takenNames);
   }
 
   /**
-   * Chooses types for the columns whose fields were always null until these rows: see {@link
+   * Chooses types for the columns that get their first non-null values in these rows: see {@link
    * ColumnPlanner#firstTypes}. The parameters are those of {@link #choose}.
    */
   public Map<FieldColumn, Optional<ColumnType>> firstTypes(
       Namespace collection,
       String table,
-      List<FieldColumn> known,
-      Set<String> taken,
+      List<FieldColumn> fieldColumns,
+      Set<String> takenNames,
       Map<String, List<Cell>> rows) {
-    return planner.firstTypes(columns(collection, table, known, taken), List.copyOf(rows.values()));
+    return planner.firstTypes(
+        columns(collection, table, fieldColumns, takenNames), List.copyOf(rows.values()));
   }
 
   /** Returns the name that a new column for this field would get, avoiding the taken names. */
-  public static String name(ColumnNames names, FieldRules rules, String field, Set<String> taken) {
+  public static String name(
+      ColumnNames names, FieldRules rules, String field, Set<String> takenNames) {
     return new NewColumns(names, rules, "")
-        .columns(Map.of(field, ColumnType.TEXT), taken)
+        .columns(Map.of(field, ColumnType.TEXT), takenNames)
         .getFirst()
         .name();
   }
@@ -122,17 +132,26 @@ public final class ColumnChooser {
         .anyMatch(path -> FieldPaths.overlaps(field, path));
   }
 
-  /** Returns the random documents that {@link #choose} considers in addition to the rows. */
+  /**
+   * Returns the random sample of the collection's documents that {@link #choose} considers in
+   * addition to the rows.
+   */
   public List<RawValue> sample(Namespace collection) {
     return planner.sample(collection);
   }
 
-  /** Forgets the sample, because the next collection of this name has other documents. */
+  /**
+   * Discards the cached sample of a collection that was dropped, because a new collection of the
+   * same name will have other documents.
+   */
   public void dropped(Namespace collection) {
     planner.dropped(collection);
   }
 
-  /** Returns a text that changes with each setting that decides which fields have which columns. */
+  /**
+   * Returns, as JSON, the settings that decide which fields have which columns. Comparing two
+   * results shows whether these settings have changed.
+   */
   public static String describe(FieldRules rules) {
     return StoredRules.write(rules).toJson();
   }

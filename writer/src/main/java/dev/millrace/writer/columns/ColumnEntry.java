@@ -5,13 +5,15 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The column of a field, with what Millrace has stored about the completeness and privacy of its
- * values.
+ * Millrace's stored record of the column for one document field: the column itself, whether it may
+ * lack values, and which private data it is known not to contain.
  *
- * @param isMissing whether rows may have been written while the table lacked the column
- * @param privatePaths the private fields (those that the settings conceal) whose real values are
- *     known not to be in this column; an empty {@code Optional} if an older version of Millrace did
- *     not record them
+ * @param isMissing whether the table was found to lack the column, for example because a user has
+ *     dropped it. Rows that were written meanwhile have no value for the column
+ * @param privatePaths the paths of the private fields whose real values are known not to be in this
+ *     column. A field is private if the settings keep its real values out of the target. If the
+ *     settings later make another field private, this list shows that the column may still hold
+ *     that field's values. An empty {@code Optional} if an older Millrace did not record the paths
  */
 @Unlisted
 public record ColumnEntry(

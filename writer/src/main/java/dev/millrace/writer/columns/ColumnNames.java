@@ -5,16 +5,21 @@ import dev.millrace.internal.Unlisted;
 /** The names that a target allows for columns. */
 @Unlisted
 public interface ColumnNames {
-  /** Returns the name, or a substitute if the target does not allow it. */
+  /**
+   * Returns the name unchanged if the target allows it for a column, or else an allowed substitute.
+   */
   String fitting(String name);
 
-  /** Whether the target treats the two as the same name. */
+  /** Whether the target treats the two names as equal, for example because it ignores case. */
   boolean isSameName(String one, String other);
 
   /** Whether the name belongs to a system column, or is not allowed for a column. */
   boolean isReservedColumn(String name);
 
-  /** Encodes JSON or a name in characters that a text column can store. */
+  /**
+   * Returns the text with any characters encoded that the target cannot store in a text column. The
+   * text is a name, such as a field's path, or JSON.
+   */
   default String storable(String text) {
     return text;
   }

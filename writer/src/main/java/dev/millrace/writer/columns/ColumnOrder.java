@@ -8,9 +8,11 @@ import java.util.Optional;
 /**
  * Infers from the order of a table's columns what kind of table it is, and which columns Millrace
  * created. This is needed when Millrace's own list of columns is lost. The order is reliable,
- * because neither PostgreSQL nor SQLite can insert a column between others, and dumps keep it.
+ * because neither PostgreSQL nor SQLite can insert a column between others, and a dump and restore
+ * keeps the order.
  *
- * @param original the columns for fields that Millrace created together with the table
+ * @param original the columns that store document fields and were part of Millrace's {@code CREATE
+ *     TABLE}
  * @param appended the columns that Millrace or a user has added later
  */
 @Unlisted
@@ -25,34 +27,43 @@ public record ColumnOrder(Kind kind, List<String> original, List<String> appende
     HISTORY
   }
 
-  /** Returns empty unless Millrace has written typed columns to a table with these columns. */
+  /**
+   * Classifies a table by its column names, which must be in the table's order. Returns empty
+   * unless this is a table in which Millrace stores fields in columns of their own.
+   *
+   * <p>Each such table has the column {@code _mismatches}, which lists a row's fields whose values
+   * did not fit their columns. The columns before and after {@code _mismatches} show the table's
+   * kind.
+   */
   public static Optional<ColumnOrder> of(Collection<String> columns) {
     // Ignore deleted_at. It is added when the user turns soft deletes on, so it can be at any
     // position.
     List<String> names = columns.stream().filter(it -> !it.equals("deleted_at")).toList();
-    int mismatches = names.indexOf(TableShape.MISMATCHES);
-    if (mismatches < 2) {
+    int mismatchesIndex = names.indexOf(TableShape.MISMATCHES);
+    if (mismatchesIndex < 2) {
       return Optional.empty();
     }
-    List<String> before = names.subList(0, mismatches);
-    List<String> after = names.subList(mismatches + 1, names.size());
+    List<String> before = names.subList(0, mismatchesIndex);
+    List<String> after = names.subList(mismatchesIndex + 1, names.size());
     if (before.equals(List.of("id", "document")) && startsWith(after, "valid_from", "valid_to")) {
       return Optional.of(new ColumnOrder(Kind.HISTORY, List.of(), after.subList(2, after.size())));
     }
     if (startsWith(before, "parent_id", "position")) {
-      return Optional.of(new ColumnOrder(Kind.CHILD, before.subList(2, mismatches), after));
+      return Optional.of(new ColumnOrder(Kind.CHILD, before.subList(2, mismatchesIndex), after));
     }
     if (!before.containsAll(List.of("id", "document", TableShape.CHANGED_AT))) {
       return Optional.empty();
     }
+    // A table that had columns for fields from the start has the order: id, the fields, document,
+    // changed_at, _mismatches, version.
     boolean wasCreatedWithFieldColumns =
         startsWith(before, "id")
-            && before.indexOf("document") == mismatches - 2
+            && before.indexOf("document") == mismatchesIndex - 2
             && startsWith(after, "version");
     return Optional.of(
         new ColumnOrder(
             Kind.COLLECTION,
-            wasCreatedWithFieldColumns ? before.subList(1, mismatches - 2) : List.of(),
+            wasCreatedWithFieldColumns ? before.subList(1, mismatchesIndex - 2) : List.of(),
             after.stream().filter(it -> !it.equals("version")).toList()));
   }
 

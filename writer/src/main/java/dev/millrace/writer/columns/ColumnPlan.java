@@ -10,10 +10,12 @@ import java.util.Set;
  * The columns that a table is about to get.
  *
  * @param fields the fields in column order, each with the type that its values suggest
- * @param maps the paths of objects whose keys turn out to be data, such as user ids, so that they
- *     are stored whole. Each has a column already, or is among the fields
- * @param found all types that were seen, by field
- * @param fractions for each field with doubles or decimals, one such value as an example
+ * @param maps the paths of objects whose keys turn out to be data, such as user ids. One column
+ *     stores each such object whole, instead of one column for each key. Either that column exists
+ *     already, or the path is also in {@code fields}
+ * @param found for each field, all types that its values had in the examined documents
+ * @param fractions for each field with doubles or decimals, one such value as an example, from
+ *     which a target can choose the SQL type of the column
  * @param untyped the fields whose types are still unknown, because all their values were null, and
  *     neither a setting nor the collection's validator gives a type
  */

@@ -30,34 +30,43 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Chooses which fields get columns, and of which types, from the rows that arrive and a sample of
- * their collection. A field gets its column when it first appears, or never, so older rows lack no
- * values. They need a new snapshot only if a flattened object is later stored whole.
+ * their collection. A field gets its column no later than the first row that contains the field, or
+ * never. So a new column need not be filled for older rows, which do not have the field. Only if a
+ * flattened object later turns out to be a map must a new snapshot fill its column.
  *
  * <p>An object is <em>flattened</em> if each of its fields has a column of its own. A column is
  * <em>untyped</em> as long as its field has only been null. A <em>map</em> is an object whose keys
  * are data, such as user ids. One column stores it whole.
+ *
+ * <p>A row is a list of <em>cells</em>, each with the path and the value of one field. {@code
+ * ID_AS_TEXT} is a pseudo-field for an extra column that has the {@code _id} as plain text, for
+ * joins. A table's {@code room()} is how many more columns the setting {@code max_columns} allows.
  */
 @Unlisted
 public final class ColumnPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
 
   /**
-   * The longest field path that gets a column. The path is part of a key of {@code
-   * millrace_columns}, and PostgreSQL limits a key's size.
+   * The longest field path that gets a column. The path is part of the key of the table {@code
+   * millrace_columns}, which lists the chosen columns, and PostgreSQL limits a key's size.
    */
-  private static final int PATH_BYTES = 2_000;
+  private static final int MAX_PATH_BYTES = 2_000;
 
   /**
-   * A sampled document counts as this many rows of the batch. A batch can be larger than the
-   * sample, but comes from only one part of the collection.
+   * When fields and types are counted, a sampled document counts as this many rows of the batch.
+   * The random sample represents the whole collection, so it should outweigh a batch, which can be
+   * larger but comes from only one part of the collection.
    */
   private static final int SAMPLE_WEIGHT = 25;
 
-  // The results of need(), which say which values of a field require a new column. NO_VALUE: none
-  // does. ALL_BUT_OBJECTS: all do, except a flattened object, and except a null if fields inside
-  // this field already have columns.
-  private static final int NO_VALUE = 0;
-  private static final int ALL_BUT_OBJECTS = 1;
+  /** A result of {@code columnNeed}: the field gets no new column, whatever its value is. */
+  private static final int NEEDS_NO_COLUMN = 0;
+
+  /**
+   * A result of {@code columnNeed}: the field needs a new column, unless its value is a flattened
+   * object, or is a null in place of an object whose fields already have columns.
+   */
+  private static final int MAY_NEED_COLUMN = 1;
 
   private final ColumnNames names;
   private final RecentSamples samples;
@@ -89,9 +98,9 @@ public final class ColumnPlanner {
     }
     FieldSurvey survey = new FieldSurvey(table::isRequired);
     rows.forEach(row -> survey.add(row, 1));
-    List<FieldSurvey.Field> arriving = survey.fields();
+    List<FieldSurvey.Field> fieldsOfRows = survey.fields();
     addSample(table, survey);
-    ColumnPlan plan = choose(table, isNew ? survey.fields() : arriving, isNew);
+    ColumnPlan plan = choose(table, isNew ? survey.fields() : fieldsOfRows, isNew);
     return new ColumnPlan(
         plan.fields(), plan.maps(), plan.found(), survey.fractions(), plan.untyped());
   }
@@ -100,8 +109,9 @@ public final class ColumnPlanner {
    * Chooses types for the untyped columns that get their first values in these rows. The caller
    * must change the columns to these types before it calls {@link #plan}.
    *
-   * @return for each such column the type that a new one would get. It is empty if the field would
-   *     get no column, for example because it is an object that is flattened
+   * @return for each such column the type that a new column for its field would get. The {@code
+   *     Optional} is empty if the field would get no column, for example because it is an object
+   *     that is flattened
    */
   public Map<FieldColumn, Optional<ColumnType>> firstTypes(
       TableColumns table, List<List<Cell>> rows) {
@@ -110,18 +120,19 @@ public final class ColumnPlanner {
     }
     List<String> fields = table.untyped().stream().map(FieldColumn::field).toList();
     FieldLookupCache indexes = new FieldLookupCache(fields::indexOf);
-    Set<FieldColumn> filled = new LinkedHashSet<>();
+    Set<FieldColumn> withValues = new LinkedHashSet<>();
     for (List<Cell> row : rows) {
       for (int i = 0; i < row.size(); i++) {
         int index = indexes.of(row.get(i), i);
         if (index >= 0 && !(row.get(i).value() instanceof NullValue)) {
-          filled.add(table.untyped().get(index));
+          withValues.add(table.untyped().get(index));
         }
       }
     }
     Map<FieldColumn, Optional<ColumnType>> types = new LinkedHashMap<>();
-    ColumnPlan plan = filled.isEmpty() ? ColumnPlan.NONE : plan(table.without(filled), rows, false);
-    for (FieldColumn column : filled) {
+    ColumnPlan plan =
+        withValues.isEmpty() ? ColumnPlan.NONE : plan(table.without(withValues), rows, false);
+    for (FieldColumn column : withValues) {
       types.put(
           column,
           Optional.ofNullable(plan.fields().get(column.field()))
@@ -130,20 +141,27 @@ public final class ColumnPlanner {
     return types;
   }
 
-  /** As {@link #firstTypes}, for a table that receives the rows of the other table. */
+  /**
+   * Chooses types for the untyped columns of {@code table} before the rows of {@code source} are
+   * copied into it. Each column gets the type that it has in {@code source}. The result has the
+   * same form as that of {@link #firstTypes}.
+   */
   public static Map<FieldColumn, Optional<ColumnType>> firstTypesLike(
-      TableColumns table, TableColumns other) {
+      TableColumns table, TableColumns source) {
     Map<FieldColumn, Optional<ColumnType>> types = new LinkedHashMap<>();
     for (FieldColumn column : table.untyped()) {
-      Optional<FieldColumn> typed = other.column(column.field()).filter(it -> !it.isUntyped());
-      if (typed.isPresent() || other.hasColumnsInside(column.field())) {
+      Optional<FieldColumn> typed = source.column(column.field()).filter(it -> !it.isUntyped());
+      if (typed.isPresent() || source.hasColumnsInside(column.field())) {
         types.put(column, typed.map(FieldColumn::type));
       }
     }
     return types;
   }
 
-  /** Discards the sample, because the next collection of this name has other documents. */
+  /**
+   * Discards the cached sample of a collection that was dropped, because a new collection of the
+   * same name will have other documents.
+   */
   public void dropped(Namespace namespace) {
     samples.forget(namespace);
   }
@@ -159,12 +177,12 @@ public final class ColumnPlanner {
   }
 
   private boolean hasNewField(TableColumns table, List<List<Cell>> rows) {
-    FieldLookupCache needs = new FieldLookupCache(field -> need(table, field));
+    FieldLookupCache needs = new FieldLookupCache(field -> columnNeed(table, field));
     for (List<Cell> row : rows) {
       for (int i = 0; i < row.size(); i++) {
         int need = needs.of(row.get(i), i);
         Object value = row.get(i).value();
-        if (need == ALL_BUT_OBJECTS
+        if (need == MAY_NEED_COLUMN
             && !(value instanceof FlattenedObject)
             && !(value instanceof NullValue && table.hasColumnsInside(row.get(i).field()))) {
           return true;
@@ -174,19 +192,23 @@ public final class ColumnPlanner {
     return false;
   }
 
-  private int need(TableColumns table, String field) {
+  /**
+   * Returns {@code NEEDS_NO_COLUMN} or {@code MAY_NEED_COLUMN}. The result is an int so that {@code
+   * FieldLookupCache} can cache it.
+   */
+  private int columnNeed(TableColumns table, String field) {
     if (table.column(field).isPresent()
         || field.equals(FieldRules.ID_AS_TEXT)
         || table.isInside(table.maps(), field)) {
-      return NO_VALUE;
+      return NEEDS_NO_COLUMN;
     }
-    if (names.storable(field).getBytes(StandardCharsets.UTF_8).length > PATH_BYTES) {
+    if (names.storable(field).getBytes(StandardCharsets.UTF_8).length > MAX_PATH_BYTES) {
       warnings.accept(
           "table %s gets no columns for fields whose names have more than %d bytes; the column `document` has all fields"
-              .formatted(table.name(), PATH_BYTES));
-      return NO_VALUE;
+              .formatted(table.name(), MAX_PATH_BYTES));
+      return NEEDS_NO_COLUMN;
     }
-    return ALL_BUT_OBJECTS;
+    return MAY_NEED_COLUMN;
   }
 
   private void addSample(TableColumns table, FieldSurvey survey) {
@@ -208,7 +230,7 @@ public final class ColumnPlanner {
             .filter(it -> isNewMap(table, it))
             .map(FieldSurvey.Field::path)
             .collect(Collectors.toCollection(HashSet::new));
-    Set<String> chosen = mostUseful(table, wanted(table, candidates, maps));
+    Set<String> chosen = mostUseful(table, fieldsNeedingColumns(table, candidates, maps));
     Map<String, ColumnType> fields = new LinkedHashMap<>();
     Map<String, Set<ColumnType>> found = new HashMap<>();
     Set<String> untyped = new HashSet<>();
@@ -217,7 +239,7 @@ public final class ColumnPlanner {
         fields.put(field.path(), maps.contains(field.path()) ? ColumnType.JSON : field.type());
         if (field.count() > 0) {
           found.put(field.path(), field.types());
-        } else if (!hasGivenType(table, field.path())) {
+        } else if (!hasDeclaredType(table, field.path())) {
           untyped.add(field.path());
         }
       } else if (isNew
@@ -231,22 +253,30 @@ public final class ColumnPlanner {
   }
 
   /** Whether a setting or the collection's validator gives the field a type. */
-  private boolean hasGivenType(TableColumns table, String field) {
+  private boolean hasDeclaredType(TableColumns table, String field) {
     return table.rules().types().containsKey(table.path(field))
         || (!table.isChildTable()
             && declared.of(table.namespace()).keySet().stream()
                 .anyMatch(it -> FieldRules.escaped(it).equals(field)));
   }
 
-  private List<FieldSurvey.Field> wanted(
+  private List<FieldSurvey.Field> fieldsNeedingColumns(
       TableColumns table, List<FieldSurvey.Field> candidates, Set<String> maps) {
     List<FieldSurvey.Field> wanted = new ArrayList<>(candidates);
-    wanted.removeIf(it -> table.isInside(maps, it.path()) || need(table, it.path()) == NO_VALUE);
+    wanted.removeIf(
+        it -> table.isInside(maps, it.path()) || columnNeed(table, it.path()) == NEEDS_NO_COLUMN);
     wanted.removeIf(it -> it.isAlwaysFlattened() && !maps.contains(it.path()));
+    // A count of 0 means that the field was always null. If fields inside it have columns, the
+    // null only stands for an absent object.
     wanted.removeIf(it -> it.count() == 0 && table.hasColumnsInside(it.path()));
     return wanted;
   }
 
+  /**
+   * Whether an object must be treated as a map from now on. Its column must have the type JSON, and
+   * its keys must be too many or mostly rare ({@code hasChangingKeys}), keep growing in number
+   * ({@code collectsKeys}), or look like ids or dates ({@code hasValuesAsKeys}).
+   */
   private static boolean isNewMap(TableColumns table, FieldSurvey.Field field) {
     String path = field.path();
     if (!field.hasInnerFields() || table.maps().contains(path)) {
@@ -263,6 +293,10 @@ public final class ColumnPlanner {
             || (!table.hasColumnsInside(path) && field.hasValuesAsKeys()));
   }
 
+  /**
+   * Selects as many fields as the table has room for. It prefers the {@code _id} and the fields
+   * that a setting names, then the most frequent fields, then the least deeply nested fields.
+   */
   private Set<String> mostUseful(TableColumns table, List<FieldSurvey.Field> fields) {
     if (fields.size() > table.room()) {
       warnOfTooManyFields(table);
@@ -277,11 +311,15 @@ public final class ColumnPlanner {
         .collect(Collectors.toSet());
   }
 
-  /** Chooses the columns that a table needs to receive the rows of the other table. */
-  public ColumnPlan planLike(TableColumns table, TableColumns other) {
+  /**
+   * Chooses the columns that {@code table} needs before the rows of {@code source} are copied into
+   * it. That includes the <em>waiting</em> columns of {@code source}, which are chosen but not yet
+   * added.
+   */
+  public ColumnPlan planLike(TableColumns table, TableColumns source) {
     Map<String, ColumnType> fields = new LinkedHashMap<>();
     int room = table.room();
-    for (FieldColumn column : other.presentAndWaiting()) {
+    for (FieldColumn column : source.presentAndWaiting()) {
       String field = column.field();
       if (table.column(field).isPresent() || table.isInside(table.maps(), field)) {
         continue;
@@ -292,10 +330,10 @@ public final class ColumnPlanner {
         warnOfTooManyFields(table);
       }
     }
-    Set<String> maps = new HashSet<>(other.maps());
+    Set<String> maps = new HashSet<>(source.maps());
     maps.removeAll(table.maps());
     Set<String> untyped = new HashSet<>();
-    other.untyped().forEach(it -> untyped.add(it.field()));
+    source.untyped().forEach(it -> untyped.add(it.field()));
     untyped.removeIf(it -> table.rules().types().containsKey(table.path(it)));
     fields.keySet().removeIf(it -> untyped.contains(it) && table.hasColumnsInside(it));
     return new ColumnPlan(fields, maps, Map.of(), untyped);

@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 @Unlisted
 public interface ColumnStorage {
   /**
-   * Returns a value as the column stores it; null if it cannot.
+   * Converts a value to the form in which the target stores it in this column. Returns null if the
+   * column cannot store the value.
    *
-   * @param value as {@link dev.millrace.table.ColumnType#fitted} returns it
+   * @param value a field's value, which {@link dev.millrace.table.ColumnType#fitted} has already
+   *     converted to the column's type
    */
   @Nullable Object stored(FieldColumn column, Object value);
 
@@ -24,8 +26,9 @@ public interface ColumnStorage {
 
   /**
    * Returns how many columns, counted from the first, can hold their values without exceeding the
-   * target's size limit for a row. The result depends only on the values, so that {@code verify}
-   * gets the same one.
+   * target's size limit for a row. The caller leaves the remaining columns null. The result must
+   * depend only on the arguments, because the command {@code millrace verify} repeats the
+   * calculation to find out what the row should contain.
    *
    * @param stored the results of {@link #stored}, in column order
    */

@@ -33,8 +33,8 @@ import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the values of fields from stored documents, to fill columns that were added after their
- * rows. Not thread-safe.
+ * Reads the values of fields from the JSON that a row stores in its column {@code document}. These
+ * values fill the columns that were added after the row was written. Not thread-safe.
  *
  * <p>A <em>cell</em> is the value of one field of a document. <em>Plain JSON</em> is JSON without
  * the type markers of Extended JSON, such as {@code $date}.
@@ -45,28 +45,35 @@ public final class DocumentCells {
 
   private final CellReader reader;
   private final CellReader singleValueReader = new CellReader(ColumnRules.USUAL);
-  private final boolean isPlain;
+  private final boolean isPlainJson;
 
   public DocumentCells(TableOptions config, Layout layout) {
     this.reader = CellReader.withOptionalCells(config.columns().rules());
-    // hasRest: a stored document may omit the values that its row's other columns hold.
-    this.isPlain =
+    // Two table layouts can store plain JSON whatever the JSON mode is. With hasRest(), the
+    // document omits the values that other columns hold, and is always plain. With TYPED, the
+    // tables have had columns for fields from the start, and a setting decides.
+    this.isPlainJson =
         config.json() == JsonMode.PLAIN
             || layout.hasRest()
             || (layout == Layout.TYPED && config.columns().plainJson());
   }
 
-  /** Returns no fields if another program has stored a value that is not a document. */
+  /**
+   * Returns the cells of a stored document. Returns none if the JSON is not a valid document, which
+   * can happen if another program has written it.
+   *
+   * @param id the row's key, as stored in the column {@code id}
+   */
   public RowFields read(Namespace namespace, String id, String json) {
     try {
-      if (!isPlain) {
+      if (!isPlainJson) {
         return read(namespace, StoredDocuments.extended(json));
       }
       BsonDocument document = StoredDocuments.plain(json);
       RowFields fields = read(namespace, document);
-      if (StoredDocuments.withSpecialTypes(document) instanceof BsonDocument special
-          && !special.equals(document)) {
-        fields = withWholeValues(fields, read(namespace, special));
+      if (StoredDocuments.withSpecialTypes(document) instanceof BsonDocument withBsonTypes
+          && !withBsonTypes.equals(document)) {
+        fields = mergeReadings(fields, read(namespace, withBsonTypes));
       }
       // The key is a JSON object if the _id has a type such as UUID or date.
       return id.startsWith("{") ? withId(fields) : fields;
@@ -88,21 +95,29 @@ public final class DocumentCells {
    * object with the fields {@code t} and {@code i}. A real object may have a column for each field,
    * whereas a timestamp has a single column. The JSON does not show which it was, so the result has
    * the cells for both cases.
+   *
+   * @param asObjects the result of reading every JSON object as an ordinary object
+   * @param asBsonTypes the result of reading the objects that look like a BSON type as that type
    */
-  private static RowFields withWholeValues(RowFields asObjects, RowFields asSpecial) {
+  private static RowFields mergeReadings(RowFields asObjects, RowFields asBsonTypes) {
+    // An item holds the cells of one array element.
     List<Item> items = new ArrayList<>(asObjects.items());
-    for (int i = 0; i < items.size() && items.size() == asSpecial.items().size(); i++) {
+    for (int i = 0; i < items.size() && items.size() == asBsonTypes.items().size(); i++) {
       Item item = items.get(i);
       items.set(
           i,
           new Item(
               item.array(),
               item.position(),
-              union(item.cells(), asSpecial.items().get(i).cells())));
+              union(item.cells(), asBsonTypes.items().get(i).cells())));
     }
-    return new RowFields(union(asObjects.cells(), asSpecial.cells()), items);
+    return new RowFields(union(asObjects.cells(), asBsonTypes.cells()), items);
   }
 
+  /**
+   * Returns one cell for each field of either list. If both lists have a field, {@code cells} takes
+   * precedence, unless its value is an object that was split into a cell for each of its fields.
+   */
   private static List<Cell> union(List<Cell> cells, List<Cell> more) {
     Map<String, Cell> byField = new LinkedHashMap<>();
     cells.forEach(it -> byField.put(it.field(), it));
@@ -115,8 +130,9 @@ public final class DocumentCells {
   }
 
   /**
-   * Adds a cell for {@code _id}. In plain JSON an id such as a UUID looks like text, so the reader
-   * has produced only the cell {@code ID_AS_TEXT}.
+   * Adds the cell that fills a typed {@code _id} column, such as a UUID column. In plain JSON such
+   * an id looks like a string. For a string id, the reader produces only a cell for the
+   * pseudo-field {@code ID_AS_TEXT}, so this method copies that cell.
    */
   private static RowFields withId(RowFields fields) {
     List<Cell> cells = new ArrayList<>(fields.cells());
@@ -127,14 +143,15 @@ public final class DocumentCells {
   }
 
   /**
-   * Restores the type of a value that plain JSON stores as text, such as a date. The value must be
-   * known to fit a column of that type.
+   * Restores the type of a value that plain JSON stores as text, such as a date. The JSON does not
+   * distinguish a date from a string that looks like one, so the caller must know that the original
+   * value fits a column of {@code type}.
    */
   public Cell typed(Namespace namespace, Cell cell, ColumnType type) {
     Object value = cell.type().fitted(cell);
     BsonValue original =
-        isPlain && value != null && cell.type() == ColumnType.TEXT
-            ? original(value.toString(), type)
+        isPlainJson && value != null && cell.type() == ColumnType.TEXT
+            ? parseAs(value.toString(), type)
             : null;
     if (original == null) {
       return cell;
@@ -146,7 +163,7 @@ public final class DocumentCells {
         singleValueReader.read(namespace, bson.bytes(), bson.offset()).cells().getFirst().value());
   }
 
-  private static @Nullable BsonValue original(String text, ColumnType type) {
+  private static @Nullable BsonValue parseAs(String text, ColumnType type) {
     try {
       return switch (type) {
         case NUMBER -> NOT_FINITE.contains(text) ? new BsonDouble(Double.parseDouble(text)) : null;
@@ -156,8 +173,8 @@ public final class DocumentCells {
         case TEXT, OBJECT_ID, BOOLEAN, JSON -> null;
       };
     } catch (DateTimeParseException | IllegalArgumentException | ArithmeticException e) {
-      // The text is not of this type. That can happen in a history table, whose old rows may date
-      // from a time when the field had another type.
+      // The text is not of this type. That can happen in a history table, which keeps the past
+      // states of documents: the field may have had another type in an earlier state.
       return null;
     }
   }

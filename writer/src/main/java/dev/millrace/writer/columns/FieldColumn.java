@@ -6,11 +6,14 @@ import dev.millrace.table.ColumnType;
 /**
  * The column that stores one field of the documents.
  *
- * @param name the column's name; a substitute if the wanted name is taken or not allowed
- * @param isMap whether the field has objects whose keys are data, such as user ids. They are stored
- *     whole as JSON, although {@code flatten} would give each key a column
- * @param isUntyped whether the field was always null so far. The column is text until the first
- *     values choose its type
+ * @param field the field's path, such as {@code address.city}
+ * @param name the column's name. It derives from the path or from a setting, and is altered if that
+ *     name is taken or the target does not allow it
+ * @param isMap whether the field's values are objects whose keys are data, such as user ids. This
+ *     column stores such an object whole as JSON, even if the setting {@code flatten} asks for a
+ *     column for each key
+ * @param isUntyped whether the field has always been null so far. The column has the type text
+ *     until the first non-null values determine its real type
  */
 @Unlisted
 public record FieldColumn(

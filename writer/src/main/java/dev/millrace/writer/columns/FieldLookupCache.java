@@ -4,9 +4,13 @@ import dev.millrace.table.Cell;
 import java.util.function.ToIntFunction;
 
 /**
- * Caches a function's result for each field of the previous row. Most documents have the same
- * fields in the same order, and {@link dev.millrace.table.CellReader} reuses the string of each
- * name. So a comparison of references replaces a map lookup. Not thread-safe.
+ * Caches the results of a function of a field's name, such as the index of the field's column. A
+ * row is a list of <em>cells</em>, each with the name and value of one field. For each position in
+ * a row, the cache remembers the last name and its result. Not thread-safe.
+ *
+ * <p>Most documents have the same fields in the same order, and {@link
+ * dev.millrace.table.CellReader} reuses the same {@code String} object for a name. So comparing two
+ * references usually finds the result, which is cheaper than a map lookup.
  */
 final class FieldLookupCache {
   private static final int MAX_FIELDS = 512;
@@ -22,18 +26,18 @@ final class FieldLookupCache {
   /**
    * Returns the function's result for a cell's field.
    *
-   * @param at the cell's index in its row
+   * @param position the cell's index in its row
    */
   @SuppressWarnings("ReferenceEquality") // an equal but distinct string is only a cache miss
-  int of(Cell cell, int at) {
+  int of(Cell cell, int position) {
     String field = cell.field();
-    if (at >= MAX_FIELDS) {
+    if (position >= MAX_FIELDS) {
       return lookup.applyAsInt(field);
     }
-    if (fields[at] != field) {
-      results[at] = lookup.applyAsInt(field);
-      fields[at] = field;
+    if (fields[position] != field) {
+      results[position] = lookup.applyAsInt(field);
+      fields[position] = field;
     }
-    return results[at];
+    return results[position];
   }
 }

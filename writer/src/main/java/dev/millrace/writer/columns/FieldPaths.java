@@ -9,7 +9,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** Compares and splits field paths in the notation of {@link FieldRules}. */
+/**
+ * Compares and splits field paths in the notation of {@link FieldRules}: dots separate the names,
+ * as in {@code address.city}, and a backslash escapes a dot or a backslash inside a name.
+ */
 @Unlisted
 public final class FieldPaths {
   private static final Pattern DOT = Pattern.compile("\\.");
@@ -30,7 +33,9 @@ public final class FieldPaths {
     return dot < 0 ? null : path.substring(0, dot);
   }
 
-  /** All objects that a field is in, the innermost first. */
+  /**
+   * Returns the paths of all enclosing objects: {@code a.b} and then {@code a} for {@code a.b.c}.
+   */
   static List<String> parents(String path) {
     List<String> parents = new ArrayList<>();
     for (String each = parent(path); each != null; each = parent(each)) {
@@ -40,10 +45,14 @@ public final class FieldPaths {
   }
 
   /**
-   * Whether a field is the private field, is inside it, or contains it. A <em>private field</em> is
-   * one whose real values the settings keep out of the target. The comparison follows the rules for
-   * the paths of private fields: every dot separates two names, even an escaped one, and numeric
-   * parts (array indexes) are ignored.
+   * Whether the field at {@code path} is the field at {@code privatePath}, is inside it, or
+   * contains it. A <em>private field</em> is one whose real values the settings keep out of the
+   * target.
+   *
+   * <p>Private paths have neither escapes nor array indexes. So this method splits {@code path} at
+   * every dot, even an escaped dot, and ignores its numeric parts: {@code cards.0.number} matches
+   * {@code cards.number}. In a private path, {@code *} ({@code PrivateFields.EVERY}) matches any
+   * name.
    */
   public static boolean overlaps(String path, String privatePath) {
     List<String> names =
@@ -51,9 +60,10 @@ public final class FieldPaths {
             .flatMap(DOT::splitAsStream)
             .filter(name -> !INDEX.matcher(name).matches())
             .toList();
-    List<String> hidden = DOT.splitAsStream(privatePath).toList();
-    return IntStream.range(0, Math.min(names.size(), hidden.size()))
-        .allMatch(
-            i -> hidden.get(i).equals(names.get(i)) || hidden.get(i).equals(PrivateFields.EVERY));
+    List<String> privateNames = DOT.splitAsStream(privatePath).toList();
+    return IntStream.range(0, Math.min(names.size(), privateNames.size()))
+        .allMatch(i ->
+            privateNames.get(i).equals(names.get(i))
+                || privateNames.get(i).equals(PrivateFields.EVERY));
   }
 }

@@ -20,22 +20,27 @@ import org.jspecify.annotations.Nullable;
  * Counts the fields of some documents, and the types of their values.
  *
  * <p>The counts also show which objects are <em>maps</em>: objects whose keys are data, such as
- * user ids, and so should not each get a column.
+ * user ids. A map should get one column as a whole. In contrast, each field of a <em>flattened</em>
+ * object arrives as a value ({@code Cell}) of its own, and can get its own column.
  */
 final class FieldSurvey {
-  /** These limits bound the memory. They are higher than any table's number of columns. */
+  /**
+   * At most this many different top-level fields are counted, to limit memory use. No table has
+   * that many columns.
+   */
   private static final int MAX_TOP_FIELDS = 20_000;
 
+  /** The corresponding limit for the fields directly inside one object. */
   private static final int MAX_INNER_FIELDS = 2_000;
 
   /**
-   * An object with at most this many different keys never counts as a map merely because they are
-   * rare: so few columns cost little.
+   * Rare keys make an object a map only if it has more different keys than this. Up to this number,
+   * a column for each key costs little.
    */
   private static final int FEW_KEYS = 20;
 
   /** A key is rare if at most one in this many objects has it. */
-  private static final int RARE = 10;
+  private static final int RARE_ONE_IN = 10;
 
   /** More rare keys than this make an object a map, however frequent its other keys are. */
   private static final int MANY_KEYS = 100;
@@ -48,7 +53,10 @@ final class FieldSurvey {
 
   private final Map<String, Field> byPath = new HashMap<>();
   private final Map<String, Object> fractions = new HashMap<>();
-  private final Field top = new Field("");
+
+  /** Stands for the document itself. It is also the head of the linked list of all fields. */
+  private final Field root = new Field("");
+
   private final Predicate<String> isRequired;
 
   /**
@@ -64,21 +72,23 @@ final class FieldSurvey {
    * @param weight how many times to count it
    */
   void add(List<Cell> row, int weight) {
-    Field before = top;
+    Field previous = root;
     for (Cell cell : row) {
       Field field = field(cell.field());
       if (field == null) {
         continue;
       }
       if (field.count() == 0 && !field.hasNulls) {
-        field.next = before.next;
-        before.next = field;
+        // The field occurs for the first time. Link it in after the field that precedes it here.
+        field.next = previous.next;
+        previous.next = field;
       }
       field.add(cell, weight);
+      // A cell holds a double or a decimal as a String.
       if (cell.type() == ColumnType.NUMBER && cell.value() instanceof String fraction) {
         fractions.putIfAbsent(cell.field(), fraction);
       }
-      before = field;
+      previous = field;
     }
   }
 
@@ -87,11 +97,15 @@ final class FieldSurvey {
     return fractions;
   }
 
+  /**
+   * Returns the statistics for a path, and creates them if needed. Returns null if the field is not
+   * counted, because an enclosing object or the document has too many fields.
+   */
   private @Nullable Field field(String path) {
     Field field = byPath.get(path);
     if (field == null) {
       String outer = FieldPaths.parent(path);
-      Field parent = outer == null ? top : field(outer);
+      Field parent = outer == null ? root : field(outer);
       boolean hasRoom =
           parent != null
               && parent.inner.size() < (outer == null ? MAX_TOP_FIELDS : MAX_INNER_FIELDS);
@@ -108,12 +122,12 @@ final class FieldSurvey {
   }
 
   /**
-   * Returns the fields in document order. Each follows its predecessor in the first document that
-   * has it.
+   * Returns the fields in document order. If documents differ, the first document that has a field
+   * decides its place: the documents {@code {a, c}} and {@code {a, b}} give a, b, c.
    */
   List<Field> fields() {
     List<Field> fields = new ArrayList<>();
-    for (Field each = top.next; each != null; each = each.next) {
+    for (Field each = root.next; each != null; each = each.next) {
       fields.add(each);
     }
     return fields;
@@ -122,17 +136,25 @@ final class FieldSurvey {
   /** The statistics of one field. */
   static final class Field {
     private final String path;
+
+    /** The fields directly inside this field, if it is an object. They are also called its keys. */
     private final List<Field> inner = new ArrayList<>();
 
-    /** Counts each type. Ignores empty texts, which programs write for any missing value. */
-    private final Map<ColumnType, Long> votes = new EnumMap<>(ColumnType.class);
+    /**
+     * How many values had each type. Empty strings are not counted, because applications often
+     * write them in place of a missing value of any type.
+     */
+    private final Map<ColumnType, Long> countsByType = new EnumMap<>(ColumnType.class);
 
     private boolean hasNulls;
-    private long values;
+
+    /** How often the field had a value that was neither null nor a flattened object. */
+    private long valueCount;
 
     /** How often the field was an object whose own fields were counted separately. */
     private long flattenedObjects;
 
+    /** The next field in document order. */
     private @Nullable Field next;
 
     private Field(String path) {
@@ -148,9 +170,9 @@ final class FieldSurvey {
         flattenedObjects += weight;
         return;
       }
-      values += weight;
+      valueCount += weight;
       if (!(cell.value() instanceof Utf8Text text && text.bytes().length == 0)) {
-        votes.merge(cell.type(), (long) weight, Long::sum);
+        countsByType.merge(cell.type(), (long) weight, Long::sum);
       }
     }
 
@@ -162,15 +184,15 @@ final class FieldSurvey {
      * How often the field had a value other than null, with each document counted by its weight.
      */
     long count() {
-      return values + flattenedObjects;
+      return valueCount + flattenedObjects;
     }
 
     Set<ColumnType> types() {
-      return votes.isEmpty() ? Set.of(type()) : votes.keySet();
+      return countsByType.isEmpty() ? Set.of(type()) : countsByType.keySet();
     }
 
     boolean isAlwaysFlattened() {
-      return values == 0 && flattenedObjects > 0;
+      return valueCount == 0 && flattenedObjects > 0;
     }
 
     boolean hasInnerFields() {
@@ -179,9 +201,9 @@ final class FieldSurvey {
 
     /** Returns the most frequent type. A tie goes to JSON, then text, which accept more values. */
     ColumnType type() {
-      return votes.keySet().stream()
+      return countsByType.keySet().stream()
           .max(
-              Comparator.<ColumnType>comparingLong(type -> votes.getOrDefault(type, 0L))
+              Comparator.<ColumnType>comparingLong(type -> countsByType.getOrDefault(type, 0L))
                   .thenComparing(type -> type == ColumnType.JSON)
                   .thenComparing(type -> type == ColumnType.TEXT))
           .orElse(isAlwaysFlattened() ? ColumnType.JSON : ColumnType.TEXT);
@@ -193,18 +215,20 @@ final class FieldSurvey {
      */
     boolean hasChangingKeys(int maxColumns) {
       return inner.size() > FEW_KEYS
-          && mostKeys(key -> inner.size() > maxColumns || key.count() * RARE <= flattenedObjects);
+          && mostKeys(
+              key -> inner.size() > maxColumns || key.count() * RARE_ONE_IN <= flattenedObjects);
     }
 
     /**
-     * Whether the field is an object that keeps gaining new keys, such as one for each user. They
-     * can arrive one by one, so the keys that have columns already count too.
+     * Whether the field is an object that keeps gaining new keys, such as a key for each user. The
+     * signs are many rare keys, or mostly random-looking keys. Each batch may bring only one new
+     * key, so this also counts the keys that already have columns in the table.
      */
     boolean collectsKeys(TableColumns table) {
       Map<String, Long> keys = new HashMap<>();
       table.fieldsInside(path).forEach(key -> keys.put(key, 0L));
       inner.forEach(key -> keys.put(key.path, key.count()));
-      long rare = keys.values().stream().filter(it -> it * RARE <= flattenedObjects).count();
+      long rare = keys.values().stream().filter(it -> it * RARE_ONE_IN <= flattenedObjects).count();
       long random =
           keys.entrySet().stream()
               .filter(it -> it.getValue() < flattenedObjects && looksRandom(it.getKey()))

@@ -33,9 +33,12 @@ import org.jspecify.annotations.Nullable;
 public final class FieldValues {
   private static final int NO_COLUMN = -1;
 
-  private final ColumnStorage database;
+  private final ColumnStorage storage;
   private final List<FieldColumn> columns;
+
+  /** How many of {@code columns}, from the first, exist in the table. The rest are added later. */
   private final int presentCount;
+
   private final Map<String, Integer> indexes = new HashMap<>();
   private final FieldLookupCache indexCache =
       new FieldLookupCache(field -> indexes.getOrDefault(field, NO_COLUMN));
@@ -43,16 +46,17 @@ public final class FieldValues {
   private long missingCountAtLastTake;
   private long missingCount;
 
-  public FieldValues(ColumnStorage database, List<FieldColumn> columns) {
-    this(database, columns, List.of());
+  public FieldValues(ColumnStorage storage, List<FieldColumn> columns) {
+    this(storage, columns, List.of());
   }
 
   /**
+   * @param present the columns that exist in the table
    * @param waiting the columns that the table will get later. Until then, their values are not
    *     stored, but a value that will not fit is already listed in the row's {@code _mismatches}
    */
-  public FieldValues(ColumnStorage database, List<FieldColumn> present, List<FieldColumn> waiting) {
-    this.database = database;
+  public FieldValues(ColumnStorage storage, List<FieldColumn> present, List<FieldColumn> waiting) {
+    this.storage = storage;
     this.presentCount = present.size();
     this.columns =
         waiting.isEmpty() ? present : Stream.concat(present.stream(), waiting.stream()).toList();
@@ -61,10 +65,13 @@ public final class FieldValues {
     }
   }
 
-  /** Returns a converter for the same columns, with separate counts of missing values. */
-  public FieldValues uncounted() {
+  /**
+   * Returns a new converter for the same columns. Use it to convert rows without adding to this
+   * converter's problems and its count of missing values, for example only to compare them.
+   */
+  public FieldValues withSeparateCounts() {
     return new FieldValues(
-        database, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
+        storage, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
   }
 
   @Nullable FieldColumn column(String field) {
@@ -93,8 +100,9 @@ public final class FieldValues {
     }
 
     /**
-     * Returns the fields that did not fit. Those in {@code ofRightType} get a suffix, so that
-     * {@link MissingValues} counts them separately.
+     * Returns the fields that did not fit. The names that are also in {@code ofRightType} get a
+     * suffix, so that the statistics in {@link MissingValues} can distinguish them from fields
+     * whose values had the wrong type.
      */
     public List<String> missingFields() {
       return mismatches == null
@@ -108,6 +116,9 @@ public final class FieldValues {
   /** Why a value was not stored in its column with its original type. */
   public sealed interface Problem {}
 
+  /**
+   * The value's type, {@code found}, is not the column's type. The value was converted or left out.
+   */
   public record OtherType(FieldColumn column, ColumnType found) implements Problem {}
 
   /** The column accepts the value's type, but cannot store this value. */
@@ -147,22 +158,24 @@ public final class FieldValues {
         // For other objects it stays null, because their fields have their own columns.
         stored[index] =
             column.isMap() && column.type() == ColumnType.JSON
-                ? database.stored(column, object.json())
+                ? storage.stored(column, object.json())
                 : null;
         continue;
       }
       stored[index] = stored(column, cell);
       if (stored[index] == null) {
         missingFields = withMissingValue(missingFields, column);
-        // Note the field if the value, and not its type, was the problem. That includes a date
-        // outside the years that databases support, whose cell has null as its value.
+        // Add the field to ofRightType if the column accepts the type, but not this value. A
+        // cell's value is null if no column at all can hold it. Such a cell is added only if it is
+        // a date, which then lies outside the years that databases support.
         if ((cell.value() != null || cell.type() == ColumnType.TIMESTAMP)
             && column.type().accepts(cell.type())) {
           ofRightType = Stream.concat(ofRightType.stream(), Stream.of(column.field())).toList();
         }
       }
     }
-    for (int i = database.columnsWithRoom(columns, stored); i < stored.length; i++) {
+    // Clear the last columns if the row would exceed the target's size limit.
+    for (int i = storage.columnsWithRoom(columns, stored); i < stored.length; i++) {
       if (stored[i] != null) {
         stored[i] = null;
         missingFields = withMissingValue(missingFields, columns.get(i));
@@ -178,7 +191,7 @@ public final class FieldValues {
   private @Nullable Object stored(FieldColumn column, Cell cell) {
     ColumnType type = column.type();
     Object value = type.fitted(cell);
-    Object stored = value == null ? null : database.stored(column, value);
+    Object stored = value == null ? null : storage.stored(column, value);
     if (stored == null && type.accepts(cell.type())) {
       problems.add(new NotStorable(column));
     } else if (cell.type() != type) {
@@ -194,7 +207,7 @@ public final class FieldValues {
     return fields;
   }
 
-  /** Returns the value of {@code _mismatches} for these fields. */
+  /** Formats field names as a JSON array, which is the format of {@code _mismatches}. */
   public static String array(List<String> names) {
     JsonBuffer json = new JsonBuffer(64).ascii('[');
     String separator = "";
@@ -207,7 +220,8 @@ public final class FieldValues {
 
   /**
    * Adds the field {@code $columns}, an object with the row's column values, to the document's
-   * JSON. So {@code verify} checks the columns as well as the document.
+   * JSON. The command {@code millrace verify} compares this JSON between source and target, and so
+   * checks the columns as well as the document.
    *
    * @param json a buffer that ends with the document
    */
@@ -230,7 +244,7 @@ public final class FieldValues {
     return json.ascii(isEmpty ? "" : ", ").quoted(field).ascii(": ");
   }
 
-  /** Appends the columns that have values, as an object. */
+  /** Appends a JSON object with the names and values of the row's non-null columns. */
   public void object(Fitted row, JsonBuffer json) {
     json.ascii('{');
     String separator = "";
@@ -238,7 +252,7 @@ public final class FieldValues {
       Object value = row.stored()[i];
       if (value != null) {
         json.ascii(separator).quoted(columns.get(i).name()).ascii(": ");
-        show(columns.get(i).type(), database.comparable(value), json);
+        appendValue(columns.get(i).type(), storage.comparable(value), json);
         separator = ", ";
       }
     }
@@ -250,7 +264,7 @@ public final class FieldValues {
     json.ascii('}');
   }
 
-  private static void show(ColumnType type, Object value, JsonBuffer out) {
+  private static void appendValue(ColumnType type, Object value, JsonBuffer out) {
     switch (value) {
       case Utf8Text text -> out.quoted(text.bytes(), 0, text.bytes().length);
       case Long number -> out.number(number);
@@ -268,7 +282,10 @@ public final class FieldValues {
     }
   }
 
-  /** False for NaN and the infinities, which JSON cannot express as numbers. */
+  /**
+   * Whether the text of a numeric value can be written as a JSON number. False for NaN and the
+   * infinities, which do not end with a digit.
+   */
   public static boolean isNumber(String text) {
     return !text.isEmpty() && Character.isDigit(text.charAt(text.length() - 1));
   }

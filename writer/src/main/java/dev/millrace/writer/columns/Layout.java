@@ -7,18 +7,22 @@ import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether and since when a pipeline's tables have columns for fields. The names of the constants
- * are stored in {@code millrace_state}.
+ * How a pipeline's tables store documents: only as JSON in the column {@code document}, or also in
+ * <em>field columns</em>, each of which holds one field. The names of the constants are stored in
+ * the target's table {@code millrace_state}.
  */
 @Unlisted
 public enum Layout {
-  /** Only whole documents, as Extended JSON. */
+  /** The tables have no field columns, and {@code document} holds Extended JSON. */
   DOCUMENTS,
-  /** Columns for fields from the beginning. */
+  /** The tables have had field columns from the start, and {@code document} is complete. */
   TYPED,
-  /** Columns that were added later; documents are still Extended JSON. */
+  /**
+   * The tables began as {@code DOCUMENTS} and got field columns later. The column {@code document}
+   * still holds Extended JSON.
+   */
   UPGRADED,
-  /** As {@link #UPGRADED}, but some rows have no values in these columns yet. */
+  /** As {@link #UPGRADED}, but some rows have no values in the field columns yet. */
   PARTLY_UPGRADED,
   /**
    * As {@link #TYPED}, but {@code document} may leave out the values that other columns hold, and
@@ -28,6 +32,7 @@ public enum Layout {
   /** A conversion between {@link #TYPED} and {@link #REST} has begun, in either direction. */
   PARTLY_REST;
 
+  /** Parses a result of {@code word()}. Null, for no stored layout, gives {@code DOCUMENTS}. */
   public static Layout of(@Nullable String word) {
     return word == null ? DOCUMENTS : valueOf(word.toUpperCase(Locale.ROOT));
   }
@@ -52,6 +57,8 @@ public enum Layout {
   /** Returns the JSON format of the column {@code document}. */
   public DocumentJson json(TableOptions options) {
     if (hasRest()) {
+      // Plain JSON has no type markers such as $date. It is produced only when the row is written,
+      // because the table's columns decide which values it can leave out.
       return DeferredJson.PLAIN_ON_DEMAND;
     }
     return this == TYPED

@@ -13,7 +13,9 @@ public final class MapKeys {
   private static final Pattern VALUE_AS_KEY =
       Pattern.compile("\\d[-\\d:./TZ]*|[-\\p{XDigit}]{24,}|[^@]+@[^@]+");
 
-  private static final Pattern TOKEN = Pattern.compile("[-\\w]{8,}");
+  private static final Pattern POSSIBLE_ID = Pattern.compile("[-\\w]{8,}");
+
+  /** One word of a key, or a run of digits: {@code userID42} has user, ID and 42. */
   private static final Pattern WORD = Pattern.compile("[A-Z]?[a-z]+|[A-Z]+(?![a-z])|\\d+");
 
   /**
@@ -25,16 +27,17 @@ public final class MapKeys {
 
   private MapKeys() {}
 
+  /** Whether the key looks like a number, a date, an ObjectId, a UUID or an e-mail address. */
   public static boolean looksLikeValue(String key) {
     return VALUE_AS_KEY.matcher(key).matches();
   }
 
   /**
    * Whether the name looks like a generated id. An ordinary name can look so by chance, so callers
-   * should require several such names.
+   * should treat an object as a map only if it has several such names.
    */
   public static boolean looksRandom(String key) {
-    return TOKEN.matcher(key).matches()
+    return POSSIBLE_ID.matcher(key).matches()
         && WORD.matcher(key).results().count() * RANDOM_WORD_LENGTH >= key.length();
   }
 }

@@ -21,15 +21,15 @@ public final class NewColumns {
    * The maximum length of a column name. SQLite has no such limit of its own, but it limits the
    * length of a statement, and an upsert contains each name three times.
    */
-  private static final int NAME_BYTES = 200;
+  private static final int MAX_NAME_BYTES = 200;
 
-  /** A name above {@code NAME_BYTES} is cut to this many characters, followed by a hash. */
-  private static final int SHORTENED = 40;
+  /** A name longer than {@code MAX_NAME_BYTES} is cut to this many characters, plus a hash. */
+  private static final int SHORTENED_LENGTH = 40;
 
   private static final int HASH_DIGITS = 8;
 
   /** The names of Millrace's own columns, including those that a table may get later. */
-  private static final Set<String> OWN =
+  private static final Set<String> MILLRACE_COLUMNS =
       Set.of(
           "id", "document", "version", "deleted_at", TableShape.CHANGED_AT, TableShape.MISMATCHES);
 
@@ -38,7 +38,10 @@ public final class NewColumns {
   private final String prefix;
 
   /**
-   * @param prefix for a child table, the array's path and a dot; otherwise empty
+   * @param names the target's rules for names. Its {@code fitting} turns any name into an allowed
+   *     name
+   * @param prefix empty for a collection's table. For a child table, which has one row for each
+   *     element of an array, it is the array's path and a dot, such as {@code items.}
    */
   public NewColumns(ColumnNames names, FieldRules rules, String prefix) {
     this.names = names;
@@ -47,12 +50,14 @@ public final class NewColumns {
   }
 
   /**
-   * The columns for these fields.
+   * Returns a new column with an unused name for each of these fields.
    *
+   * @param fields the type that was detected for each field path. A configured type overrides it.
+   *     The pseudo-path {@code ID_AS_TEXT} stands for an extra column with the {@code _id} as text
    * @param present the names of the columns that the table has
    */
   public List<FieldColumn> columns(Map<String, ColumnType> fields, Collection<String> present) {
-    Set<String> taken = new HashSet<>(OWN);
+    Set<String> taken = new HashSet<>(MILLRACE_COLUMNS);
     taken.addAll(present);
     List<FieldColumn> columns = new ArrayList<>();
     fields.forEach((field, type) -> {
@@ -60,7 +65,7 @@ public final class NewColumns {
           field.equals(FieldRules.ID_AS_TEXT)
               ? nameOfTextId(fields.keySet(), taken)
               : rules.columnName(field, prefix);
-      String name = name(field, shortened(wanted), taken);
+      String name = freeName(field, shortened(wanted), taken);
       taken.add(name);
       columns.add(new FieldColumn(field, name, rules.type(prefix + field, type)));
     });
@@ -83,8 +88,9 @@ public final class NewColumns {
   }
 
   /**
-   * Whether the column has the name that the settings give its field. That name with a suffix that
-   * avoided a collision also counts, unless the setting {@code rename} lists the field.
+   * Whether the column has the name that the settings give its field. The name may also have a
+   * suffix that was added to avoid a collision: {@code _}, {@code _text} or a hash. No suffix is
+   * accepted if the user has chosen the name with the setting {@code rename}.
    */
   public boolean isAsConfigured(FieldColumn column) {
     boolean isTextId = column.field().equals(FieldRules.ID_AS_TEXT);
@@ -104,7 +110,8 @@ public final class NewColumns {
 
   /**
    * Names the column that stores the {@code _id} as text. It gets the suffix {@code _text} if the
-   * plain name is taken, or if a new typed {@code _id} column needs that name.
+   * plain name is taken, or if the table is also getting a column that stores the {@code _id} with
+   * its own type, such as UUID.
    */
   private String nameOfTextId(Set<String> fields, Set<String> taken) {
     String name = rules.columnName(FieldRules.ID, prefix);
@@ -112,14 +119,14 @@ public final class NewColumns {
   }
 
   private String shortened(String name) {
-    return names.fitting(name).getBytes(StandardCharsets.UTF_8).length <= NAME_BYTES
+    return names.fitting(name).getBytes(StandardCharsets.UTF_8).length <= MAX_NAME_BYTES
         ? name
-        : name.substring(0, name.offsetByCodePoints(0, SHORTENED))
+        : name.substring(0, name.offsetByCodePoints(0, SHORTENED_LENGTH))
             + "_"
             + RowKey.sha256(name).substring(0, HASH_DIGITS);
   }
 
-  private String name(String field, String wanted, Set<String> taken) {
+  private String freeName(String field, String wanted, Set<String> taken) {
     String name = names.fitting(wanted);
     if (isTaken(name, taken) && !wanted.isEmpty()) {
       // Try a name such as id_ first, which is easier to type than a hash.

@@ -3,13 +3,15 @@ package dev.millrace.writer.columns;
 import dev.millrace.internal.Unlisted;
 
 /**
- * Which of Millrace's optional columns a table has. All have {@code id} and {@code document}.
+ * Describes how Millrace's own columns vary between tables: which optional columns a table has, and
+ * how {@code id} and {@code document}, which every table has, are defined.
  *
- * @param versioned whether it has {@code version}. A table in an older format does not, so it
- *     cannot show which of two states of a document is newer
- * @param hasDeletedAt whether it has {@code deleted_at}, for soft deletes
+ * @param versioned whether the table has the column {@code version}, which shows which of two
+ *     states of a document is newer. Tables in an older format lack this column
+ * @param hasDeletedAt whether the table has the column {@code deleted_at}, for soft deletes
  * @param documentType the SQL type of {@code document}
- * @param hasUniqueId false for a table that is partitioned by another column than {@code id}
+ * @param hasUniqueId whether {@code id} alone is a unique key, as {@code ON CONFLICT (id)}
+ *     requires. False for a table that is partitioned by a column other than {@code id}
  */
 @Unlisted
 public record OptionalColumns(

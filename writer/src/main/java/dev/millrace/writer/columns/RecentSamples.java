@@ -11,17 +11,22 @@ import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 /**
- * Caches the sample documents of each collection, from which columns are chosen. So the source is
- * not sampled again for each of the collection's tables, for a retry, or for the next batches. An
- * empty sample is cached too, so that a source that is too slow to return one causes only one
- * delay. Not thread-safe.
+ * Caches a random sample of each collection's documents, from which Millrace chooses the columns of
+ * tables. Without the cache, MongoDB would be sampled again for each table that the collection
+ * fills, for each retry, and for the next batches. Not thread-safe.
+ *
+ * <p>If sampling takes too long, the sample is empty. That result is cached too, so that the next
+ * calls do not wait for the same timeout.
  */
 final class RecentSamples {
   private static final long MAX_BYTES = 8L << 20;
   private static final int MAX_COLLECTIONS = 1_000;
   private static final long MAX_AGE_NANOS = TimeUnit.SECONDS.toNanos(30);
 
-  /** The reference is soft, because many pipelines may share the heap. */
+  /**
+   * A cached sample. The soft reference lets the garbage collector discard the documents, because
+   * many pipelines, each with a cache of its own, may share the heap.
+   */
   private record Sample(SoftReference<List<RawValue>> documents, long bytes, long readAtNanos) {}
 
   private final Function<Namespace, List<RawValue>> source;

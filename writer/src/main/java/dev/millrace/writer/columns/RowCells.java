@@ -13,8 +13,9 @@ public final class RowCells {
   private RowCells() {}
 
   /**
-   * Returns the field values (cells) of each row. Leaves out rejected documents and deletes, except
-   * the soft deletes that carry their document's last state.
+   * Returns the field values (cells) of each row that contains a document: an upsert ({@code Put}),
+   * or a soft delete that carries the document's last state ({@code Marked}). Skips all other
+   * deletes ({@code Gone}), and rejected documents ({@code Misfit}).
    */
   public static List<List<Cell>> of(Collection<Row> rows) {
     List<List<Cell>> cells = new ArrayList<>(rows.size());

@@ -24,15 +24,23 @@ import org.bson.json.JsonReader;
 import org.bson.types.Decimal128;
 import org.bson.types.ObjectId;
 
-/** Reads the column {@code document} back as BSON. */
+/**
+ * Parses the JSON in a table's column {@code document} back to BSON. The column holds either
+ * Extended JSON, or <em>plain JSON</em>, which has no type markers such as {@code $date}.
+ */
 @Unlisted
 public final class StoredDocuments {
-  private static final String TEXT = "\"(?:[^\"\\\\]|\\\\.)*+\"";
-  private static final Pattern TEXT_OR_INTEGER =
-      Pattern.compile(TEXT + "|(?<![.\\d])-?\\d{19,}+(?![.eE])");
+  private static final String JSON_STRING = "\"(?:[^\"\\\\]|\\\\.)*+\"";
 
-  /** Matches JSON tokens except commas and colons, which the parser of valid JSON does not need. */
-  private static final Pattern TOKEN = Pattern.compile(TEXT + "|[{}\\[\\]]|[-+.\\w]++");
+  /**
+   * Matches an integer with 19 or more digits, which may not fit a long. It also matches whole
+   * strings, so that digits inside a string are not mistaken for a number.
+   */
+  private static final Pattern STRING_OR_LARGE_INTEGER =
+      Pattern.compile(JSON_STRING + "|(?<![.\\d])-?\\d{19,}+(?![.eE])");
+
+  /** Matches one JSON token. It skips commas and colons: valid JSON can be parsed without them. */
+  private static final Pattern TOKEN = Pattern.compile(JSON_STRING + "|[{}\\[\\]]|[-+.\\w]++");
 
   /**
    * Matches a {@code $dbPointer} whose fields PostgreSQL's {@code jsonb} has reordered so that
@@ -41,7 +49,7 @@ public final class StoredDocuments {
    */
   private static final Pattern REORDERED_POINTER =
       Pattern.compile(
-          "(\"\\$dbPointer\": \\{)(\"\\$id\": \\{[^}]*+\\}), (\"\\$ref\": " + TEXT + ")");
+          "(\"\\$dbPointer\": \\{)(\"\\$id\": \\{[^}]*+\\}), (\"\\$ref\": " + JSON_STRING + ")");
 
   private StoredDocuments() {}
 
@@ -51,9 +59,10 @@ public final class StoredDocuments {
     try {
       return RawBsonDocument.parse(json);
     } catch (NumberFormatException e) {
-      // PostgreSQL shows the double 1e22 with all its digits, which the parser takes for a long.
+      // PostgreSQL shows the double 1e22 with all its digits, so the parser reads it as a long,
+      // which overflows. Append ".0" to such numbers, so that they are read as doubles.
       return RawBsonDocument.parse(
-          TEXT_OR_INTEGER
+          STRING_OR_LARGE_INTEGER
               .matcher(json)
               .replaceAll(token ->
                   Matcher.quoteReplacement(
@@ -66,8 +75,8 @@ public final class StoredDocuments {
   }
 
   /**
-   * Parses plain JSON. The driver's parser would round decimals, and take a field such as {@code
-   * $date} for a type.
+   * Parses plain JSON. It does not use the MongoDB driver's parser, which would round decimals, and
+   * mistake an ordinary field named {@code $date}, for example, for a type marker.
    */
   public static BsonDocument plain(String json) {
     Matcher tokens = TOKEN.matcher(json);
@@ -110,19 +119,19 @@ public final class StoredDocuments {
     return tokens.group();
   }
 
-  private static BsonValue value(String token, Matcher rest) {
+  private static BsonValue value(String token, Matcher tokens) {
     return switch (token) {
       case "{" -> {
         BsonDocument object = new BsonDocument();
-        for (String name = next(rest); !name.equals("}"); name = next(rest)) {
-          object.put(text(name), value(next(rest), rest));
+        for (String name = next(tokens); !name.equals("}"); name = next(tokens)) {
+          object.put(text(name), value(next(tokens), tokens));
         }
         yield object;
       }
       case "[" -> {
         BsonArray array = new BsonArray();
-        for (String element = next(rest); !element.equals("]"); element = next(rest)) {
-          array.add(value(element, rest));
+        for (String element = next(tokens); !element.equals("]"); element = next(tokens)) {
+          array.add(value(element, tokens));
         }
         yield array;
       }
@@ -148,12 +157,12 @@ public final class StoredDocuments {
     if (exact.scale() == 0 && exact.unscaledValue().bitLength() < Long.SIZE) {
       return new BsonInt64(exact.longValue());
     }
-    double near = Double.parseDouble(token);
+    double nearestDouble = Double.parseDouble(token);
     // Plain JSON writes the double 5 without a fraction, so 5.0 must have been a decimal.
     boolean isDouble =
-        Double.isFinite(near)
-            && (near != Math.rint(near) || exact.scale() <= 0)
-            && BigDecimal.valueOf(near).toPlainString().equals(exact.toPlainString());
-    return isDouble ? new BsonDouble(near) : new BsonDecimal128(Decimal128.parse(token));
+        Double.isFinite(nearestDouble)
+            && (nearestDouble != Math.rint(nearestDouble) || exact.scale() <= 0)
+            && BigDecimal.valueOf(nearestDouble).toPlainString().equals(exact.toPlainString());
+    return isDouble ? new BsonDouble(nearestDouble) : new BsonDecimal128(Decimal128.parse(token));
   }
 }

@@ -14,7 +14,10 @@ import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
-/** The stored form of the settings that decide which fields have which columns. */
+/**
+ * Converts the settings that decide which fields have which columns to a BSON document, and back. A
+ * target stores that document as JSON, so that the next start can detect changed settings.
+ */
 @Unlisted
 public final class StoredRules {
   private StoredRules() {}
@@ -30,6 +33,10 @@ public final class StoredRules {
         .append("max_columns", new BsonInt32(rules.maxColumns()));
   }
 
+  /**
+   * Parses a result of {@code write}. The settings {@code snakeCase} and {@code history} are not
+   * stored, so they are always false in the result.
+   */
   public static FieldRules read(BsonDocument rules) {
     return new FieldRules(
         rules.getInt32("flatten").getValue(),
@@ -52,7 +59,11 @@ public final class StoredRules {
     return texts.stream().map(StoredRules::text).toList();
   }
 
-  /** Writes a map as pairs, because the parser would read a key such as {@code $date} as a type. */
+  /**
+   * Writes a map as an array of {@code [key, value]} pairs, sorted by key. If the map were written
+   * as an object, the Extended JSON parser would later mistake a key such as {@code $date} for a
+   * type marker.
+   */
   public static <T> BsonArray writeMap(Map<String, T> map, Function<T, BsonValue> writer) {
     BsonArray pairs = new BsonArray();
     new TreeMap<>(map)

@@ -16,9 +16,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Describes which fields have which columns in one table, as of the time when the table was opened.
- * It is either a collection's table, or a <em>child table</em>, which has one row for each element
- * of an array.
+ * Describes which fields have which columns in one table, as of the time when Millrace read the
+ * table's definition. The table is either a collection's table, or a <em>child table</em>, which
+ * has one row for each element of an array.
+ *
+ * <p>Millrace postpones a new column if it cannot alter the table now, for example because the
+ * table is locked. The column is <em>waiting</em> until it is added, and <em>present</em> from then
+ * on. It counts as <em>late</em> until it is both added and filled for the rows that were written
+ * meanwhile.
  */
 @Unlisted
 public final class TableColumns {
@@ -30,16 +35,24 @@ public final class TableColumns {
   private final List<FieldColumn> waiting;
   private final Set<String> late;
 
-  /** Includes the columns that a user has dropped, so that their fields get no new ones. */
+  /**
+   * All chosen columns, by field path. It includes the columns that a user has dropped, so that
+   * Millrace does not create them again.
+   */
   private final Map<String, FieldColumn> byField = new HashMap<>();
 
   private final List<FieldColumn> untyped;
   private final Set<String> maps = new HashSet<>();
+
+  /** The paths of the objects that contain a field with a column, at any depth. */
   private final Set<String> objectsWithColumns = new HashSet<>();
 
   /**
+   * Describes a table without postponed columns.
+   *
    * @param prefix for a child table, the array's path and a dot; otherwise empty
-   * @param names the columns that exist in the database
+   * @param entries Millrace's stored records of the columns that it has chosen for this table
+   * @param names the names of the columns that exist in the database
    */
   public TableColumns(
       Namespace namespace,
@@ -107,7 +120,10 @@ public final class TableColumns {
     return untyped;
   }
 
-  /** Returns the fields directly inside this object that have columns. */
+  /**
+   * Returns the paths of the fields directly inside this object that have a column, or that contain
+   * a field with a column.
+   */
   Stream<String> fieldsInside(String object) {
     return Stream.concat(byField.keySet().stream(), objectsWithColumns.stream())
         .filter(it -> object.equals(FieldPaths.parent(it)));
@@ -134,7 +150,10 @@ public final class TableColumns {
     return prefix + field;
   }
 
-  /** The rows that a document has in this table. */
+  /**
+   * Returns the rows that a document has in this table, each as a list of field values: one row in
+   * a collection's table, or one row for each array element ({@code Item}) in a child table.
+   */
   public Stream<List<Cell>> rowsOf(RowFields document) {
     return isChildTable()
         ? document.items().stream()
@@ -143,7 +162,7 @@ public final class TableColumns {
         : Stream.of(document.cells());
   }
 
-  /** Returns the columns that exist, and so are written. */
+  /** Returns the chosen columns that exist in the database. Only these receive values. */
   public List<FieldColumn> present() {
     return present;
   }
@@ -202,8 +221,9 @@ public final class TableColumns {
   }
 
   /**
-   * Whether a field gets no column because it is inside one of these objects, which are stored
-   * whole.
+   * Whether a field gets no column because it is inside one of these objects, each of which is
+   * stored whole in one column. False for a field that a setting names, because such a field still
+   * gets its own column.
    */
   boolean isInside(Set<String> objects, String field) {
     return !objects.isEmpty()
@@ -212,9 +232,9 @@ public final class TableColumns {
   }
 
   /**
-   * Whether the table's documents may contain this field although the table has no column for it.
-   * Usually a field without a column has never occurred. That is not certain if, for example,
-   * {@code max_columns} is reached or a user has dropped the column.
+   * For a field that has no column in the table, returns whether the stored documents may contain
+   * it anyway. Usually they cannot, because a field gets a column when it first occurs. They can
+   * if, for example, {@code max_columns} is reached or a user has dropped the column.
    */
   public boolean documentsMayContain(String field) {
     return room() == 0

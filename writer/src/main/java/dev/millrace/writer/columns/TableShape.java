@@ -5,14 +5,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Describes a table for the writer of its rows.
+ * Describes the columns of a target table, for the code that writes its rows. The column {@code
+ * document} holds a MongoDB document as JSON. A <em>field column</em> holds the value of one field
+ * of that document.
  *
  * @param columns which of Millrace's own optional columns, such as {@code version}, the table has
  * @param softDeletes whether rows are marked in {@code deleted_at} instead of deleted
- * @param fields the columns for fields; empty if the table stores only whole documents. If present,
- *     the table also has {@value #CHANGED_AT} and {@value #MISMATCHES}
- * @param waiting the columns that could not be added yet
- * @param storesRest whether {@code document} may leave out the values that the field columns hold
+ * @param fields the field columns; an empty {@code Optional} if the table stores documents only as
+ *     JSON. If present, the table also has the columns {@value #CHANGED_AT} and {@value
+ *     #MISMATCHES}
+ * @param waiting the field columns that could not be added to the table yet, for example because it
+ *     was locked
+ * @param storesRest whether the column {@code document} may hold only the rest of a document,
+ *     without the values that are in the field columns
  */
 @Unlisted
 public record TableShape(
@@ -22,10 +27,10 @@ public record TableShape(
     Optional<List<FieldColumn>> fields,
     List<FieldColumn> waiting,
     boolean storesRest) {
-  /** When the document last changed. */
+  /** The name of the column with the time of the document's last change. */
   public static final String CHANGED_AT = "changed_at";
 
-  /** The fields whose values do not fit their columns. */
+  /** The name of the column that lists the fields whose values do not fit their columns. */
   public static final String MISMATCHES = "_mismatches";
 
   public TableShape(
@@ -36,7 +41,7 @@ public record TableShape(
     this(name, columns, softDeletes, fields, List.of());
   }
 
-  /** Describes a table that stores whole documents. */
+  /** Describes a table whose column {@code document} always holds the whole document. */
   public TableShape(
       String name,
       OptionalColumns columns,
@@ -46,7 +51,7 @@ public record TableShape(
     this(name, columns, softDeletes, fields, waiting, false);
   }
 
-  /** Returns a new converter from cells to this table's column values. */
+  /** Returns a new converter from a document's field values to this table's column values. */
   public FieldValues newValues(ColumnStorage storage) {
     return new FieldValues(storage, fields.orElse(List.of()), waiting);
   }

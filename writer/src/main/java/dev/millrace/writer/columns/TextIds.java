@@ -11,9 +11,13 @@ import java.util.UUID;
 
 /**
  * Decides whether a table needs an extra column with the {@code _id} as unquoted text ({@link
- * FieldRules#ID_AS_TEXT}). The column {@code id} quotes the text {@code "7"} to distinguish it from
- * the number 7. References in other tables have no quotes, so a join on {@code id} misses such
- * rows.
+ * FieldRules#ID_AS_TEXT}).
+ *
+ * <p>The key column {@code id} holds ids of all BSON types as text, and must keep the types apart.
+ * So it stores the string {@code "7"} with its quotes, unlike the number 7, and it stores dates and
+ * binary values as Extended JSON. A column of another table that refers to the document holds the
+ * <em>plain value</em>, without quotes or JSON. A join of that column with {@code id} therefore
+ * misses such rows.
  */
 @Unlisted
 public final class TextIds {
@@ -21,15 +25,16 @@ public final class TextIds {
   public static final ColumnPlan COLUMN =
       new ColumnPlan(Map.of(FieldRules.ID_AS_TEXT, ColumnType.TEXT), Set.of(), Map.of(), Set.of());
 
-  private static final String TEXT = "\"";
-  private static final String BINARY = "{\"$binary\"";
-  private static final String DATE = "{\"$date\"";
+  private static final String QUOTE_PREFIX = "\"";
+  private static final String BINARY_PREFIX = "{\"$binary\"";
+  private static final String DATE_PREFIX = "{\"$date\"";
 
   private TextIds() {}
 
   /**
-   * Whether a new table needs the column for ids of these types. Ids that all have one type other
-   * than text get a column of that type instead.
+   * Whether a new table needs the extra text column, given the types of its documents' ids. If all
+   * ids have the same type, such as UUID, the table gets an {@code _id} column of that type
+   * instead. Ids that are strings always need the text column.
    */
   static boolean areNeededFor(Set<ColumnType> types) {
     return types.contains(ColumnType.TEXT)
@@ -37,11 +42,16 @@ public final class TextIds {
             && (types.contains(ColumnType.UUID) || types.contains(ColumnType.TIMESTAMP)));
   }
 
-  /** Whether a join would miss one of these ids, because no column has its plain value. */
+  /**
+   * Whether an existing table needs the extra text column, because no column has the plain value of
+   * one of these ids.
+   *
+   * @param ids values of the column {@code id}
+   */
   public static boolean areNeededFor(TableColumns table, Collection<String> ids) {
-    for (String beginning : unjoinable(table)) {
+    for (String prefix : unjoinablePrefixes(table)) {
       for (String id : ids) {
-        if (id.startsWith(beginning)) {
+        if (id.startsWith(prefix)) {
           return true;
         }
       }
@@ -51,19 +61,22 @@ public final class TextIds {
 
   /**
    * Returns the prefixes of the values of {@code id} that a join would miss, because no other
-   * column has their plain value. Each prefix ends with a double quote. Replacing the quote by
-   * {@code #}, the next character, gives the upper bound for a range query.
+   * column has their plain value. Each prefix ends with a double quote. To find such ids with a
+   * range query, use the prefix as the lower bound. For the upper bound, replace its last quote by
+   * {@code #}, the next character in ASCII.
    */
-  public static List<String> unjoinable(TableColumns table) {
+  public static List<String> unjoinablePrefixes(TableColumns table) {
+    // Report nothing if the extra column exists, or if the settings give _id no column.
     if (table.column(FieldRules.ID_AS_TEXT).isPresent()
         || !table.rules().hasColumn(FieldRules.ID)) {
       return List.of();
     }
+    // A typed _id column already has the plain values of the ids of its own type.
     return switch (table.column(FieldRules.ID).map(FieldColumn::type).orElse(ColumnType.TEXT)) {
-      case UUID, BINARY -> List.of(TEXT, DATE);
-      case TIMESTAMP -> List.of(TEXT, BINARY);
-      case TEXT, OBJECT_ID -> List.of(TEXT);
-      case NUMBER, BOOLEAN, JSON -> List.of(TEXT, BINARY, DATE);
+      case UUID, BINARY -> List.of(QUOTE_PREFIX, DATE_PREFIX);
+      case TIMESTAMP -> List.of(QUOTE_PREFIX, BINARY_PREFIX);
+      case TEXT, OBJECT_ID -> List.of(QUOTE_PREFIX);
+      case NUMBER, BOOLEAN, JSON -> List.of(QUOTE_PREFIX, BINARY_PREFIX, DATE_PREFIX);
     };
   }
 

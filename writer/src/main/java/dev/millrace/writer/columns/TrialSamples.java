@@ -11,14 +11,17 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Reads all samples of documents before the trial writes of {@code millrace check} begin. Those
- * writes take locks that block a running pipeline, so they should not have to wait for MongoDB.
+ * Caches a sample of each collection's documents for {@code millrace check}, which tests the target
+ * with trial writes. Those writes take locks that block a running pipeline. The samples are read in
+ * advance, so that the command does not wait for them while it holds the locks.
  */
 @Unlisted
 public final class TrialSamples implements DeclaredTypes {
   private static final long MAX_BYTES = 32L << 20;
 
+  /** Supplies the samples from MongoDB, and the other facts about the collections. */
   private final DeclaredTypes source;
+
   private final Map<Namespace, List<RawValue>> samples = new HashMap<>();
 
   public TrialSamples(DeclaredTypes source) {
@@ -47,6 +50,7 @@ public final class TrialSamples implements DeclaredTypes {
     return kept;
   }
 
+  /** Returns the documents that {@code read} has cached, without asking MongoDB. */
   @Override
   public List<RawValue> sample(Namespace namespace) {
     return samples.getOrDefault(namespace, List.of());
@@ -58,6 +62,7 @@ public final class TrialSamples implements DeclaredTypes {
     return source.of(namespace);
   }
 
+  /** Returns the paths of the fields that the configuration declares as private (sensitive). */
   @Override
   public List<String> privatePaths(Namespace namespace) {
     return source.privatePaths(namespace);
@@ -68,6 +73,7 @@ public final class TrialSamples implements DeclaredTypes {
     return source.lacksPostImages(namespace);
   }
 
+  /** Whether the pipeline is configured not to replicate deletes or drops. */
   @Override
   public boolean omitsDeletes() {
     return source.omitsDeletes();

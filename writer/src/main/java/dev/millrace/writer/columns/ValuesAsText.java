@@ -7,21 +7,25 @@ import dev.millrace.table.FieldRules;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Finds the numbers, dates and booleans in text columns, which queries compare as text. */
+/**
+ * Finds the numbers, dates and booleans that are stored in text columns. Queries compare such
+ * values as text, which can give wrong answers: {@code "10"} sorts before {@code "9"}.
+ */
 @Unlisted
 public final class ValuesAsText {
   private ValuesAsText() {}
 
   /**
-   * Whether a query can give a wrong answer for such a value in this column. False if the user has
-   * asked for text.
+   * Whether a value is a number, date or boolean that this column stores as text. Returns false if
+   * text is intended: the user has configured the column's type, or the column exists to hold the
+   * {@code _id} as text.
    *
-   * @param found the value's type in the document
+   * @param valueType the value's type in the document
    * @param path the field's path from the document's root
    */
   public static boolean misleads(
-      FieldColumn column, ColumnType found, FieldRules rules, String path) {
-    return isNumberDateOrBoolean(found)
+      FieldColumn column, ColumnType valueType, FieldRules rules, String path) {
+    return isNumberDateOrBoolean(valueType)
         && column.type() == ColumnType.TEXT
         && !column.field().equals(FieldRules.ID_AS_TEXT)
         && !rules.types().containsKey(path);
@@ -32,9 +36,12 @@ public final class ValuesAsText {
   }
 
   /**
-   * Returns the paths of such values in one row.
+   * Returns the paths of the fields of one row for which {@code misleads} is true.
    *
-   * @param prefix for a child table, the array's path and a dot; otherwise empty
+   * @param values the table's converter, used here to look up the column of each field
+   * @param row the row's values, one cell for each field
+   * @param prefix if the table holds the elements of an array, the array's path and a dot, such as
+   *     {@code "items."}; otherwise empty
    */
   public static List<String> paths(
       FieldValues values, List<Cell> row, FieldRules rules, String prefix) {

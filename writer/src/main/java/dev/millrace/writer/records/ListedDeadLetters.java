@@ -10,10 +10,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A store that can only list all its dead letters, and so filters and sorts them in memory. */
+/**
+ * A base class for stores that can read their dead letters only as one complete list. This class
+ * filters, sorts and pages that list in memory.
+ *
+ * <p>A dead letter records a document that the target has rejected. Its <em>address</em> is the
+ * document's collection and id. Its <em>version</em> is a text that is higher for a later change.
+ */
 @Unlisted
 public abstract class ListedDeadLetters implements DeadLetterStore {
-  private static final Comparator<DeadLetterId> ORDER =
+  private static final Comparator<DeadLetterId> BY_ADDRESS =
       Comparator.comparing(DeadLetterId::namespace).thenComparing(DeadLetterId::id);
 
   /** Reads all dead letters of the pipeline, without their documents. */
@@ -28,8 +34,8 @@ public abstract class ListedDeadLetters implements DeadLetterStore {
   public List<DeadLetter> page(DeadLetterFilter filter, Optional<DeadLetterId> after, int limit) {
     return all()
         .filter(it -> filter.has(it.address()))
-        .filter(it -> after.isEmpty() || ORDER.compare(it.address(), after.get()) > 0)
-        .sorted(Comparator.comparing(DeadLetter::address, ORDER))
+        .filter(it -> after.isEmpty() || BY_ADDRESS.compare(it.address(), after.get()) > 0)
+        .sorted(Comparator.comparing(DeadLetter::address, BY_ADDRESS))
         .limit(limit)
         .toList();
   }
@@ -40,7 +46,7 @@ public abstract class ListedDeadLetters implements DeadLetterStore {
         .sorted(
             Comparator.comparing(DeadLetter::version)
                 .reversed()
-                .thenComparing(DeadLetter::address, ORDER))
+                .thenComparing(DeadLetter::address, BY_ADDRESS))
         .limit(limit)
         .toList();
   }

@@ -20,9 +20,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One of Millrace's own tables, such as {@code millrace_state}. Each row holds one JSON document,
- * called a <em>record</em>.
+ * called a <em>record</em>. Each row also has a <em>version</em>, a text that decides which of two
+ * writes wins.
  */
 final class RecordTable {
+  /** The code of the error that {@code write} throws if the table rejects a record. */
   static final String REJECTED = "MR-TABLES-RECORD";
 
   private final StorageCalls calls;
@@ -49,7 +51,7 @@ final class RecordTable {
     return isCreated || calls.existingTables().test(name);
   }
 
-  /** The keys with this beginning, in the storage's order. */
+  /** Returns the keys that start with this prefix, in the storage's order. */
   Stream<String> keys(String prefix) {
     return exists()
         ? calls.pagesOfKeys(name).flatMap(List::stream).filter(it -> it.startsWith(prefix))
@@ -97,8 +99,15 @@ final class RecordTable {
     calls.writeRows(name, new OneRecord(new Namespace("millrace", name), Map.of(key, row)));
   }
 
+  /**
+   * A batch that writes or deletes a single record. A batch must name a source collection, and
+   * records have none, so {@code collection} is made up from the table's name.
+   */
   private record OneRecord(Namespace collection, Map<String, Row> rows) implements RowBatch {
-    /** Returns false, so that a record never replaces one with a higher version. */
+    /**
+     * Returns false. True would make the storage write the record even if the stored row has a
+     * higher version.
+     */
     @Override
     public boolean isRefreshed(String key) {
       return false;
@@ -109,6 +118,7 @@ final class RecordTable {
       rejectNow(key, reason);
     }
 
+    /** Throws a fatal error, because Millrace cannot continue without storing its own state. */
     @Override
     public String rejectNow(String key, String reason) {
       throw Failure.fatal(
@@ -117,6 +127,10 @@ final class RecordTable {
               .formatted(collection.collection(), reason));
     }
 
+    /**
+     * Ignores the report of values that do not fit their columns. Such values are counted only for
+     * replicated documents.
+     */
     @Override
     public List<String> reportMissingValues(String key, List<String> fields) {
       return List.of();

@@ -23,8 +23,11 @@ import org.bson.BsonNull;
 import org.bson.BsonString;
 
 /**
- * Stores dead letters as rows of {@code millrace_dead_letters}. Each row has the version of the
- * rejected change, so an older change cannot replace it.
+ * Stores dead letters, the records of documents that the target has rejected, as rows of {@code
+ * millrace_dead_letters}. A dead letter's <em>address</em> is its document's collection and id.
+ *
+ * <p>A <em>version</em> is a text that sorts in the order of the changes in MongoDB. Each row has
+ * the version of the rejected change, so the dead letter of an older change cannot replace the row.
  */
 final class RowDeadLetters extends ListedDeadLetters implements DeadLetterRecords {
   private final TableStorage storage;
@@ -52,10 +55,10 @@ final class RowDeadLetters extends ListedDeadLetters implements DeadLetterRecord
 
   @Override
   protected Stream<DeadLetter> all() {
-    return list(keys()).stream();
+    return readWithoutDocuments(keys()).stream();
   }
 
-  private List<DeadLetter> list(Stream<String> keys) {
+  private List<DeadLetter> readWithoutDocuments(Stream<String> keys) {
     return table.read(keys.toList(), it -> deadLetter(it).withoutDocument());
   }
 
@@ -81,9 +84,15 @@ final class RowDeadLetters extends ListedDeadLetters implements DeadLetterRecord
     return table.find(key(address)).map(RowDeadLetters::deadLetter);
   }
 
+  /**
+   * Returns the version of the dead letter of each document that has one.
+   *
+   * @param keys the ids of the documents, not the keys of this table's rows
+   */
   @Override
   public Map<String, String> versions(Namespace collection, Collection<String> keys) {
-    return list(keys.stream().map(it -> key(new DeadLetterId(collection, it)))).stream()
+    return readWithoutDocuments(keys.stream().map(it -> key(new DeadLetterId(collection, it))))
+        .stream()
         .collect(Collectors.toMap(DeadLetter::id, DeadLetter::version));
   }
 
@@ -92,6 +101,7 @@ final class RowDeadLetters extends ListedDeadLetters implements DeadLetterRecord
     write(deadLetter, deadLetter.version());
   }
 
+  /** Replaces the error and document of a dead letter that is still stored. Keeps its version. */
   @Override
   public void updateReason(DeadLetter deadLetter) {
     find(deadLetter.address()).ifPresent(stored -> write(deadLetter, stored.version()));
@@ -105,7 +115,7 @@ final class RowDeadLetters extends ListedDeadLetters implements DeadLetterRecord
         throw e;
       }
       // The table of dead letters has rejected the document too, perhaps for its size. Store the
-      // dead letter without it.
+      // dead letter without the document.
       writeRecord(deadLetter.withoutDocument(), version);
     }
   }
@@ -125,9 +135,14 @@ final class RowDeadLetters extends ListedDeadLetters implements DeadLetterRecord
 
   @Override
   public void delete(DeadLetterId address) {
+    // Writing null deletes the row.
     find(address).ifPresent(stored -> table.write(key(address), stored.version(), null));
   }
 
+  /**
+   * Deletes these dead letters at a user's request, and returns how many it has deleted. Skips a
+   * dead letter whose version has changed since the caller read it.
+   */
   @Override
   public int discard(List<DeadLetter> deadLetters) {
     List<DeadLetter> unchanged =

@@ -35,10 +35,15 @@ import org.jspecify.annotations.Nullable;
  * Stores Millrace's own state ({@link Records}) as ordinary rows, in tables whose names begin with
  * {@code millrace_}.
  *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. The rows
- * for a pipeline's state, suspensions and commit point have the writer's term as their version. A
- * storage never replaces a row with one of a lower version, so a former leader cannot overwrite
- * what a newer leader has written.
+ * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. That
+ * instance is then the leader. Every row has a version. In the rows for a pipeline's state,
+ * suspensions and commit point, the version is the term of the leader that wrote the row. A storage
+ * never replaces a row with one of a lower version, so a former leader cannot overwrite what a
+ * newer leader has written.
+ *
+ * <p>A <em>suspension</em> records that a collection's changes are being skipped, usually because
+ * its table rejects writes. The <em>commit point</em> tells users whether the tables are consistent
+ * with MongoDB, and as of which time.
  */
 @Unlisted
 public final class RowRecords implements Records {
@@ -70,7 +75,8 @@ public final class RowRecords implements Records {
   }
 
   /**
-   * Encodes a term as a row version: the term's number stands where a cluster time usually does.
+   * Encodes a term as a row version, so that a higher term gives a higher version. {@code afterAll}
+   * normally turns a cluster time into a version; here it gets the term's number instead.
    */
   private static String version(Term term) {
     return RowVersion.afterAll(term.number());
@@ -87,14 +93,18 @@ public final class RowRecords implements Records {
   }
 
   /**
-   * Returns the random id by which Millrace notices that the target was replaced. It is stored in
-   * the field {@code place}.
+   * Returns the random id that the first {@code takeOver} has stored in the field {@code place}. If
+   * the id is later missing or different, Millrace knows that the target was emptied or replaced.
    */
   @Override
   public Optional<String> dataId() {
     return readState().map(it -> text(it, "place"));
   }
 
+  /**
+   * Stores the term of a new leader, and returns the {@code dataId}. Throws if a higher term is
+   * already stored.
+   */
   @Override
   public String takeOver(Term next) {
     String dataId = dataId().orElseGet(() -> UUID.randomUUID().toString());
@@ -105,11 +115,13 @@ public final class RowRecords implements Records {
             .append("format", new BsonInt32(Format.FIRST))
             .append("term", new BsonInt64(next.number()))
             .append("place", new BsonString(dataId)));
+    // The write is silently skipped if a higher term is stored, so read the term back.
     requireTerm(next);
     term = next;
     return dataId;
   }
 
+  /** Throws unless the stored term is still {@code own}, the term of this instance. */
   @Override
   public void requireTerm(Term own) {
     Records.requireTerm(
@@ -126,16 +138,17 @@ public final class RowRecords implements Records {
   }
 
   private static TableEntry entry(BsonDocument it) {
-    // "arrived" is the version of the rename that gave the collection its name.
+    // "arrived" is the row version of the rename event that gave the collection its name.
+    // "pending" names an operation on the table that may be unfinished, such as a drop.
     return new TableEntry(
         text(it, "table_name"), text(it, "arrived"), text(it, "pending"), text(it, "pipeline"));
   }
 
   /**
    * Stores or deletes the entry that names a collection's table. All pipelines share these entries,
-   * and the terms of different pipelines cannot be compared, so the version is a constant. It is 0
-   * for a claim, which only reserves a name, and 1 otherwise. So a claim never replaces a confirmed
-   * entry.
+   * and the terms of different pipelines cannot be compared, so a term cannot serve as the row's
+   * version. Instead, the version is 0 for a <em>claim</em>, an entry that only reserves a table
+   * name, and 1 for any other write. So a claim can replace only another claim.
    */
   @Override
   public void writeTable(Namespace collection, @Nullable TableEntry entry) {
@@ -173,7 +186,7 @@ public final class RowRecords implements Records {
   }
 
   @Override
-  public void writeCommitPoint(CommitPoint point, long deadLetters) {
+  public void writeCommitPoint(CommitPoint point, long deadLetterCount) {
     requireTerm(term);
     boolean hasTime = point.time() != ClusterTime.NONE;
     commitPoints.write(
@@ -190,9 +203,10 @@ public final class RowRecords implements Records {
             .append("reason", new BsonString(point.reason()))
             .append(
                 "excluded", new BsonArray(point.excluded().stream().map(BsonString::new).toList()))
-            .append("dead_letters", new BsonInt64(deadLetters)));
+            .append("dead_letters", new BsonInt64(deadLetterCount)));
   }
 
+  /** Marks the stored commit point as inconsistent, and keeps its time. */
   @Override
   public void withdrawCommitPoint(String reason) {
     commitPoints

@@ -16,14 +16,20 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * The dead letters of a storage without transactions. A crash can occur between the write of a row
- * and that of its dead letter. The change then arrives again, and both writes are repeated. This
- * class keeps the keys and versions of all dead letters in memory, so that finding out whether a
- * row has one needs no request.
+ * Maintains the dead letters (records of rejected documents) of a target without transactions. The
+ * superclass decides when to store or delete a dead letter, and this class does so in {@code
+ * Records}, Millrace's own state in the target.
+ *
+ * <p>A row and its dead letter are changed by separate writes. A crash between the two is harmless:
+ * the change arrives again after the restart, and both writes are repeated.
+ *
+ * <p>This class caches the document key and the version of every dead letter, so it needs no
+ * request to find out whether a document has one. A <em>version</em> is a text that sorts in the
+ * order of the changes in MongoDB.
  */
 @Unlisted
 public final class DeadLetters extends DeadLetterRules<Records, RuntimeException> {
-  private static final int PAGE = 10_000;
+  private static final int PAGE_SIZE = 10_000;
 
   private final Map<Namespace, Map<String, String>> versionsByKey = new HashMap<>();
 
@@ -33,17 +39,20 @@ public final class DeadLetters extends DeadLetterRules<Records, RuntimeException
     do {
       Optional<DeadLetterId> after =
           page.isEmpty() ? Optional.empty() : Optional.of(page.getLast().address());
-      page = records.deadLetters().page(DeadLetterFilter.ALL, after, PAGE);
+      page = records.deadLetters().page(DeadLetterFilter.ALL, after, PAGE_SIZE);
       page.forEach(it -> versions(it.namespace()).put(it.id(), it.version()));
-    } while (page.size() == PAGE);
+    } while (page.size() == PAGE_SIZE);
     // Initialize the counts that the superclass keeps.
     restore(countStored(records));
   }
 
-  /** Loads the dead letters again if the user has discarded some. */
+  /**
+   * Reloads the cache if the target has a different number of dead letters than the cache. That
+   * happens when a user has discarded some.
+   */
   public void forgetDiscarded(Records records) {
-    long known = recount(records);
-    if (known > 0 && records.deadLetters().count(DeadLetterFilter.ALL) != known) {
+    long cachedCount = recount(records);
+    if (cachedCount > 0 && records.deadLetters().count(DeadLetterFilter.ALL) != cachedCount) {
       load(records);
     }
   }
@@ -57,6 +66,7 @@ public final class DeadLetters extends DeadLetterRules<Records, RuntimeException
     return versionsByKey.computeIfAbsent(collection, any -> new HashMap<>());
   }
 
+  /** Counts the dead letters of each collection from the cache, without reading the target. */
   @Override
   protected Map<Namespace, Long> countStored(Records records) {
     versionsByKey.values().removeIf(Map::isEmpty);
@@ -78,7 +88,10 @@ public final class DeadLetters extends DeadLetterRules<Records, RuntimeException
     deadLetters.forEach(records.deadLetters()::updateReason);
   }
 
-  /** Always returns true, which makes the superclass count the dead letters again. */
+  /**
+   * Deletes the dead letters of these documents. Always returns true, which makes the superclass
+   * count the dead letters again.
+   */
   @Override
   protected boolean delete(Records records, Namespace collection, Collection<String> keys) {
     for (String key : keys) {
@@ -100,6 +113,7 @@ public final class DeadLetters extends DeadLetterRules<Records, RuntimeException
     delete(records, collection, older.keySet());
   }
 
+  /** Moves the dead letters of a renamed collection to its new name. */
   @Override
   protected void move(Records records, Namespace from, Namespace to) {
     for (String key : keys(from)) {

@@ -14,31 +14,44 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 @Unlisted
 public final class MissingValueCounts {
+  /** The current counts. Writing a row again replaces that row's share of them. */
   private final MissingValues byField = new MissingValues();
-  private final MissingValues reported = new MissingValues();
+
+  /**
+   * The fields that {@code written} has already returned. Adding a field returns true only the
+   * first time.
+   */
+  private final MissingValues reportedFields = new MissingValues();
+
   private final AtomicLong total = new AtomicLong();
 
   /**
-   * Records the fields in which a row has missing values, in place of those from its previous
-   * write. Returns the fields that are reported for the first time, as {@link
-   * RowBatch#reportMissingValues} does.
+   * Records the fields in which a row that was just written has missing values. This replaces what
+   * was recorded for the row's previous write.
+   *
+   * @return the fields that have a missing value for the first time in this collection, so that the
+   *     caller of {@link RowBatch#reportMissingValues} warns only once about each field
    */
   List<String> written(Namespace collection, String key, List<String> fields) {
     total.addAndGet(fields.size());
     byField.replace(collection, key, fields);
-    return fields.stream().filter(it -> reported.add(collection, it, 1)).toList();
+    return fields.stream().filter(it -> reportedFields.add(collection, it, 1)).toList();
   }
 
   /** Resets the counts of a collection whose rows are removed. */
   public void forget(Namespace collection) {
     byField.forget(collection);
-    reported.forget(collection);
+    reportedFields.forget(collection);
   }
 
   public Map<Namespace, Map<String, Long>> byField() {
     return byField.counts();
   }
 
+  /**
+   * Returns the number of missing values in all writes so far. Unlike the counts by field, it never
+   * decreases, and a row that is written twice counts twice.
+   */
   public long total() {
     return total.get();
   }

@@ -25,13 +25,19 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes and removes the rows of tables. A document that a table rejects becomes a dead letter or
- * stops the pipeline, depending on the setting {@code on_misfit}.
+ * Writes and removes the rows of tables. A document that a table rejects (a <em>misfit</em>)
+ * becomes a dead letter or stops the pipeline, depending on the setting {@code on_misfit}.
+ *
+ * <p>Each row and each dead letter has the version of its change. A <em>version</em> is a text that
+ * sorts in the order of the changes in MongoDB.
  */
 @Unlisted
 public final class RowWrites {
   private final StorageCalls calls;
+
+  /** Millrace's own state in the target, which includes the stored dead letters. */
   private final Records records;
+
   private final MisfitPolicy policy;
   private final DeadLetters deadLetters = new DeadLetters();
   private final MissingValueCounts missingValues = new MissingValueCounts();
@@ -46,19 +52,26 @@ public final class RowWrites {
     return deadLetters;
   }
 
+  /**
+   * Returns the counts of values that queries will not find in the written rows, for example
+   * because they do not fit their columns.
+   */
   public MissingValueCounts missingValues() {
     return missingValues;
   }
 
-  /** Writes rows that no change of a document has caused, such as those of another table. */
+  /** Writes rows that do not come directly from MongoDB, such as rows copied from another table. */
   public void write(Namespace collection, String table, Map<String, Row> rows) {
     write(collection, table, rows, Set.of(), Set.of());
   }
 
   /**
+   * Writes the rows of a collection's documents, and stores or deletes their dead letters.
+   *
    * @param refreshed the keys of the documents that were read from the source again, at a user's
    *     request or to retry a dead letter
-   * @param retried those of them that are automatic retries of dead letters
+   * @param retried the keys in {@code refreshed} whose dead letters Millrace is retrying
+   *     automatically
    */
   public void write(
       Namespace collection,
@@ -75,6 +88,7 @@ public final class RowWrites {
     if (tableCalls.removeStaleRows(table, stale)) {
       return;
     }
+    // The storage cannot remove stale rows by itself, so read all rows to find them.
     tableCalls
         .pagesOfKeys(table)
         .forEach(keys ->
@@ -98,9 +112,12 @@ public final class RowWrites {
     private final String table;
     private final Set<String> refreshed;
     private final Set<String> retried;
-    private final Set<String> rejected = new HashSet<>();
-    private final Map<String, String> reasonsByKey = new LinkedHashMap<>();
-    private Map<String, Row> attempt = Map.of();
+    private final Set<String> rejectedKeys = new HashSet<>();
+
+    /** The reasons that the storage has passed to {@code reject} in this attempt, by row key. */
+    private final Map<String, String> pendingRejections = new LinkedHashMap<>();
+
+    private Map<String, Row> attemptRows = Map.of();
 
     Write(Namespace collection, String table, Set<String> refreshed, Set<String> retried) {
       this.collection = collection;
@@ -121,7 +138,8 @@ public final class RowWrites {
       try {
         send(valid);
       } catch (MillraceException e) {
-        // An unexplained error persists, and may be caused by the table or by single documents.
+        // "Unexplained" means that the error has outlasted the retries and does not name its
+        // cause. Single documents may cause it, so search for them if dead letters are allowed.
         if (!Blame.isUnexplained(e) || policy == MisfitPolicy.STOP) {
           throw e;
         }
@@ -139,11 +157,11 @@ public final class RowWrites {
     }
 
     private void send(Map<String, Row> rows) {
-      attempt = rows;
+      attemptRows = rows;
       if (!rows.isEmpty()) {
-        reasonsByKey.clear();
+        pendingRejections.clear();
         calls.of(collection).writeRows(table, this);
-        reasonsByKey.forEach(this::rejectNow);
+        pendingRejections.forEach(this::rejectNow);
       }
     }
 
@@ -154,7 +172,7 @@ public final class RowWrites {
     private boolean isResolved(String key, Map<String, Row> written) {
       String version = deadLetters.versions(collection).get(key);
       return version != null
-          && !rejected.contains(key)
+          && !rejectedKeys.contains(key)
           && (isRefreshed(key)
               || version.compareTo(Objects.requireNonNull(written.get(key)).version()) <= 0);
     }
@@ -169,7 +187,7 @@ public final class RowWrites {
               DeadLetter.ofRow(
                   address, Optional.empty(), row.version(), row.code(), row.reason(), document)),
           any -> retried.contains(key));
-      rejected.add(key);
+      rejectedKeys.add(key);
     }
 
     @Override
@@ -179,7 +197,7 @@ public final class RowWrites {
 
     @Override
     public Map<String, Row> rows() {
-      return attempt;
+      return attemptRows;
     }
 
     @Override
@@ -187,11 +205,18 @@ public final class RowWrites {
       return refreshed.contains(key);
     }
 
+    /** Notes a rejected document, which {@code send} handles after the storage has returned. */
     @Override
     public void reject(String key, String reason) {
-      reasonsByKey.put(key, reason);
+      pendingRejections.put(key, reason);
     }
 
+    /**
+     * Stores the dead letter of a rejected document at once, or throws if the policy is to stop.
+     *
+     * @return the dead letter's version. After a failed automatic retry, that is the version which
+     *     the dead letter had before
+     */
     @Override
     public String rejectNow(String key, String reason) {
       String code = calls.errorCode("MISFIT");
@@ -201,7 +226,7 @@ public final class RowWrites {
             "table %s rejected document %s of %s (%s). Change the table or the document, or set `on_misfit: dead_letter`"
                 .formatted(table, key, collection, reason));
       }
-      Row row = Objects.requireNonNull(attempt.get(key));
+      Row row = Objects.requireNonNull(attemptRows.get(key));
       storeDeadLetter(
           key, new Row.Misfit(row.version(), code, reason, CulpritSearch.json(row).orElse(null)));
       return retried.contains(key)

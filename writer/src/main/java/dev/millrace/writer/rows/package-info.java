@@ -1,2 +1,2 @@
-/** Writes the rows of one table, and stores those that it rejects as dead letters. */
+/** Writes rows to a table. Rows that the table rejects are stored as dead letters. */
 package dev.millrace.writer.rows;

@@ -3,8 +3,9 @@ package dev.millrace.writer.storage;
 import dev.millrace.model.MillraceException;
 
 /**
- * Attached to a failure as its cause, to show that one table or one of its documents is
- * responsible, and not the connection or the server.
+ * A marker that is attached to a {@code MillraceException} as its cause. It shows that one table or
+ * one of its documents is responsible for the error, and not the connection or the server. The
+ * pipeline can then continue with the other tables.
  */
 public final class Blame extends Exception {
   private static final long serialVersionUID = 1L;
@@ -16,12 +17,18 @@ public final class Blame extends Exception {
     this.isUnexplained = isUnexplained;
   }
 
-  /** Marks an error as caused by the table, so that only its collection is suspended. */
+  /**
+   * Marks an error as caused by the table. Millrace can then skip the changes of that table's
+   * collection, instead of stopping the whole pipeline.
+   */
   public static MillraceException table(MillraceException error) {
     return new MillraceException(error.failure(), new Blame(false));
   }
 
-  /** Marks an error that persists, and may be caused by the table or by a document. */
+  /**
+   * Marks an error that persists after retries and does not name its cause. Either the table or one
+   * of the written documents may be responsible.
+   */
   public static MillraceException unexplained(MillraceException error) {
     return new MillraceException(error.failure(), new Blame(true));
   }

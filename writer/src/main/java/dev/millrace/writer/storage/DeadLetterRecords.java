@@ -9,18 +9,25 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Stores a pipeline's dead letters. {@link DeadLetterStore} has the methods for a user's commands,
- * and this interface adds those that writing and verifying rows need.
+ * Stores a pipeline's dead letters: the records of documents that the target has rejected. {@link
+ * DeadLetterStore} lets users list and discard them. This interface adds the methods that Millrace
+ * needs when it writes rows or compares them with MongoDB.
+ *
+ * <p>A document has at most one dead letter, with the version of the rejected change. A
+ * <em>version</em> is a text that sorts in the order of the changes in MongoDB.
  */
 @Unlisted
 public interface DeadLetterRecords extends DeadLetterStore {
-  /** The versions of the dead letters that these documents have, by key. */
+  /** Maps each of these document keys to the version of its dead letter, if it has one. */
   Map<String, String> versions(Namespace collection, Collection<String> keys);
 
   /** Stores a dead letter, unless its document has one with a higher version. */
   void put(DeadLetter deadLetter);
 
-  /** Replaces code, reason and document of a dead letter, if it is still stored. */
+  /**
+   * Replaces the error code, reason and document of a stored dead letter, and keeps its version.
+   * Does nothing if the dead letter is no longer stored.
+   */
   void updateReason(DeadLetter deadLetter);
 
   /** Deletes a dead letter, if it is still stored. */

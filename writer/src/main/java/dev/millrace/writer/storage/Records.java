@@ -15,47 +15,50 @@ import org.jspecify.annotations.Nullable;
  * collections, commit point and dead letters. The reading methods must also work if the pipeline
  * has never run. Methods throw {@link dev.millrace.model.MillraceException}.
  *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. A
- * collection is <em>suspended</em> while its changes are skipped, usually because its table rejects
- * writes. A <em>commit point</em> tells readers whether the tables are consistent, and as of which
+ * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. An
+ * instance with an older term gets a {@code Fenced} failure, and must stop writing. A collection is
+ * <em>suspended</em> while its changes are skipped, usually because its table rejects writes. A
+ * <em>commit point</em> tells users whether the tables are consistent with MongoDB, and as of which
  * time.
  */
 @Unlisted
 public interface Records {
   /**
-   * Returns the random id that the first {@link #takeOver} has stored; empty before that.
-   * Checkpoints have the same id, so a different one shows that the target was replaced.
+   * Returns the random id that the first {@link #takeOver} has stored; empty before that. Millrace
+   * also saves this id with the pipeline's resume position. If the two ids differ at a start, the
+   * target was replaced, and may lack the changes before that position.
    */
   Optional<String> dataId();
 
   /**
-   * Prepares the records for writing, and raises the stored term to this one.
+   * Prepares the state for writing, and stores the term of the instance that now takes over.
    *
    * @return the {@link #dataId}
    * @throws dev.millrace.model.MillraceException {@code Fenced} if the stored term is higher
    */
   String takeOver(Term term);
 
-  /** Throws {@code Fenced} unless this is still the stored term. */
+  /** Throws {@code Fenced} unless {@code term} is still the stored term. */
   void requireTerm(Term term);
 
-  /** The tables of all pipelines. */
+  /** Returns the entry that names each collection's table, for all pipelines of this target. */
   Map<Namespace, TableEntry> readTables();
 
   /**
-   * Replaces an entry, or deletes it if it is null. An entry that only reserves a name ({@link
-   * TableEntry#isClaim}) must not replace a stored entry, unless that is such a reservation too.
+   * Stores a collection's entry, or deletes the stored entry if {@code entry} is null. An entry
+   * that only reserves a name ({@link TableEntry#isClaim}) may replace another reservation, but no
+   * other entry.
    */
   void writeTable(Namespace collection, @Nullable TableEntry entry);
 
   Map<Namespace, Suspensions.Suspension> readSuspensions();
 
-  /** Replaces a suspension, or deletes it if it is null. */
+  /** Stores a collection's suspension, or deletes it if {@code suspension} is null. */
   void writeSuspension(Namespace collection, Suspensions.@Nullable Suspension suspension);
 
   /**
-   * Stores the commit point. Throws {@code Fenced} instead if another term has begun since {@link
-   * #takeOver}.
+   * Stores the commit point, with the current number of dead letters. Throws {@code Fenced} instead
+   * if another term has begun since {@link #takeOver}.
    */
   void writeCommitPoint(CommitPoint point, long deadLetters);
 
@@ -68,10 +71,11 @@ public interface Records {
   DeadLetterRecords deadLetters();
 
   /**
-   * Implements {@link #requireTerm(Term)}.
+   * Compares the terms and throws, as a helper for implementations of {@link #requireTerm(Term)}.
    *
-   * @param stored empty if the pipeline has no record
-   * @param missingCode the code of the error for a missing record
+   * @param stored the term in the target; empty if the pipeline's state is missing there
+   * @param own the term of this instance
+   * @param missingCode the error code to report if {@code stored} is empty
    */
   static void requireTerm(Optional<Term> stored, Term own, String pipeline, String missingCode) {
     if (stored.isEmpty()) {

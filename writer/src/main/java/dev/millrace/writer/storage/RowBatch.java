@@ -6,24 +6,34 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
-/** The changes of one table in a batch. */
+/**
+ * The rows that a {@code TableStorage} must write to one table, with methods by which the storage
+ * reports the documents and values that it cannot store.
+ *
+ * <p>Each row has the version of its change. A <em>version</em> is a text that sorts in the order
+ * of the changes in MongoDB.
+ */
 public interface RowBatch {
   /** The collection whose documents these are. */
   Namespace collection();
 
   /**
    * The last state of each changed document, by key: a {@link Row.Put}, or a {@link Row.Gone} for a
-   * delete. With soft deletes, it can also be a {@link Row.Marked}: a delete with the last state.
+   * delete. With soft deletes, it can also be a {@link Row.Marked}: the storage must store the
+   * document that it carries, and mark the row as deleted.
    */
   Map<String, Row> rows();
 
   /**
-   * Whether a document was read again, at the request of a user or to retry its dead letter. Such a
-   * document replaces its row even if the row has a higher version.
+   * Whether a document was read from MongoDB again, at the request of a user or to retry its dead
+   * letter. Such a document replaces its row even if the row has a higher version.
    */
   boolean isRefreshed(String key);
 
-  /** Whether a row replaces the stored one. If not, it is an old change that has arrived again. */
+  /**
+   * Whether this batch's row must replace the stored row. If not, the batch's row is an old change
+   * that has arrived again.
+   */
   default boolean replaces(String key, String storedVersion) {
     return isRefreshed(key)
         || Objects.requireNonNull(rows().get(key)).version().compareTo(storedVersion) >= 0;
@@ -36,12 +46,15 @@ public interface RowBatch {
   void reject(String key, String reason);
 
   /**
-   * Stores the dead letter at once, for a storage that then deletes the document's old row. This
-   * method calls back into the storage, so the caller must hold no lock and no open transaction.
+   * Like {@code reject}, but stores the dead letter at once. Use it before deleting the rejected
+   * document's old row, so that a crash cannot leave the document with neither a row nor a dead
+   * letter. This method calls back into the storage, so the caller must hold no lock and no open
+   * transaction.
    *
-   * @return the dead letter's version. That is the rejected row's version, except in an automatic
-   *     retry, where the dead letter keeps its earlier version
-   * @throws dev.millrace.model.MillraceException with {@code on_misfit: stop}
+   * @return the dead letter's version. That is the rejected row's version, except when Millrace
+   *     automatically retries an existing dead letter, which keeps its earlier version
+   * @throws dev.millrace.model.MillraceException if a rejected document must stop the pipeline (the
+   *     setting {@code on_misfit: stop})
    */
   String rejectNow(String key, String reason);
 
@@ -50,7 +63,8 @@ public interface RowBatch {
    * because they do not fit their columns. Pass an empty list if there are none, which clears an
    * earlier report for this document.
    *
-   * @return the fields that were not reported before, of which the storage should warn
+   * @return the fields that are reported for the first time in this collection. The storage should
+   *     log a warning about them
    */
   List<String> reportMissingValues(String key, List<String> fields);
 }

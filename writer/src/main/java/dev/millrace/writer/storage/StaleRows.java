@@ -4,14 +4,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rows of documents that no longer exist, after a snapshot or a drop.
+ * Selects the <em>stale</em> rows of a table: those whose documents no longer exist. A snapshot
+ * writes every existing document again, so rows that are still older than the snapshot at its end
+ * are stale. After a collection is dropped, all rows from before the drop are stale.
  *
  * <p>A row's <em>version</em> is a text that sorts in the order of the changes in the source.
  *
- * @param version rows without a version or with a lower one are stale. With soft deletes, the rows
- *     that are marked as deleted get this version
+ * @param version the version of the snapshot or drop. Rows with a lower version, or none, are
+ *     stale. With soft deletes, a stale row gets this version when it is marked as deleted
  * @param includesVersion whether rows of exactly this version are stale
- * @param spared the keys of rows that stay, because their documents have dead letters
+ * @param spared the keys of rows that must stay despite an old version. Their documents still
+ *     exist, but the table has rejected their latest state
  */
 public record StaleRows(String version, boolean includesVersion, Set<String> spared) {
   public boolean includes(String key, @Nullable String storedVersion) {

@@ -30,13 +30,16 @@ import org.jspecify.annotations.Nullable;
  */
 @Unlisted
 public final class StorageCalls {
-  private static final int PAGE = 1_000;
+  private static final int PAGE_SIZE = 1_000;
 
   private final TableStorage storage;
   private final Escalation escalation;
   private final AtomicBoolean hasProgressed;
 
-  /** The collection that an error can be blamed on, if it persists. */
+  /**
+   * The collection whose table or documents are treated as the cause of an error that persists.
+   * Null if the calls are not made for a particular collection.
+   */
   private final @Nullable Namespace collection;
 
   public StorageCalls(TableStorage storage, Escalation escalation) {
@@ -73,7 +76,7 @@ public final class StorageCalls {
   }
 
   /** Whether a call of the storage has succeeded since this method was last called. Thread-safe. */
-  public boolean hasProgressed() {
+  public boolean takeProgress() {
     return hasProgressed.getAndSet(false);
   }
 
@@ -116,9 +119,13 @@ public final class StorageCalls {
     return call("deleting rows of table", table, () -> storage.removeStaleRows(table, stale));
   }
 
-  /** Passes on the keys of the stale rows. A repeated call can pass some of them on twice. */
+  /**
+   * Passes the keys of the stale rows, whose documents no longer exist, to {@code keys}. If the
+   * read is retried after an error, the consumer can receive a key twice.
+   */
   public void readStaleKeys(String table, StaleRows stale, Consumer<String> keys) {
     if (!call("reading table", table, () -> storage.readStaleKeys(table, stale, keys))) {
+      // The storage cannot select stale rows by itself, so read all rows to find them.
       pagesOfKeys(table).forEach(page -> staleAmong(table, page, stale).forEach(keys));
     }
   }
@@ -144,15 +151,20 @@ public final class StorageCalls {
   /** Reads all keys, one page at a time. */
   public Stream<List<String>> pagesOfKeys(String table) {
     return Stream.iterate(
-        readKeys(table, null, PAGE),
+        readKeys(table, null, PAGE_SIZE),
         page -> !page.isEmpty(),
-        page -> page.size() < PAGE ? List.of() : readKeys(table, page.getLast(), PAGE));
+        page -> page.size() < PAGE_SIZE ? List.of() : readKeys(table, page.getLast(), PAGE_SIZE));
   }
 
+  /** Reads the rows with these keys, and passes each to the callback {@code rows}. */
   public void readRows(String table, Collection<String> keys, TableView.Shown rows) {
     run("reading table", table, () -> storage.readRows(table, keys, rows));
   }
 
+  /**
+   * Whether the table has no rows. If the storage supports tables that users have created, this
+   * uses {@code hasRows}, because such a table may lack the columns that {@code readKeys} needs.
+   */
   public boolean isEmpty(String table) {
     return storage
         .userTables()
@@ -160,6 +172,7 @@ public final class StorageCalls {
         .orElseGet(() -> readKeys(table, null, 1).isEmpty());
   }
 
+  /** Makes all written rows visible to queries, as a refresh of a search index does. */
   public void makeVisible() {
     run("refreshing", "the tables", storage::makeVisible);
   }
@@ -178,6 +191,15 @@ public final class StorageCalls {
         });
   }
 
+  /**
+   * Runs a call of the storage, and repeats it while the {@code Escalation} asks for that. Then it
+   * throws a transient error, which makes the pipeline reconnect. An error that persists even after
+   * a reconnect is marked with {@code Blame.unexplained}, so that the caller looks for its cause in
+   * the table or the documents.
+   *
+   * @param activity what the call does, for the error message, such as "creating table"
+   * @param object what the call acts on, for the error message, such as the table's name
+   */
   private <T> T call(String activity, String object, Callable<T> call) {
     Attempts attempts = escalation.attempts();
     while (true) {
@@ -201,7 +223,7 @@ public final class StorageCalls {
 
   /**
    * Classifies an error. A network error or a timeout requires a new connection: the request may
-   * still be running on the server, so it must not be repeated on this one.
+   * still be running on the server, so it must not be repeated on the same connection.
    */
   private Diagnosis diagnose(Exception error) {
     for (Throwable cause = error; cause != null; cause = cause.getCause()) {

@@ -6,15 +6,18 @@ import java.nio.charset.StandardCharsets;
 import java.util.Locale;
 
 /**
- * A collection's record in {@code millrace_collections}.
+ * A row of Millrace's own table {@code millrace_collections}, which records the target table of
+ * each collection. A drop or rename is noted here before it begins, so that Millrace can finish it
+ * after a crash.
  *
- * @param table the name of its table
- * @param renameVersion the version of the rename that gave the collection its name; empty if it was
- *     not renamed
- * @param pending the step that may be unfinished: empty, {@code claim} (the name is only reserved),
- *     {@code drop}, or {@code from} followed by the old name of a table that is being renamed
- * @param owner the pipeline that wrote the entry last; empty in a claim, and if an older Millrace
- *     wrote it
+ * @param table the name of the collection's table
+ * @param renameVersion the position in the change stream, as sortable text, of the rename event
+ *     that gave the collection its name; empty if the collection was not renamed
+ * @param pending the operation that may be unfinished: {@code "claim"} if the table name is only
+ *     reserved, {@code "drop"} if the table is being dropped, or {@code "from x"} if table {@code
+ *     x} is being renamed to {@code table}. Empty if there is none
+ * @param owner the pipeline that last wrote the entry. Empty if the name is only reserved, or if an
+ *     older release of Millrace wrote the entry
  */
 @Unlisted
 public record TableEntry(String table, String renameVersion, String pending, String owner) {
@@ -27,6 +30,7 @@ public record TableEntry(String table, String renameVersion, String pending, Str
     return new TableEntry(table, renameVersion, "", "");
   }
 
+  /** Returns an entry that reserves a table name, so that no other collection takes it. */
   public static TableEntry claim(String table) {
     return new TableEntry(table, "", CLAIM, "");
   }
@@ -36,6 +40,7 @@ public record TableEntry(String table, String renameVersion, String pending, Str
     return new TableEntry(table, renameVersion, FROM + from, "");
   }
 
+  /** Returns this entry with a note that its table is being dropped. */
   public TableEntry dropping() {
     return new TableEntry(table, renameVersion, DROP, owner);
   }
@@ -66,7 +71,7 @@ public record TableEntry(String table, String renameVersion, String pending, Str
     return pending.equals(DROP);
   }
 
-  /** Returns the table that is being renamed to this one, or the empty text. */
+  /** Returns the table's old name during an unfinished rename, and otherwise an empty string. */
   public String movingFrom() {
     return pending.startsWith(FROM) ? pending.substring(FROM.length()) : "";
   }
@@ -76,7 +81,12 @@ public record TableEntry(String table, String renameVersion, String pending, Str
     return table.toLowerCase(Locale.ROOT).startsWith("millrace_");
   }
 
-  /** Cuts a name that is too long, and ends it with a hash of the text that it was made from. */
+  /**
+   * Shortens a table name that has more than {@code maxBytes} bytes of UTF-8. A shortened name ends
+   * with a hash of {@code original}, so that long names with the same beginning stay distinct.
+   *
+   * @param original the name as it was before unsupported characters were replaced
+   */
   public static String shortened(String name, String original, int maxBytes) {
     if (bytes(name) <= maxBytes) {
       return name;

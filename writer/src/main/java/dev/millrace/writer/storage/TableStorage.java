@@ -15,19 +15,21 @@ import org.jspecify.annotations.Nullable;
 /**
  * The operations on tables that a target without transactions must implement. A row has a key, a
  * document, and a version, which orders the changes of that document. The caller is Millrace's
- * table writer ("the writer"). It chooses table names, and handles drops, renames, snapshots, dead
- * letters, failing tables and changes of the leader. It keeps its own state in tables whose names
- * begin with {@code millrace_}.
+ * table writer ("the writer"). The writer chooses table names, and handles drops, renames,
+ * snapshots, dead letters, failing tables and failover to a new leader (the Millrace instance that
+ * runs the pipeline). It keeps its own state in tables whose names begin with {@code millrace_}.
  *
  * <p>A change must be durable when its method returns. After a crash, the last changes arrive
  * again, so every method must be harmless if it runs twice. One thread at a time calls the methods,
- * and never one from within another, unless the storage asks for that with {@link #runTogether} or
- * {@link RowBatch#rejectNow}. Any thread may call {@link #close}.
+ * and calls do not overlap or nest. There are two exceptions, both under the storage's control:
+ * {@link #runTogether} and {@link RowBatch#rejectNow} call back into the storage. Any thread may
+ * call {@link #close}.
  *
- * <p>A method may throw any exception. The writer repeats the call, then opens a new storage, and
- * only if the error persists treats a document or the table as its cause. A {@link
- * dev.millrace.model.MillraceException} skips these steps: its {@link dev.millrace.model.Failure}
- * and its {@link Blame} determine what happens.
+ * <p>A method may throw any exception. The writer repeats the call, and then reconnects by opening
+ * a new instance of this interface. If the error still persists, the writer treats a document or
+ * the table as its cause. A {@link dev.millrace.model.MillraceException} skips these steps: its
+ * {@link dev.millrace.model.Failure} says whether to reconnect or stop, and an attached {@link
+ * Blame} limits the error to one table.
  */
 public interface TableStorage extends AutoCloseable {
   /** The names of all tables. */
@@ -59,55 +61,68 @@ public interface TableStorage extends AutoCloseable {
    */
   List<String> readKeys(String table, @Nullable String after, int limit) throws Exception;
 
-  /** Passes on those rows that exist and are not marked as deleted, in any order. */
+  /**
+   * Reads the rows with these keys, and passes each to the callback {@code rows}, in any order.
+   * Skips rows that do not exist or are marked as deleted.
+   */
   void readRows(String table, Collection<String> keys, TableView.Shown rows) throws Exception;
 
-  /** Closes the connections, and should end a running call. */
+  /** Closes the connections. This should also abort a call that another thread is running. */
   @Override
   default void close() {}
 
-  /** Where the tables are, for messages. It must contain no secret. */
+  /**
+   * Returns the name of the target for messages, such as its address. It must contain no secret.
+   */
   default String name() {
     return "the target";
   }
 
   /**
    * Returns the prefix of the error codes that the writer reports for this target. A target that
-   * overrides it must describe its codes in a {@code CodeSection}.
+   * overrides it must describe its codes in a {@code CodeSection}, the service through which a
+   * module documents its error codes.
    */
   default String codePrefix() {
     return "MR-TABLES";
   }
 
   /**
-   * Converts any text to a name that a table can have. By default it has at most 60 characters, of
-   * a to z, digits and the underscore. If two collections get one name, the writer chooses another.
+   * Converts any text to a name that a table can have. By default, the name has at most 60
+   * characters, and only a to z, digits and underscores. If two collections would get the same
+   * name, the writer chooses a different name for the second.
    */
   default String tableName(String wanted) {
     String plain = wanted.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9_]", "_");
     return TableEntry.shortened(plain, wanted, 60);
   }
 
-  /** The writer hashes a key with more bytes of UTF-8 than this. At least 80. */
+  /**
+   * Returns the maximum length of a row key in bytes of UTF-8. The writer replaces a longer key by
+   * its hash. The limit must be at least 80, so that the hash fits.
+   */
   default int maxKeyBytes() {
     return 500;
   }
 
   /**
-   * Removes these rows as {@link #writeRows} would, if the storage has a faster way than reading
-   * all rows.
+   * Removes the <em>stale</em> rows, whose documents no longer exist after a snapshot or a drop.
+   * With soft deletes, it marks them as deleted, as {@link #writeRows} does for a delete. Override
+   * it if the storage can select these rows efficiently.
    *
-   * @return false if the storage has no faster way
+   * @return false if the storage does not implement this. The writer then reads all rows to find
+   *     the stale ones
    */
   default boolean removeStaleRows(String table, StaleRows stale) throws Exception {
     return false;
   }
 
   /**
-   * Passes on the keys of these rows, if the storage has a faster way than reading all rows. The
-   * writer looks some of them up in MongoDB before it removes any.
+   * Passes the keys of the stale rows to {@code keys}. Before the writer removes any of these rows,
+   * it looks some keys up in MongoDB, to confirm that their documents no longer exist.
    *
-   * @return false if the storage has no faster way
+   * @return false if the storage does not implement this. The writer then reads all rows to find
+   *     the stale ones
    */
   default boolean readStaleKeys(String table, StaleRows stale, Consumer<String> keys)
       throws Exception {
@@ -115,8 +130,9 @@ public interface TableStorage extends AutoCloseable {
   }
 
   /**
-   * Tests names for an existing table. Override it if {@link #listTables} is expensive, or needs
-   * further privileges. The test may throw {@link dev.millrace.model.MillraceException}.
+   * Returns a predicate that tests whether a table of a given name exists. Override it if {@link
+   * #listTables} is expensive, or needs further privileges. The predicate may throw {@link
+   * dev.millrace.model.MillraceException}.
    */
   default Predicate<String> existingTables() throws Exception {
     return listTables()::contains;
@@ -132,9 +148,10 @@ public interface TableStorage extends AutoCloseable {
   }
 
   /**
-   * If false, the writer never calls {@link #renameTable}. It copies the rows with {@link
-   * #userTables} instead. If the settings keep the rows of the collection that the rename replaces,
-   * the copied rows join them in the same table.
+   * Whether the storage supports {@link #renameTable}. If not, the writer handles the rename of a
+   * collection from A to B by copying the rows of A's table to B's table, through {@link
+   * #userTables}. If a collection B existed before, and the settings keep the rows of dropped
+   * collections, B's table then holds both its old rows and the copied rows.
    */
   default boolean canRenameTables() {
     return true;
@@ -150,10 +167,10 @@ public interface TableStorage extends AutoCloseable {
 
   /**
    * Called when this instance has become the leader, before it writes to any collection's table.
-   * Override it if the storage can make the late writes of former leaders fail.
+   * Override it if the storage can fence former leaders, so that their delayed writes fail.
    *
-   * @param requireTerm throws if another leader has taken over. It finds that out by reading from
-   *     this storage
+   * @param requireTerm a check that throws if another leader has taken over. It reads the
+   *     <em>term</em>, a number that grows with each takeover, from this storage
    */
   default void takeOver(Runnable requireTerm) {}
 
@@ -174,7 +191,10 @@ public interface TableStorage extends AutoCloseable {
     return false;
   }
 
-  /** See {@link dev.millrace.sink.SinkDefaults#batchInterval}. */
+  /**
+   * Returns how long the pipeline may collect changes between two batches, for a target in which
+   * each write is costly. See {@link dev.millrace.sink.SinkDefaults#batchInterval}.
+   */
   default Duration batchInterval() {
     return Duration.ZERO;
   }
@@ -195,8 +215,8 @@ public interface TableStorage extends AutoCloseable {
   }
 
   /**
-   * Whether a table that fails in this way has lost no rows. Its collection can then catch up
-   * without a snapshot.
+   * Whether a table still has all its rows after this failure, as after a missing privilege. Once
+   * the table works again, it then needs only the changes that it has missed, and no new snapshot.
    */
   default boolean leavesRowsIntact(Failure failure) {
     return false;
@@ -210,7 +230,11 @@ public interface TableStorage extends AutoCloseable {
     return Optional.empty();
   }
 
-  /** Present if users can define tables, whose definitions must survive drops and renames. */
+  /**
+   * Returns the operations on tables that users have created or customized; empty if the storage
+   * does not support such tables. The writer preserves their definitions when a collection is
+   * dropped or renamed.
+   */
   default Optional<UserTables> userTables() {
     return Optional.empty();
   }

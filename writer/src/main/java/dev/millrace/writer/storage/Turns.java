@@ -11,27 +11,29 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Runs tasks cooperatively, so that the requests of several tables overlap. Only one task runs at a
- * time, and it yields while it waits for the server. So shared state needs no locks, but can change
- * while a task waits.
+ * Lets tasks take turns, so that the write requests for several tables can be in flight together.
+ * Only one task executes code at a time. It lets the others run only when it ends, or while it
+ * waits for the server in {@code waitFor}. State that the tasks share therefore needs no locks, but
+ * another task may change that state during a call of {@code waitFor}.
  */
 public final class Turns {
   /**
    * The maximum number of tasks with an open request. A server such as CrateDB or OpenSearch queues
    * a job for each shard that a request touches, and its queues are limited.
    */
-  private static final int AT_ONCE = 32;
+  private static final int MAX_TASKS_IN_FLIGHT = 32;
 
+  /** Held by the thread whose task is executing code. */
   private final ReentrantLock turn = new ReentrantLock();
 
-  /** Runs the tasks, and returns when no request is under way. */
+  /** Runs the tasks, and returns when all of them have ended. */
   public void run(List<Runnable> tasks) {
-    Queue<Runnable> left = new ArrayDeque<>(tasks);
+    Queue<Runnable> unstarted = new ArrayDeque<>(tasks);
     Runnable worker =
         () -> {
           turn.lock();
           try {
-            for (Runnable task = left.poll(); task != null; task = left.poll()) {
+            for (Runnable task = unstarted.poll(); task != null; task = unstarted.poll()) {
               task.run();
             }
           } finally {
@@ -44,20 +46,21 @@ public final class Turns {
     }
     try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
       Stream.generate(() -> CompletableFuture.runAsync(worker, threads))
-          .limit(Math.min(tasks.size(), AT_ONCE))
+          .limit(Math.min(tasks.size(), MAX_TASKS_IN_FLIGHT))
           .toList()
           .forEach(CompletableFuture::join);
     }
   }
 
   /** Makes a blocking call, such as a request or a sleep, and lets other tasks run meanwhile. */
-  public <T> T waitFor(Supplier<T> answer) {
+  public <T> T waitFor(Supplier<T> blockingCall) {
+    // A caller that is not a task of run() has no lock to release.
     if (!turn.isHeldByCurrentThread()) {
-      return answer.get();
+      return blockingCall.get();
     }
     turn.unlock();
     try {
-      return answer.get();
+      return blockingCall.get();
     } finally {
       turn.lock();
     }

@@ -6,11 +6,17 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The tables that users have created or customized. The writer never drops these, and replaces only
- * their rows. Methods throw {@link dev.millrace.model.MillraceException}.
+ * Operations on target tables that users have created or customized. Millrace must preserve the
+ * definition of such a table. So when a collection is dropped or renamed, Millrace deletes or
+ * copies the rows, instead of dropping or replacing the table. Methods throw {@link
+ * dev.millrace.model.MillraceException}.
  */
 public interface UserTables {
-  /** Checks the tables of all collections at a start, before the writer looks for missing ones. */
+  /**
+   * Lets the storage inspect the tables of all collections when the pipeline starts. The storage
+   * may rename a table that it cannot use. Millrace then finds that table missing, and takes a new
+   * snapshot of its collection.
+   */
   default void review(Set<String> tables) {}
 
   /**
@@ -20,8 +26,8 @@ public interface UserTables {
   default void makeRoom(String table) {}
 
   /**
-   * Whether the table exists, accepts documents, and has another definition than the storage would
-   * have given it.
+   * Whether a user has created or customized this table: it exists, can store documents, and its
+   * definition differs from the one that the storage would create.
    */
   boolean contains(String table);
 
@@ -32,8 +38,8 @@ public interface UserTables {
   void empty(String table);
 
   /**
-   * Creates an empty table with the definition of another, unless it exists. Only a storage that
-   * can rename tables needs it.
+   * Creates {@code table}, empty and with the definition of the table {@code model}. Does nothing
+   * if {@code table} exists. Only a storage that can rename tables must implement this method.
    */
   default void createLike(String model, String table) {
     throw new UnsupportedOperationException("this storage cannot copy a table's definition");
@@ -42,7 +48,8 @@ public interface UserTables {
   /**
    * Reads all rows of table {@code from} in pages, for the caller to write to table {@code to}.
    *
-   * @param version the version for the rows that are not marked as deleted
+   * @param version the row version (a position in the change stream) that the copies must get,
+   *     except for the copies of rows that are marked as deleted
    */
   void readForCopy(String from, String to, String version, Consumer<Map<String, Row>> pages);
 }

@@ -149,7 +149,7 @@ final class BatchFiller {
                 filling.changes() == 0
                     || sequencer.isInsideTransaction()
                     || sequencer.isInsideLookup()
-                    || (!sender.hasBatchInFlight() && collectsMore()));
+                    || (!sender.hasBatchInFlight() && waitsForInterval()));
         // Often only the next event shows that a transaction has ended. It must not join a full
         // batch, which would then have to wait for the rest of that event's lookup.
         if (next == null || (next instanceof Change.Streamed && isFull() && !mustContinue())) {
@@ -192,7 +192,7 @@ final class BatchFiller {
   }
 
   /** Whether the batch should wait for more changes, although the target is ready for it. */
-  boolean collectsMore() {
+  boolean waitsForInterval() {
     return pace.remainingMillis() > 0
         && failure == null
         && !hasTurn

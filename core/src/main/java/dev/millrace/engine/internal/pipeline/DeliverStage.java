@@ -11,15 +11,17 @@ import java.util.function.LongSupplier;
 
 /**
  * Collects changes from the {@link Sequencer} into batches and sends them to the target. It fills
- * one batch while the previous one is in flight, and sends it when it is full or nothing else
- * waits. So latency is low under low load, and throughput is high under high load. A target can ask
- * for fewer small batches ({@link BatchPace}).
+ * one batch while the previous one is in flight, and sends it when it is full or no further change
+ * is waiting. So latency is low under low load, and throughput is high under high load. A target
+ * can ask for a minimum interval between small batches ({@link BatchPace}).
  *
- * <p>{@link BatchFiller} decides what a batch contains, and {@link BatchSender} follows it until
- * the target has stored it. This class decides which of them acts next.
+ * <p>{@link BatchFiller} decides what a batch contains, and {@link BatchSender} sends the batch and
+ * tracks it until the target has stored it. This class decides which of them acts next.
  *
- * <p>A <em>run</em> is a group of changes that the sequencer returns in a row, such as the events
- * of one reply of the stream.
+ * <p>The <em>sequencer</em> merges change events and snapshot rows into one sequence. A
+ * <em>run</em> is a group of changes that the sequencer returns consecutively, such as the events
+ * of one reply of the change stream. Some targets buffer several batches, and store them only when
+ * this stage <em>commits</em>.
  */
 public final class DeliverStage implements Stage {
 
@@ -33,7 +35,7 @@ public final class DeliverStage implements Stage {
   private boolean finished;
 
   DeliverStage(
-      PipelineStart opened,
+      PipelineStart start,
       EventQueue queue,
       Sequencer sequencer,
       SnapshotCoordinator coordinator,
@@ -41,14 +43,16 @@ public final class DeliverStage implements Stage {
       MetricsRecorder metrics,
       PipelinePlan plan,
       LongSupplier nanoClock) {
-    this.sink = opened.sink();
+    this.sink = start.sink();
     this.queue = queue;
     this.sequencer = sequencer;
     this.coordinator = coordinator;
     this.sender =
-        new BatchSender(opened, sequencer, coordinator, saver, metrics, plan.memory(), nanoClock);
+        new BatchSender(start, sequencer, coordinator, saver, metrics, plan.memory(), nanoClock);
     this.batch = new BatchFiller(sink, queue, sequencer, coordinator, sender, plan, nanoClock);
-    opened.documentTimes().ifPresent(sequencer::trackExactness);
+    // Make each checkpoint record whether it is exact: whether it covers all events up to the time
+    // of the newest delivered document.
+    start.documentTimes().ifPresent(sequencer::trackExactness);
   }
 
   @Override
@@ -61,16 +65,19 @@ public final class DeliverStage implements Stage {
     }
     batch.fill();
     batch.reportMemory();
-    // An unfinished batch waits for the rest of a transaction, or for the events up to the time at
-    // which its documents were looked up.
+    // An unfinished batch must not be sent yet, because the target would show a state that the
+    // source never had. Either it ends inside a transaction, or it has documents that were looked
+    // up as of some cluster time, and still lacks events up to that time.
     boolean unfinished = batch.isUnfinished();
     if (batch.hasChanges() && !unfinished) {
-      if (!sender.hasBatchInFlight() && batch.collectsMore()) {
+      if (!sender.hasBatchInFlight() && batch.waitsForInterval()) {
+        // The target's minimum interval between batches has not passed, so keep filling.
         return sequencer.hasUnfinishedRun() ? Progress.WORKED : Progress.IDLE;
       }
       // Changes that arrive while the previous batch is in flight can still join this one.
       boolean takesMore = sender.hasBatchInFlight() && batch.takesMore();
       if (sender.hasBatchInFlight() && !takesMore) {
+        // Let the target prepare this batch while it still writes the previous one.
         batch.sendAhead();
       }
       sender.awaitInFlight();
@@ -91,11 +98,12 @@ public final class DeliverStage implements Stage {
     if (unfinished) {
       return awaitRest();
     }
+    // From here on, the batch is empty and no batch is in flight.
     coordinator.setBacklog(false);
-    Checkpoint now = sequencer.checkpoint();
-    if (now.copy().revision() != sender.lastSent().copy().revision() || sink.needsParcel()) {
+    Checkpoint current = sequencer.checkpoint();
+    if (current.copy().revision() != sender.lastSent().copy().revision() || sink.needsParcel()) {
       // There are no changes, but the snapshot progress has changed or the sink has asked for a
-      // batch. Send an empty one, which carries the checkpoint to the target.
+      // batch (a "parcel"). Send an empty batch, which carries the checkpoint to the target.
       batch.send();
       return Progress.WORKED;
     }
@@ -105,7 +113,8 @@ public final class DeliverStage implements Stage {
     if (isDrained || coordinator.isFinished()) {
       sender.commit();
     }
-    sender.reachWithoutBatch(now.position());
+    // Advance the resume position over a part of the stream that had no changes for the target.
+    sender.reachWithoutBatch(current.position());
     if (coordinator.isFinished()) {
       coordinator.logFinish();
       finished = true;
@@ -118,9 +127,9 @@ public final class DeliverStage implements Stage {
   }
 
   /**
-   * Returns {@code IDLE} while the rest of a transaction can still arrive. Once the queue is closed
-   * and empty, discards the unsent batch and ends the stage. The next start reads those changes
-   * again.
+   * Returns {@code IDLE} while the rest of an unfinished batch can still arrive. Once the queue is
+   * closed and empty, discards the unsent batch and ends the stage. The next start reads those
+   * changes again.
    */
   private Progress awaitRest() {
     if (!queue.isDrained()) {
@@ -142,6 +151,10 @@ public final class DeliverStage implements Stage {
     }
   }
 
+  /**
+   * Whether other work, such as a snapshot, waits for the change stream to advance. {@code
+   * covered()} is the cluster time up to which the checkpoint covers all events.
+   */
   private boolean waitsForStream() {
     return coordinator.waitsForStream(sequencer.covered());
   }
@@ -159,7 +172,7 @@ public final class DeliverStage implements Stage {
    */
   public record Reached(Position position, boolean delivered) {}
 
-  /** Whether any change has left the queue, but is not acknowledged by the target. */
+  /** Whether any change has left the queue, but is not yet acknowledged by the target. */
   boolean hasOpenWork() {
     return sender.hasUnstoredBatches() || batch.hasChanges() || sequencer.hasUnfinishedRun();
   }

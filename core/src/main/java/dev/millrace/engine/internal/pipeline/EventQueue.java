@@ -7,8 +7,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The queue from the reading thread to the delivering thread, limited in bytes. While it is full,
- * reading pauses. An empty queue accepts a batch of any size.
+ * Passes batches of change events from the thread that reads the source to the thread that delivers
+ * them to the target. The queue is limited in bytes. While it is full, reading pauses. An empty
+ * queue accepts a batch of any size.
  */
 @SuppressWarnings("WaitNotInLoop") // Pipeline.run repeats the wait after an early wake-up.
 final class EventQueue implements StreamInput {
@@ -16,8 +17,8 @@ final class EventQueue implements StreamInput {
 
   /**
    * How long a poll of the source may wait for an event, while other work, such as a snapshot,
-   * waits for the stream to advance. A poll reports a new position only when it ends. This interval
-   * costs about 1 % of a core.
+   * waits for the stream to advance. The wait is short because a poll reports the stream's new
+   * position only when it returns. Polling this often costs about 1 % of a CPU core.
    */
   private static final long SHORT_POLL_MILLIS = 50;
 
@@ -26,8 +27,8 @@ final class EventQueue implements StreamInput {
   private long bytes;
   private long lastBytes;
   private boolean closed;
-  private boolean woken;
-  private volatile boolean hurried;
+  private boolean isWakeRequested;
+  private volatile boolean usesShortPolls;
 
   EventQueue(LongSupplier limitBytes) {
     this.limitBytes = limitBytes;
@@ -64,27 +65,27 @@ final class EventQueue implements StreamInput {
 
   /** Ends the current or the next {@link #awaitItem}, because the consumer has other work. */
   synchronized void wake() {
-    woken = true;
+    isWakeRequested = true;
     notifyAll();
   }
 
-  /** How long the reader's next poll may wait for an event. */
+  /** How long the reading thread's next poll of the source may wait for an event. */
   long pollMillis() {
-    return hurried ? SHORT_POLL_MILLIS : LONG_POLL_MILLIS;
+    return usesShortPolls ? SHORT_POLL_MILLIS : LONG_POLL_MILLIS;
   }
 
-  /** While {@code now} is true, polls of the source are short, so the position advances sooner. */
+  /** Turns short polls of the source on or off. With them, the position advances sooner. */
   @Override
-  public void hurry(boolean now) {
-    hurried = now;
+  public void hurry(boolean enabled) {
+    usesShortPolls = enabled;
   }
 
   /** Waits for a batch, {@link #wake} or {@link #close}. May return early. */
   synchronized void awaitItem(long millis) throws InterruptedException {
-    if (queue.isEmpty() && !closed && !woken) {
+    if (queue.isEmpty() && !closed && !isWakeRequested) {
       wait(millis);
     }
-    woken = false;
+    isWakeRequested = false;
   }
 
   /**
@@ -92,10 +93,10 @@ final class EventQueue implements StreamInput {
    * early.
    */
   synchronized void awaitWake(long millis) throws InterruptedException {
-    if (!woken) {
+    if (!isWakeRequested) {
       wait(millis);
     }
-    woken = false;
+    isWakeRequested = false;
   }
 
   /** Rejects further batches. Queued batches can still be polled. */
@@ -113,8 +114,9 @@ final class EventQueue implements StreamInput {
   }
 
   /**
-   * The size of the last queued batch. A large one shows that the stream is behind, even if a fast
-   * target keeps the queue empty.
+   * The size of the most recently added batch, even if it has left the queue. A large batch shows
+   * that events are piling up in MongoDB. {@code bytes()} does not show that if a fast target keeps
+   * the queue empty.
    */
   synchronized long lastBytes() {
     return lastBytes;

@@ -7,36 +7,47 @@ import dev.millrace.model.internal.Exactness;
 import dev.millrace.sink.Sink;
 
 /**
- * Decides at a pipeline's start how the documents of update events are looked up. If the target
- * allows it, they are read as they were at a past time that the batch reaches, instead of as they
- * are now. The batch then leaves the target in a state that the source really had, which is called
- * <em>exact</em>.
+ * Decides at a pipeline's start how the documents of update events are looked up in MongoDB. A
+ * lookup of the current document can see writes whose events are not delivered yet. So, if the
+ * target allows it, documents are read as they were at a past cluster time T, and their batch
+ * includes all events up to T. The batch then leaves the target in the state that the source had at
+ * T. Such a state is called <em>exact</em>.
  */
 final class ExactStart {
   private ExactStart() {}
 
   /**
-   * Whether documents may be read as of past times for this target. It must store the checkpoint
-   * with its data: otherwise it can be ahead of the checkpoint after a crash, and older documents
-   * would replace newer ones. Its batches must also have no fixed limit, because a batch has to
-   * take all events up to the time at which its documents were read.
+   * Whether documents may be read as of past times for this target. The target must store the
+   * checkpoint with its data. If it did not, its rows could be newer than the checkpoint after a
+   * crash, and the repeated lookups would replace them with older documents. Its batches
+   * ("parcels") must also accept any number of changes, because a batch has to take all events up
+   * to the time at which its documents were read.
    */
   static boolean suits(Sink sink) {
     return sink.keepsCheckpoint() && sink.newParcel().room() == Integer.MAX_VALUE;
   }
 
-  /** Prepares the source, and returns the state for the first checkpoint. */
+  /**
+   * Makes the source look up documents as of past times, but never as of a time before the target's
+   * newest document.
+   *
+   * @param times controls the cluster times of the source's lookups
+   * @param history the stored checkpoint, and whether the stream continues from it without a gap
+   * @return the values for the first checkpoint: the time of the newest document that the target
+   *     may have, and whether the target's state is exact
+   */
   static Exactness begin(DocumentTimes times, History history) {
-    long opened = history.opened().clusterTime();
+    long startTime = history.opened().clusterTime();
     Exactness stored =
         history.continues()
             ? history.stored().orElseThrow().exactness()
-            : new Exactness(ClusterTime.before(opened), false);
-    // A checkpoint from an older Millrace or from `position set` does not record how new the
-    // target's documents are. The source must then assume that they are as new as the present.
+            : new Exactness(ClusterTime.before(startTime), false);
+    // A checkpoint from an older Millrace or from the command `millrace position set` does not
+    // record how new the target's documents are. NONE makes the source assume that they are as new
+    // as the present.
     times.begin(stored == null ? ClusterTime.NONE : stored.newest());
     return new Exactness(
         times.newest(),
-        stored != null && stored.isExact() && !ClusterTime.isAfter(stored.newest(), opened));
+        stored != null && stored.isExact() && !ClusterTime.isAfter(stored.newest(), startTime));
   }
 }

@@ -37,18 +37,22 @@ import org.slf4j.LoggerFactory;
 /**
  * The open connections and the first checkpoint of one start of a pipeline.
  *
- * <p>The order of opening keeps two writers apart: acquire the term, fence the target and read its
- * checkpoint, save the start position, and only then deliver.
+ * <p>A former leader must not write at the same time as this one. So a start has this order:
+ * acquire the term, fence the target and read its checkpoint, save the start position, and only
+ * then deliver.
  *
  * <p>A <em>term</em> is a number that grows each time that a leader takes over the pipeline. To
  * <em>fence</em> a target is to make it reject the writes of earlier terms. A <em>landmark</em> is
- * an event or oplog entry at or after every write that the target reflects. If it vanishes from the
- * source's history, the source was restored from a backup.
+ * a change event or oplog entry that is at least as new as all data in the target. The checkpoint
+ * records it: if the source's history later lacks it, the source was restored from a backup. The
+ * <em>scope</em> is a text that identifies the followed collections and their rules, such as
+ * filters. In names such as {@code CopyState}, <em>copy</em> means snapshot.
  *
  * @param lead this instance's leadership, which is checked before each batch is sent
- * @param copySource null if the pipeline takes no snapshots
+ * @param copySource reads the documents for snapshots; null if the pipeline takes no snapshots
  * @param start the target has everything up to this checkpoint
- * @param documentTimes empty unless the source looks up documents as of the ends of batches
+ * @param documentTimes controls the past cluster times as of which the source looks up the
+ *     documents of update events; empty if the source or the target does not support such lookups
  */
 public record PipelineStart(
     Lead lead,
@@ -61,17 +65,22 @@ public record PipelineStart(
     Optional<DocumentTimes> documentTimes) {
   private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
 
+  /** Where a start begins to read the change stream, and why. */
   public enum Beginning {
     /** Resume from the stored position or, without one, as the plan specifies. */
     STORED,
     /** Changes were lost: start at the present, with new snapshots of all collections. */
     AFTER_LOST_HISTORY,
-    /** As {@link #AFTER_LOST_HISTORY}, because the source lacks a write that the target has. */
+    /**
+     * As {@link #AFTER_LOST_HISTORY}, but the cause is that the source lacks a write that the
+     * target has, as after a restore of the source from a backup.
+     */
     AFTER_RESTORE
   }
 
   /**
-   * Opens the connections, gathers the facts, and follows the {@link StartDecision}.
+   * Opens the connections, inspects source and target, applies the {@link StartDecision} on which
+   * snapshots to take, and saves the first checkpoint.
    *
    * @param resources receives each connection, so that the caller can close it after an error
    */
@@ -86,12 +95,18 @@ public record PipelineStart(
       CheckpointStore store = resources.keep(plan.store().get());
       Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
       if (sink instanceof SweepingSink sweeping) {
+        // A sweep ends a snapshot by deleting the rows that the snapshot did not find.
+        // SecondOpinion first checks in the source that a sample of those documents no longer
+        // exists.
         sweeping.checkSweepsWith(resources.keep(new SecondOpinion(plan.source()::copying)));
       }
       Begun begun = leadershipTerm.acquireAndFence(store, sink, beginning != Beginning.STORED);
       Optional<Checkpoint> stored = begun.checkpoint();
       // Record the position now, so that the status shows it even if the source cannot be opened.
       stored.ifPresent(checkpoint -> metrics.resumesFrom(checkpoint.position()));
+      // Find out up to which time each table has all changes. A suspended table, whose changes the
+      // target skips, is complete at most up to its bookmark: the position from which it catches
+      // up.
       Optional<Freshness> times =
           stored.map(it -> Freshness.of(it, sink.suspended().keySet(), sink.bookmarks()));
       times.ifPresent(metrics::tablesReached);
@@ -103,24 +118,24 @@ public record PipelineStart(
               beginning == Beginning.STORED
                   ? resume(connecting, stored, plan.startFrom(), progress, overwrite != null)
                   : connecting.open(Optional.empty(), new StartFrom.Now(), progress.edits()));
-      CopySource rows =
+      CopySource reader =
           progress.active() ? resources.keep(plan.source().copying(progress.edits())) : null;
       History history = history(stored, beginning, source);
       SettingChanges settings = new SettingChanges(stored, plan.settings());
       StartFacts facts =
-          rows == null
+          reader == null
               ? StartSurvey.withoutSnapshots(history)
-              : new StartSurvey(history, progress, sink, rows)
+              : new StartSurvey(history, progress, sink, reader)
                   .gather(overwrite, settings.needSnapshot());
 
-      CopyState decided = follow(plan, StartDecision.of(facts), settings);
+      CopyState decided = applyDecision(plan, StartDecision.of(facts), settings);
       CopyState snapshots = times.map(it -> StartTimes.storeIn(decided, it, facts)).orElse(decided);
-      if (rows != null && history.hasOtherScope()) {
-        // A snapshot ends by removing old rows, but spares those that were read just before it
-        // began, because their documents cannot have changed. A new filter can exclude such
-        // documents, though. So advance the cluster time, which stands still on an idle server, to
-        // make those rows old enough.
-        rows.now();
+      if (reader != null && history.hasOtherScope()) {
+        // A changed filter can exclude documents that the target already has. The new snapshot
+        // must remove their rows, but it removes only rows with a cluster time before its own
+        // start. On an idle server the cluster time stands still, so such rows could stay. Calling
+        // now() advances the cluster time.
+        reader.now();
       }
       Checkpoint start = firstCheckpoint(history, begun.term(), source, snapshots, settings);
       Optional<DocumentTimes> documentTimes =
@@ -132,7 +147,7 @@ public record PipelineStart(
       leadershipTerm.hasStarted = true;
       logStart(plan, history, begun.term());
       return new PipelineStart(
-          leadershipTerm.lead(), begun.term(), store, sink, source, rows, start, documentTimes);
+          leadershipTerm.lead(), begun.term(), store, sink, source, reader, start, documentTimes);
     }
   }
 
@@ -147,7 +162,7 @@ public record PipelineStart(
   }
 
   /** Returns the snapshot progress to start with, or throws if the pipeline must not start. */
-  private static CopyState follow(
+  private static CopyState applyDecision(
       PipelinePlan plan, StartDecision decision, SettingChanges settings) {
     return switch (decision) {
       case StartDecision.Stop(Failure.Fatal reason) -> throw new MillraceException(reason, null);
@@ -206,14 +221,19 @@ public record PipelineStart(
         history.isLost() ? "changes were lost, new snapshot of all collections" : reason);
   }
 
+  /**
+   * Opens the change stream at the stored position or, without one, at {@code startFrom}. A
+   * position of another MongoDB deployment normally stops the pipeline. With {@code --overwrite} it
+   * is reported as a lost position instead, so that the pipeline can restart with new snapshots.
+   */
   private static Source resume(
       Connecting connecting,
       Optional<Checkpoint> stored,
-      StartFrom first,
+      StartFrom startFrom,
       CopyState copy,
       boolean overwrites) {
     try {
-      return connecting.open(stored, first, copy.edits());
+      return connecting.open(stored, startFrom, copy.edits());
     } catch (MillraceException e) {
       if (overwrites && e.failure().code().equals(ReplacedSource.CODE)) {
         throw new MillraceException(
@@ -231,17 +251,20 @@ public record PipelineStart(
    */
   private static @Nullable Landmark landmark(
       Source source, Optional<Checkpoint> stored, boolean takesSnapshots) {
-    Landmark known = stored.map(Checkpoint::landmark).orElse(null);
+    Landmark previous = stored.map(Checkpoint::landmark).orElse(null);
     if (!takesSnapshots) {
-      return known;
+      return previous;
     }
     // The source need not search the writes before this cluster time.
-    long floor =
+    long searchFrom =
         stored
-            .filter(it -> known != null && it.scope().equals(source.scope()))
+            .filter(it -> previous != null && it.scope().equals(source.scope()))
             .map(it -> it.position().clusterTime())
             .orElse(ClusterTime.NONE);
-    return source.landmark(floor).map(it -> known == null ? it : known.orLater(it)).orElse(known);
+    return source
+        .landmark(searchFrom)
+        .map(it -> previous == null ? it : previous.orLater(it))
+        .orElse(previous);
   }
 
   private static Sink openSink(
@@ -264,13 +287,15 @@ public record PipelineStart(
     return scope.substring(DocumentFingerprints.in(scope).text().length()).strip();
   }
 
+  /** Whether a filter excludes some documents of this collection from snapshots. */
   boolean filters(Namespace collection) {
     return copySource != null && copySource.filters(collection);
   }
 
   /**
    * Returns the stored snapshot progress; {@code NONE} if snapshots are off. If the stored
-   * checkpoint has no progress, the first snapshot begins with this start.
+   * checkpoint has no progress, the first snapshot begins with this start. The result also records
+   * which settings keep the rows of deleted documents ({@code KeptRows}).
    */
   private static CopyState progress(PipelinePlan plan, Optional<Checkpoint> stored, Sink sink) {
     if (!plan.copy().isOn()) {

@@ -17,20 +17,29 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Decides at a start which tables need a new snapshot because of what they contain. The pipeline
- * stores this decision before it writes any row. Otherwise, a start after a crash would find that
- * row, and could not know that the table had been empty.
+ * Decides at a pipeline's start which tables must be refilled by a new snapshot: tables that were
+ * emptied in the target, and tables that {@code --overwrite} replaces. The pipeline stores this
+ * decision before it writes any row. If it wrote a row first and then crashed, the next start would
+ * no longer find the table empty, and would take no snapshot.
+ *
+ * <p>{@code CopyState} is the snapshot progress of the pipeline, and {@code CollectionCopy} that of
+ * one collection. Their {@code again} methods schedule a new snapshot.
  */
 final class Refills {
   private static final int MAX_NAMES = 20;
 
   private Refills() {}
 
-  /** Returns the followed collections whose snapshots have begun, so that they may have rows. */
+  /**
+   * Returns the followed collections whose snapshots have begun, and whose tables may therefore
+   * have rows.
+   */
   static Set<Namespace> begun(CopyState copy, Set<Namespace> followed) {
     Set<Namespace> begun = new TreeSet<>();
     copy.collections()
         .forEach((name, it) -> {
+          // The UUID is recorded when a snapshot begins. A collection with a gap (missed changes
+          // that it must catch up on) has no UUID here, although it has had a snapshot.
           if ((it.uuid() != null || it.recovery().gap() != null) && followed.contains(name)) {
             begun.add(name);
           }
@@ -38,7 +47,12 @@ final class Refills {
     return begun;
   }
 
-  /** Returns the collections with empty tables for which the checkpoint records no row. */
+  /**
+   * Returns the collections whose snapshots have begun, whose tables are empty, and for which the
+   * checkpoint does not record that any row was delivered.
+   *
+   * @param emptyTables whether each table is empty; no entry if that is unknown
+   */
   static Set<Namespace> emptyWithoutRecord(
       CopyState copy, Set<Namespace> followed, Map<Namespace, Boolean> emptyTables) {
     Set<Namespace> names = begun(copy, followed);
@@ -51,8 +65,10 @@ final class Refills {
   }
 
   /**
-   * Schedules snapshots of the tables that are empty although they have received rows. If deletes
-   * have emptied one, its snapshot finds nothing, and later starts leave it alone.
+   * Schedules snapshots of the tables that are empty although they have received rows. A table can
+   * also be empty because all its documents were deleted in MongoDB. The new snapshot then delivers
+   * no row, so later starts do not repeat it. For each table that is not empty, the result records
+   * that it has received rows.
    *
    * @param notices receives what to log
    */
@@ -64,18 +80,18 @@ final class Refills {
         name ->
             facts.history().mayBeOfOldVersion()
                 && facts.contents().filter(it -> it.mayHaveDocuments(name)).isPresent();
-    Map<Namespace, CollectionCopy> filled = new HashMap<>();
+    Map<Namespace, CollectionCopy> withRows = new HashMap<>();
     Set<Namespace> emptied = new TreeSet<>();
     for (Namespace name : begun(copy, facts.followed())) {
       Boolean isEmpty = facts.emptyTables().get(name);
       if (Boolean.FALSE.equals(isEmpty)) {
-        filled.put(name, Objects.requireNonNull(copy.collections().get(name)).filled());
+        withRows.put(name, Objects.requireNonNull(copy.collections().get(name)).filled());
       } else if (isEmpty != null && (hasDelivered(copy, name) || mayHaveHadRows.test(name))) {
         emptied.add(name);
       }
     }
     if (emptied.isEmpty()) {
-      return copy.updating(filled);
+      return copy.updating(withRows);
     }
     notices.add(
         new StartDecision.Notice(
@@ -83,19 +99,23 @@ final class Refills {
             "MR-SINK-EMPTY",
             "Millrace takes a new snapshot of %s, because the target has an empty table that has had rows"
                 .formatted(names(emptied))));
-    return copy.updating(filled).again(emptied);
+    return copy.updating(withRows).again(emptied);
   }
 
-  /** Schedules the snapshots that make the target equal to the source. */
+  /**
+   * Schedules the snapshots with which {@code --overwrite} makes the target equal to the source.
+   */
   static CopyState overwriting(
       CopyState copy, Set<Namespace> followed, StartFacts.Overwriting overwriting) {
     Overwrite request = overwriting.request();
     Map<Namespace, CollectionCopy> changed = new HashMap<>();
     if (request.all()) {
+      // Begin with the collections whose tables Millrace may have written.
       Set<Namespace> all = new TreeSet<>(overwriting.written());
       copy.collections()
           .forEach((name, it) -> {
-            // A "found" collection is known only from its rows in the target.
+            // Skip a collection that the pipeline has never replicated, and knows only because it
+            // has found rows of it in the target.
             if (!it.isFound() && followed.contains(name)) {
               all.add(name);
             }
@@ -111,6 +131,8 @@ final class Refills {
         }
       }
     }
+    // Foreign tables have rows of another writer, and outdated tables were written with other
+    // settings. Request the removal of their old rows, even if the settings normally keep rows.
     for (Set<Namespace> names : List.of(request.foreign(), overwriting.outdated())) {
       names.forEach(name -> {
         CollectionCopy next = again(copy, name);
@@ -122,8 +144,8 @@ final class Refills {
 
   /**
    * Whether overwriting needs a new snapshot of this collection. It does not if the collection
-   * cannot be copied, or if a snapshot that replaces its rows has already begun. That one
-   * continues, or repeated runs with {@code --overwrite} might never finish it.
+   * cannot be copied, or if a snapshot that replaces its rows has already begun. Such a snapshot
+   * continues: if each start with {@code --overwrite} restarted it, it might never finish.
    */
   private static boolean needsOverwriting(CopyState copy, Namespace name) {
     CollectionCopy it = copy.collections().get(name);

@@ -16,27 +16,32 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A follower's trial start: it connects, reads the stream from the stored position and converts the
- * changes, but writes nothing. This warms up the JVM, which shortens a failover by about a second,
- * and warns early if the follower could not take over.
+ * A trial start of a pipeline on a follower, an instance that waits to become the leader. The trial
+ * connects, reads the stream from the stored position and converts the changes, but writes nothing.
+ * This warms up the JVM, which shortens a failover by about a second, and warns early if the
+ * follower could not take over.
  */
 public final class Rehearsal {
   private static final Logger LOG = LoggerFactory.getLogger(Rehearsal.class);
 
-  /** Enough runs for the JVM to compile the important code. */
-  private static final int TIMES = 15;
+  /** This many trials are enough for the JIT compiler to compile the code that a start needs. */
+  private static final int TRIALS = 15;
 
   private Rehearsal() {}
 
   /**
-   * @param isFollower whether this instance is still a follower; a trial must not slow a real start
+   * Runs up to {@code TRIALS} trial starts, and stops at the first that fails.
+   *
+   * @param isFollower whether this instance is still a follower. The trials end once it is the
+   *     leader, because they would slow down the real start
    */
   public static void run(PipelinePlan plan, BooleanSupplier isFollower) {
-    for (int i = 0; i < TIMES && isFollower.getAsBoolean() && runOnce(plan); i++) {
+    for (int i = 0; i < TRIALS && isFollower.getAsBoolean() && runOnce(plan); i++) {
       // The loop's condition runs one trial start.
     }
   }
 
+  /** Runs one trial start, and returns whether further trials should follow. */
   private static boolean runOnce(PipelinePlan plan) {
     ResourceStack resources = new ResourceStack();
     try {
@@ -44,8 +49,11 @@ public final class Rehearsal {
       Optional<Stored> state = store.read();
       Optional<Checkpoint> stored = state.flatMap(Stored::checkpoint);
       Sink sink = resources.keep(plan.sink().get());
+      // The edits name the collections that an operator has added or removed at run time.
       CopyState.Edits edits = stored.map(it -> it.copy().edits()).orElse(CopyState.Edits.NONE);
       Source source = resources.keep(plan.source().open(stored, plan.startFrom(), edits));
+      // The sink converts the changes without writing them. The term is the number that identifies
+      // the current leader's takeover.
       sink.rehearse(state.map(Stored::term).orElse(Term.NONE), stored, source.poll(0).changes());
       return true;
     } catch (MillraceException e) {

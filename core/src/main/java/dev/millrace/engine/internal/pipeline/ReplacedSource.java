@@ -15,9 +15,13 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Recognizes a server that has lost everything, such as a container that has lost its volume. It
- * can have the address, the name and the users of the former one. Snapshots would then delete what
- * may be the last copy of the data.
+ * Recognizes that the source was replaced by a MongoDB server without the data, as when a container
+ * has lost its volume. The new server can have the address, the name and the users of the former
+ * one. A snapshot deletes the target's rows whose documents it does not find, so it would delete
+ * what may be the last copy of the data.
+ *
+ * <p>The <em>known</em> collections are those that earlier starts have seen in the source. If the
+ * source still has the UUID of one of them, it was not replaced.
  */
 final class ReplacedSource {
   static final String CODE = "MR-POSITION-FOREIGN";
@@ -42,13 +46,13 @@ final class ReplacedSource {
     if (!mayDelete || facts.history().provesSameServer()) {
       return Optional.empty();
     }
-    // StartSurvey must have listed the source's contents in this case. If a bug has prevented that,
-    // fail instead of skipping the check.
+    // StartSurvey, which gathers the facts, always lists the source's collections if the server
+    // may be another one. If a bug has prevented that, fail instead of skipping the check.
     StartFacts.SourceContents source = facts.contents().orElseThrow();
     if (known.hasUuidAmong(source.uuids())) {
       return Optional.empty();
     }
-    return evidence(facts, known, source)
+    return evidenceOfReplacement(facts, known, source)
         .map(why ->
             new Failure.Fatal(
                 CODE,
@@ -56,15 +60,17 @@ final class ReplacedSource {
                     .formatted(Refills.names(withRows), why)));
   }
 
-  private static Optional<String> evidence(
+  /** Returns why the server looks replaced, for the error message; empty if it does not. */
+  private static Optional<String> evidenceOfReplacement(
       StartFacts facts, KnownCollections known, StartFacts.SourceContents source) {
     if (Collections.disjoint(known.names(), source.withDocuments())) {
       return Optional.of(
           "In MongoDB, all collections of the pipeline are missing or empty, and no change explains that");
     }
-    // Documents do not prove that the server is the same, because an application soon writes to a
-    // new one too. If its history differs, it is either new or restored from a backup, and a backup
-    // would have kept the collections' UUIDs.
+    // The server has documents, but an application soon writes to a new server too. AFTER_RESTORE
+    // means that the server lacks a write that the target has, so it is either new or restored
+    // from a backup. A backup would have kept the collections' UUIDs, and the caller has found
+    // none of them.
     boolean isNew = facts.history().beginning() == Beginning.AFTER_RESTORE && known.hasUniqueUuid();
     return isNew
         ? Optional.of("MongoDB has another history, and each of its collections is a new one")
@@ -72,8 +78,9 @@ final class ReplacedSource {
   }
 
   /**
-   * Forgets that the collections came from another server, after the user has accepted this one. A
-   * later start then completes their snapshots without asking again.
+   * Returns the snapshot progress after the user has accepted the new server with {@code
+   * --overwrite}. Each known collection gets a new snapshot, and loses what was recorded about the
+   * former server. So a later start completes the snapshots even without {@code --overwrite}.
    */
   static CopyState accepted(StartFacts facts, CopyState planned) {
     Map<Namespace, CollectionCopy> changed = new HashMap<>();

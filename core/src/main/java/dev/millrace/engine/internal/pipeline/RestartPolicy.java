@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * Decides after each {@link Failure} whether the pipeline starts again, when, and from which
  * position. Not thread-safe.
  *
- * <p>A <em>term</em> is a number that grows each time that a leader takes over the pipeline.
+ * <p>A <em>term</em> is a number that grows each time that a leader takes over the pipeline. A
+ * process <em>takes the term</em> by storing a higher number. The writes of the previous process
+ * then fail with {@code Fenced}. A <em>history loss</em> means that the pipeline cannot resume
+ * without missing changes, usually because the oplog no longer has its position.
  */
 public final class RestartPolicy {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
@@ -26,31 +29,37 @@ public final class RestartPolicy {
    * The longest pause after a denied access. It is longer than the usual one, because some servers
    * lock a user after many wrong passwords.
    */
-  private static final Duration LONGEST_WITHOUT_ACCESS = Duration.ofSeconds(30);
+  private static final Duration LONGEST_PAUSE_WITHOUT_ACCESS = Duration.ofSeconds(30);
 
   private static final int MAX_HISTORY_LOSSES = 3;
   private static final int MAX_TAKEOVERS = 3;
 
+  /** This instance's current leadership. */
   private final Lead lead;
+
   private Duration pause = FIRST_PAUSE;
   private Beginning beginning = Beginning.STORED;
+
+  /** The number of consecutive history losses between which the position has not advanced. */
   private int historyLosses;
 
-  /** Whether the pipeline ever had the access that it needs. */
+  /** Whether the pipeline has ever started, which shows that its logins and privileges worked. */
   private boolean hadAccess;
 
   /** How often another process took the term since the last delivery. */
   private int takeovers;
 
   /**
-   * The position of the last successful start, or the one reached at a later loss of history; null
-   * before the first start. It shows whether the pipeline has advanced between two losses.
+   * The position of the last successful start, or the value of {@code reached} at the last history
+   * loss, whichever happened later; null before the first start. If {@code reached} is beyond it at
+   * the next loss, the pipeline has advanced in between.
    */
-  private @Nullable Position began;
+  private @Nullable Position baseline;
 
   /** The target has everything up to here; null before the first successful start. */
   private @Nullable Position reached;
 
+  /** What to do after a failure. */
   public sealed interface Next {
     /** Start again, in the same term. */
     record After(Duration pause) implements Next {}
@@ -66,6 +75,7 @@ public final class RestartPolicy {
     this.lead = lead;
   }
 
+  /** Whether the next start resumes from the stored position, or begins at the present. */
   public Beginning beginning() {
     return beginning;
   }
@@ -73,7 +83,7 @@ public final class RestartPolicy {
   /** Records a successful start, whose position is saved. */
   public void begun(Position at) {
     beginning = Beginning.STORED;
-    began = at;
+    baseline = at;
     hadAccess = true;
   }
 
@@ -83,6 +93,9 @@ public final class RestartPolicy {
   }
 
   /**
+   * Decides what to do after this failure.
+   *
+   * @param copy the pipeline's snapshot settings
    * @param progress how far the failed run got; null if it could not start
    */
   public Next next(Failure failure, CopyPlan copy, @Nullable Reached progress) {
@@ -90,6 +103,8 @@ public final class RestartPolicy {
   }
 
   /**
+   * As the other {@code next}, with a choice of how to treat a denied access.
+   *
    * @param retriesDeniedAccess whether a lack of access is retried even at the first start
    */
   public Next next(
@@ -102,7 +117,7 @@ public final class RestartPolicy {
             progress != null && progress.delivered() ? FIRST_PAUSE : longer(pause, LONGEST_PAUSE);
         yield new Next.After(pause);
       }
-      case Failure.Again wanted -> {
+      case Failure.Again restartRequest -> {
         pause = FIRST_PAUSE;
         yield new Next.After(Duration.ZERO);
       }
@@ -119,7 +134,7 @@ public final class RestartPolicy {
         pause =
             progress != null && progress.delivered()
                 ? FIRST_PAUSE
-                : longer(pause, LONGEST_WITHOUT_ACCESS);
+                : longer(pause, LONGEST_PAUSE_WITHOUT_ACCESS);
         yield new Next.After(pause);
       }
       case Failure.Fatal fatal -> new Next.Stop(fatal);
@@ -128,7 +143,8 @@ public final class RestartPolicy {
 
   /**
    * Takes the term back from another process, a limited number of times. A slow former leader can
-   * take the term once. If that happens repeatedly, the other process is outside the cluster.
+   * take the term once. If that happens repeatedly, the other process does not take part in this
+   * cluster's leader election and will not give up, so this pipeline stops.
    */
   private Next takeBack(Failure.Fenced fenced) {
     takeovers++;
@@ -142,12 +158,15 @@ public final class RestartPolicy {
                 fenced.by()));
   }
 
+  /**
+   * Restarts at the present with new snapshots, or stops if history was lost too often in a row.
+   */
   private Next snapshotAgain(Failure.PositionLost lost) {
-    Position from = began;
+    Position from = baseline;
     Position to = reached;
     boolean advanced = from != null && to != null && to.compareTo(from) > 0;
     historyLosses = advanced ? 1 : historyLosses + 1;
-    began = to;
+    baseline = to;
     beginning =
         lost.code().equals("MR-SOURCE-RESTORED")
             ? Beginning.AFTER_RESTORE
@@ -161,6 +180,10 @@ public final class RestartPolicy {
         : new Next.After(FIRST_PAUSE);
   }
 
+  /**
+   * Whether this is an error such as a rejected login or a missing privilege. The catalog of error
+   * codes marks such errors with {@code STOPS_AT_FIRST_START}.
+   */
   private static boolean isAboutAccess(Failure failure) {
     return Codes.all()
         .find(failure.code())

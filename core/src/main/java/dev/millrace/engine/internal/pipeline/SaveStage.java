@@ -13,39 +13,44 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Saves the newest acknowledged checkpoint, at most once in {@code everyMillis}, and when the
- * pipeline stops. It has its own thread, so a slow or unavailable store does not delay changes.
+ * Saves the checkpoint of the newest batch that the target has acknowledged to the checkpoint
+ * store. It saves at most once in {@code everyMillis}, and when the pipeline stops. It has its own
+ * thread, so a slow or unavailable store does not delay changes.
  *
- * <p>The position also advances without changes, and must be saved before the oplog loses it. Such
- * a position is saved ten seconds after the last save at the earliest. It is not saved if only the
- * store's own write advanced it: each save would cause the next.
+ * <p>The resume position also advances while there are no changes to deliver. Such an <em>idle
+ * position</em> must be saved too, or the last saved position would eventually drop out of the
+ * oplog. It is saved ten seconds after the last save at the earliest. If the store is in the
+ * source's MongoDB, each save itself advances the position. That advance alone is not saved,
+ * because each save would then cause the next.
  *
- * <p>Saves are <em>costly</em> if each one commits to an Iceberg table, or wakes a server. A
- * position without changes then also waits until {@link OplogReach} reports that the last saved one
- * is too old.
+ * <p>Saves are <em>costly</em> if each one commits to an Iceberg table, or wakes a database server
+ * that sleeps while it is unused. An idle position is then saved only when {@link OplogReach}
+ * reports that the last saved position is too old.
  *
- * <p>These limits on positions without changes do not apply at a stop, or if other work waits for
- * the save (see {@code Move}).
+ * <p>These limits on idle positions do not apply when the pipeline stops, or if other work waits
+ * for the save.
  */
 final class SaveStage implements Stage {
   private static final Logger LOG = LoggerFactory.getLogger(SaveStage.class);
-  private static final long IDLE_EVERY = TimeUnit.SECONDS.toNanos(10);
-  private static final long RETRY_AFTER = TimeUnit.SECONDS.toNanos(1);
+  private static final long IDLE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
+  private static final long RETRY_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final String pipeline;
   private final CheckpointStore store;
   private final MetricsRecorder metrics;
-  private final OplogReach reach;
-  private final boolean isCostly;
+  private final OplogReach oplogReach;
+  private final boolean hasCostlySaves;
   private final LongSupplier nanoClock;
   private final long everyNanos;
   private final Runnable whenSaved;
   private final Object monitor = new Object();
 
-  /** The checkpoint of the newest stored batch; null once it is saved. */
+  /** The checkpoint of the newest batch that the target has acknowledged; null once it is saved. */
   private @Nullable Checkpoint delivered;
 
-  private @Nullable Move idle;
+  /** The newest idle position; null once it is saved, or a later batch has replaced it. */
+  private @Nullable IdlePosition idle;
+
   private volatile @Nullable Checkpoint saved;
   private Draining draining = Draining.NO;
 
@@ -62,7 +67,7 @@ final class SaveStage implements Stage {
    * @param awaited whether a snapshot or a commit point (the report that the target equals the
    *     source) waits until this position is saved
    */
-  private record Move(Checkpoint to, boolean awaited) {}
+  private record IdlePosition(Checkpoint to, boolean awaited) {}
 
   /** Whether the stage saves the last checkpoint at once and then ends. */
   private enum Draining {
@@ -80,22 +85,22 @@ final class SaveStage implements Stage {
       String pipeline,
       CheckpointStore store,
       MetricsRecorder metrics,
-      OplogReach reach,
+      OplogReach oplogReach,
       LongSupplier nanoClock,
       long everyMillis,
       Runnable whenSaved) {
     this.pipeline = pipeline;
     this.store = store;
     this.metrics = metrics;
-    this.reach = reach;
-    this.isCostly = store.hasCostlySaves();
+    this.oplogReach = oplogReach;
+    this.hasCostlySaves = store.hasCostlySaves();
     this.nanoClock = nanoClock;
     this.everyNanos = TimeUnit.MILLISECONDS.toNanos(everyMillis);
     this.whenSaved = whenSaved;
     this.savedAt = nanoClock.getAsLong() - everyNanos;
   }
 
-  /** Receives the checkpoint of a stored batch from the delivering thread. */
+  /** Receives the checkpoint of an acknowledged batch from the delivering thread. */
   void delivered(Checkpoint checkpoint) {
     synchronized (monitor) {
       // If an earlier checkpoint is waiting, the saving thread will wake up by itself.
@@ -108,11 +113,13 @@ final class SaveStage implements Stage {
   }
 
   /**
-   * Receives a position that advanced without a batch (a {@link Move}) from the delivering thread.
+   * Receives a position that advanced without a batch from the delivering thread.
+   *
+   * @param awaited whether other work waits until this position is saved
    */
   void idle(Checkpoint checkpoint, boolean awaited) {
     synchronized (monitor) {
-      idle = new Move(checkpoint, awaited);
+      idle = new IdlePosition(checkpoint, awaited);
       if (awaited) {
         monitor.notifyAll();
       }
@@ -137,44 +144,48 @@ final class SaveStage implements Stage {
     return save(due, now) ? Progress.WORKED : Progress.IDLE;
   }
 
+  /** Returns the checkpoint to save now; null if none is due. */
   private @Nullable Checkpoint due(long now) {
-    if (isStoreFailing && now - failedAt < RETRY_AFTER) {
+    if (isStoreFailing && now - failedAt < RETRY_AFTER_NANOS) {
       return null;
     }
-    Move move = idle;
+    IdlePosition advance = idle;
     boolean drains = draining != Draining.NO;
     if (delivered != null) {
       boolean mayWait = !drains && now - savedAt < everyNanos;
-      // Prefer a position that has advanced beyond the last batch, unless saves are costly. In that
-      // case save the batch's checkpoint: a store in the target has it already, and need not write.
-      return mayWait ? null : move != null && !isCostly ? move.to() : delivered;
+      // Prefer an idle position, which is newer than the last batch. If saves are costly, prefer
+      // the batch's checkpoint: a store that is part of the target has received it with the batch,
+      // and can skip the write.
+      return mayWait ? null : advance != null && !hasCostlySaves ? advance.to() : delivered;
     }
-    if (move == null) {
+    if (advance == null) {
       return null;
     }
     if (drains) {
-      return move.to();
+      return advance.to();
     }
-    boolean mayMove = now - savedAt >= (move.awaited() ? everyNanos : IDLE_EVERY);
-    return mayMove && isWorthSaving(move) && isWorthItsCost(move) ? move.to() : null;
+    boolean hasWaited = now - savedAt >= (advance.awaited() ? everyNanos : IDLE_EVERY_NANOS);
+    return hasWaited && isWorthSaving(advance) && isWorthItsCost(advance) ? advance.to() : null;
   }
 
-  private boolean isWorthItsCost(Move move) {
+  private boolean isWorthItsCost(IdlePosition advance) {
     Checkpoint last = saved;
-    return !isCostly
-        || move.awaited()
+    return !hasCostlySaves
+        || advance.awaited()
         || last == null
-        || reach.isTooOld(last.position().clusterTime(), move.to().position().clusterTime());
+        || oplogReach.isTooOld(
+            last.position().clusterTime(), advance.to().position().clusterTime());
   }
 
   /**
-   * Whether to save a position that advanced without a batch. A position at most one increment of
-   * the cluster time after the store's own write is not saved, or each save would cause the next.
-   * An awaited one is saved anyway, because no other write may ever follow.
+   * Whether to save a position that advanced without a batch. If its cluster time is at most one
+   * increment after the last save, only that save has advanced it, and saving it would cause yet
+   * another save. An awaited position is saved anyway: on an idle server, the work that waits for
+   * it could wait forever.
    */
-  private boolean isWorthSaving(Move move) {
-    return move.awaited()
-        || ClusterTime.isAfter(move.to().position().clusterTime(), ownWriteClusterTime + 1);
+  private boolean isWorthSaving(IdlePosition advance) {
+    return advance.awaited()
+        || ClusterTime.isAfter(advance.to().position().clusterTime(), ownWriteClusterTime + 1);
   }
 
   private boolean save(Checkpoint checkpoint, long now) {
@@ -223,9 +234,9 @@ final class SaveStage implements Stage {
       if (drained()) {
         return;
       }
-      boolean soon = delivered != null || (idle != null && idle.awaited());
+      boolean isSaveDueSoon = delivered != null || (idle != null && idle.awaited());
       long millis =
-          !soon || isStoreFailing
+          !isSaveDueSoon || isStoreFailing
               ? 1_000
               : Math.max(
                   1, TimeUnit.NANOSECONDS.toMillis(everyNanos - (nanoClock.getAsLong() - savedAt)));
@@ -239,6 +250,7 @@ final class SaveStage implements Stage {
     }
   }
 
+  /** Whether the stage may end once no save is due. */
   private boolean drained() {
     return switch (draining) {
       case NO -> false;

@@ -9,14 +9,16 @@ import java.util.Optional;
 
 /**
  * Whether a pipeline starts, and which collections then get a new snapshot. Such a snapshot ends by
- * deleting rows, so this is the place to look for the cause of a deletion. {@link #of} is a pure
- * function of its facts.
+ * deleting the target's rows whose documents it did not find. So if rows were deleted after a
+ * start, {@link #of} shows the possible reasons. That method does no I/O, and depends only on its
+ * argument.
  */
 sealed interface StartDecision {
   /**
-   * The pipeline starts. It stores this progress before it writes a row, so the decision survives a
-   * crash.
+   * The pipeline starts. It stores {@code snapshots} before it writes a row, so the decision
+   * survives a crash.
    *
+   * @param snapshots the snapshot progress of all collections, with the new snapshots pending
    * @param notices what to log about the new snapshots
    */
   record Begin(CopyState snapshots, List<Notice> notices) implements StartDecision {}
@@ -30,43 +32,48 @@ sealed interface StartDecision {
   /**
    * A line for the log.
    *
-   * @param code empty if it has none
+   * @param code the message's code, such as {@code MR-SINK-EMPTY}; empty if it has none
    */
   record Notice(boolean isWarning, String code, String text) {}
 
   static StartDecision of(StartFacts facts) {
     StartFacts.History history = facts.history();
     List<Notice> notices = new ArrayList<>();
-    CopyState copy = facts.progress();
-    if (history.isLost() && copy.active()) {
+    CopyState progress = facts.progress();
+    if (history.isLost() && progress.active()) {
       // Changes were lost, so all collections need a new snapshot.
-      copy = copy.lost();
+      progress = progress.lost();
     }
+    // The scope differs if the followed collections, filters or fields have changed since the
+    // stored checkpoint.
     if (history.hasOtherScope()) {
-      copy =
-          ScopeChange.adapt(copy, history.stored().orElseThrow().scope(), history.scope(), notices);
+      progress =
+          ScopeChange.adapt(
+              progress, history.stored().orElseThrow().scope(), history.scope(), notices);
     }
-    if (copy.active() && history.needsScan()) {
+    if (progress.active() && history.needsScan()) {
       // The pipeline repeats snapshots instead of following a change stream, or did so before this
       // start. No events report what has changed, so list and read the collections again.
-      copy = copy.again(copy.collections().keySet()).unlisted();
+      progress = progress.again(progress.collections().keySet()).unlisted();
     }
-    if (copy.active()) {
-      copy = Refills.ofEmptyTables(copy, facts, notices);
+    if (progress.active()) {
+      // A table that has had rows and is now empty needs a new snapshot.
+      progress = Refills.ofEmptyTables(progress, facts, notices);
     }
-    Optional<Failure.Fatal> otherSource = ReplacedSource.refusal(facts, copy);
-    if (otherSource.isPresent()) {
+    // If the source looks like a new server without the data, snapshots would empty the target.
+    Optional<Failure.Fatal> replacedSourceError = ReplacedSource.refusal(facts, progress);
+    if (replacedSourceError.isPresent()) {
       // With --overwrite, the user has agreed that another source replaces what the target holds.
       if (facts.overwriting().isEmpty()) {
-        return new Stop(otherSource.get());
+        return new Stop(replacedSourceError.get());
       }
-      copy = ReplacedSource.accepted(facts, copy);
+      progress = ReplacedSource.accepted(facts, progress);
     }
-    if (copy.active() && facts.overwriting().isPresent()) {
-      copy = Refills.overwriting(copy, facts.followed(), facts.overwriting().get());
+    if (progress.active() && facts.overwriting().isPresent()) {
+      progress = Refills.overwriting(progress, facts.followed(), facts.overwriting().get());
     }
-    Optional<Failure.Transient> behind = clockBehindTarget(history);
-    return behind.isPresent() ? new Wait(behind.get()) : new Begin(copy, notices);
+    Optional<Failure.Transient> clockError = clockBehindTarget(history);
+    return clockError.isPresent() ? new Wait(clockError.get()) : new Begin(progress, notices);
   }
 
   /**

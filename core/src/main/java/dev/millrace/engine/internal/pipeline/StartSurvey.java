@@ -22,11 +22,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the source and the target for the {@link StartFacts}. An ordinary start must be quick, so it
- * skips the questions whose answers cannot matter to the {@link StartDecision}.
+ * skips the questions whose answers cannot matter to the {@link StartDecision}, which decides
+ * whether the pipeline starts and which collections get a new snapshot.
+ *
+ * <p>The <em>known</em> collections are those that earlier starts have seen in the source. If the
+ * source still has the UUID of one of them, it is the same server.
  */
 final class StartSurvey {
+  /** How the opened change stream relates to the stored checkpoint. */
   private final StartFacts.History history;
+
+  /** The snapshot progress before this start. */
   private final CopyState progress;
+
   private final Sink sink;
   private final CopySource source;
   private final Set<Namespace> followed;
@@ -39,31 +47,41 @@ final class StartSurvey {
     this.followed = followedAmong(progress.collections().keySet());
   }
 
-  /** The facts of a pipeline that takes no snapshots, and so deletes rows only after events. */
+  /**
+   * The facts of a pipeline that takes no snapshots, and so needs no answers from the source or the
+   * target.
+   */
   static StartFacts withoutSnapshots(StartFacts.History history) {
     return new StartFacts(
         history, CopyState.NONE, Set.of(), Map.of(), Optional.empty(), Optional.empty());
   }
 
   /**
+   * Finds out which tables are empty and, if necessary, which collections the source has.
+   *
    * @param overwrite null without {@code --overwrite}
    * @param outdated the collections whose rows were written with other settings
    */
   StartFacts gather(@Nullable Overwrite overwrite, Set<Namespace> outdated) {
     KnownCollections known = new KnownCollections(progress, followed);
     Optional<StartFacts.SourceContents> contents = Optional.empty();
-    Set<Namespace> tables =
+    // If the stream continues from the checkpoint, check whether any table whose snapshot has
+    // begun was emptied. If it does not continue, all tables get a new snapshot anyway.
+    Set<Namespace> toCheck =
         history.continues() ? new HashSet<>(Refills.begun(progress, followed)) : new HashSet<>();
     if (!history.provesSameServer() && !known.names().isEmpty()) {
       contents = Optional.of(readContents(known));
       if (!known.hasUuidAmong(contents.get().uuids())) {
-        tables.addAll(known.names());
+        // The server may have been replaced. Find out which tables have rows to lose.
+        toCheck.addAll(known.names());
       }
     }
-    Map<Namespace, Boolean> emptyTables = tables.isEmpty() ? Map.of() : sink.areEmpty(tables);
+    Map<Namespace, Boolean> emptyTables = toCheck.isEmpty() ? Map.of() : sink.areEmpty(toCheck);
     if (contents.isEmpty()
         && history.mayBeOfOldVersion()
         && !Refills.emptyWithoutRecord(progress, followed, emptyTables).isEmpty()) {
+      // A table is empty, and the checkpoint of an older Millrace may not record that it has had
+      // rows. Only the source can show whether it should have any.
       contents = Optional.of(contentsOf(source.list(ClusterTime.NONE)));
     }
     return new StartFacts(
@@ -86,8 +104,9 @@ final class StartSurvey {
 
   /**
    * Finds out which collections the source has, and which of them have documents. The listed
-   * document counts can be unknown or outdated. So if the source looks new and empty, this also
-   * tries to read a document from the known collections.
+   * document counts can be unknown or outdated. So if the list shows no known UUID and no known
+   * collection with documents, this method also tries to read a document from the known
+   * collections.
    */
   private StartFacts.SourceContents readContents(KnownCollections known) {
     Listing listing = source.list(ClusterTime.NONE);
@@ -113,6 +132,7 @@ final class StartSurvey {
         .forEach((name, entry) -> {
           if (entry instanceof Entry.Copyable it) {
             uuids.add(it.uuid());
+            // A negative count means that the number of documents is unknown.
             if (it.rows() != 0) {
               (it.rows() > 0 ? withDocuments : ofUnknownSize).add(name);
             }
@@ -121,6 +141,7 @@ final class StartSurvey {
     return new StartFacts.SourceContents(uuids, withDocuments, ofUnknownSize);
   }
 
+  /** Tries to read one document. False only if the collection is missing or certainly empty. */
   private boolean mayHaveDocuments(Listing listing, Namespace name) {
     if (!(listing.collections().get(name) instanceof Entry.Copyable it)) {
       // True if a view or a time series has this name.

@@ -9,24 +9,30 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records the time of each table for which a start schedules a new snapshot. That time normally
- * follows from the resume position. But the start may move the position to the present, and nothing
- * would then show how old the table's data is.
+ * Preserves how old each table's data is when a pipeline's start schedules a new snapshot of it.
  *
- * <p>The <em>time of a table</em> is the cluster time from which its age counts: usually the time
- * before which it has all changes.
+ * <p>The <em>time of a table</em> is usually the cluster time before which the table has all
+ * changes. The status and the metrics compute the table's age from it. That time is normally
+ * derived from the resume position. But after changes were lost, a start moves the position to the
+ * present, and an outdated table would look current. So this class stores the table's previous time
+ * in its snapshot progress.
  */
 final class StartTimes {
   private StartTimes() {}
 
   /**
-   * @param decided the progress that the {@link StartDecision} has chosen
-   * @param stored the times of the tables before this start
+   * Returns {@code decided} with the table's time added to each snapshot that has yet to begin.
+   *
+   * @param decided the snapshot progress that the {@link StartDecision} has chosen
+   * @param previousTimes the times of the tables before this start
    */
-  static CopyState storeIn(CopyState decided, Freshness stored, StartFacts facts) {
+  static CopyState storeIn(CopyState decided, Freshness previousTimes, StartFacts facts) {
     StartFacts.History history = facts.history();
+    // A collection's fingerprint changes with the rules that select its documents and fields.
     DocumentFingerprints before = DocumentFingerprints.in(history.stored().orElseThrow().scope());
     DocumentFingerprints now = DocumentFingerprints.in(history.scope());
+    // After a restore of the source, or with --overwrite, the rows may not come from the source's
+    // current history.
     boolean mayBeOtherData =
         history.beginning() == PipelineStart.Beginning.AFTER_RESTORE
             || facts.overwriting().isPresent();
@@ -34,11 +40,13 @@ final class StartTimes {
     decided
         .collections()
         .forEach((name, copy) -> {
+          // A pending snapshot has no collection UUID until it begins.
           if (copy.isPending() && copy.uuid() == null) {
-            // A damaged table may lack rows or values, so it is not complete up to any time.
+            // A table is "damaged" if it may lack rows or values even from before its time. It
+            // keeps that time for its age, but is reported as incomplete.
             boolean isDamaged =
                 mayBeOtherData || wasEmptied(name, facts) || !before.of(name).equals(now.of(name));
-            stored
+            previousTimes
                 .timeOf(name)
                 .map(it -> isDamaged ? it.damaged() : it)
                 .ifPresent(it -> changed.put(name, it.storeIn(copy)));

@@ -17,18 +17,26 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reports each long wait for a pipeline's target, and ends it if a new connection can help. A slow
- * server looks like a frozen one, so the time limit for a wait doubles whenever it is reached. A
- * request that is merely slow therefore gets enough time eventually.
+ * Logs a warning if a call to a pipeline's target or checkpoint store takes long. If the call
+ * exceeds a time limit and the sink supports reconnecting (a {@code RecoveringSink}), the watchdog
+ * closes the connections, so that the pipeline restarts with new ones. A slow server looks like a
+ * frozen one, so the time limit for a wait doubles whenever it is reached. A request that is merely
+ * slow therefore gets enough time eventually.
  */
 public final class TargetWatchdog {
   private static final Logger LOG = LoggerFactory.getLogger(TargetWatchdog.class);
   private static final String CODE = "MR-SINK-SILENT";
 
+  /** A call that has waited this long is reported as slow. */
   static final Duration REPORTS_AFTER = Duration.ofSeconds(20);
+
+  /** The time limit for a call, before any doubling. */
   static final Duration FIRST_LIMIT = Duration.ofMinutes(1);
 
-  /** The limit is reset after the target has answered promptly for this long. */
+  /**
+   * The time limit returns to {@code FIRST_LIMIT} after the target has answered promptly for this
+   * long.
+   */
   static final Duration RECOVERED_AFTER = Duration.ofMinutes(30);
 
   private static final Duration CHECK_EVERY = Duration.ofMillis(500);
@@ -36,14 +44,17 @@ public final class TargetWatchdog {
   private final String pipeline;
   private final LongSupplier nanoClock;
   private final Consumer<MillraceException> endPipeline;
+
+  /** Remembers the target's errors across reconnects, so that a sink can tell if they persist. */
   private final Escalation escalation = new Escalation();
+
   private volatile @Nullable Connections current;
 
   // Only the checking thread uses these.
   private Duration limit = FIRST_LIMIT;
-  private long slowAtNanos;
-  private long progressAtNanos;
-  private boolean reported;
+  private long lastSlowNanos;
+  private long lastProgressNanos;
+  private boolean hasWarned;
 
   /**
    * @param endPipeline ends the running pipeline with an error; does nothing during a start
@@ -53,30 +64,32 @@ public final class TargetWatchdog {
     this.pipeline = pipeline;
     this.nanoClock = nanoClock;
     this.endPipeline = endPipeline;
-    this.slowAtNanos = nanoClock.getAsLong();
-    this.progressAtNanos = slowAtNanos;
+    this.lastSlowNanos = nanoClock.getAsLong();
+    this.lastProgressNanos = lastSlowNanos;
   }
 
   /** The sink and the checkpoint store of one start of the pipeline. */
   public final class Connections {
     private final TargetWaits waits = new TargetWaits(nanoClock);
     private final ResourceStack resources = new ResourceStack();
-    private volatile @Nullable RecoveringSink recovering;
+    private volatile @Nullable RecoveringSink recoveringSink;
 
     /** The timeout for which the watchdog has closed these connections; null if it has not. */
-    private volatile @Nullable MillraceException abandoned;
+    private volatile @Nullable MillraceException timeoutError;
 
     private Connections() {}
 
+    /** Opens the checkpoint store, and wraps it so that the watchdog can time each call. */
     public CheckpointStore store(Supplier<CheckpointStore> opener) {
       return waits.measuring(CheckpointStore.class, resources.keep(waits.during(opener::get)));
     }
 
+    /** Opens the sink, and wraps it so that the watchdog can time each call. */
     public Sink sink(Supplier<Sink> opener) {
       Sink sink = resources.keep(waits.during(opener::get));
       if (sink instanceof RecoveringSink it) {
         escalation.connected(it);
-        recovering = it;
+        recoveringSink = it;
       }
       return sink instanceof BufferingSink buffering
           ? waits.measuring(BufferingSink.class, buffering)
@@ -84,12 +97,12 @@ public final class TargetWatchdog {
     }
 
     /**
-     * Returns the timeout if the watchdog has closed the target, and otherwise this error. Errors
-     * that result from the closing would hide the real cause.
+     * Returns the timeout if the watchdog has closed the target, and otherwise {@code failure}.
+     * Errors that result from the closing would hide the real cause.
      */
     public MillraceException causeOf(MillraceException failure) {
-      MillraceException silence = abandoned;
-      return silence == null ? failure : silence;
+      MillraceException timeout = timeoutError;
+      return timeout == null ? failure : timeout;
     }
   }
 
@@ -100,7 +113,9 @@ public final class TargetWatchdog {
     return next;
   }
 
-  /** Describes the current wait, if it is too long for a healthy target. Thread-safe. */
+  /**
+   * Returns an error if a call has been waiting for {@code REPORTS_AFTER} or longer. Thread-safe.
+   */
   public Optional<Failure> silence() {
     return Optional.ofNullable(current)
         .map(it -> it.waits.longest())
@@ -129,33 +144,37 @@ public final class TargetWatchdog {
 
   void check() {
     Connections connections = current;
-    if (connections == null || connections.abandoned != null) {
+    if (connections == null || connections.timeoutError != null) {
       return;
     }
     long now = nanoClock.getAsLong();
     Duration waited = connections.waits.longest();
     if (waited.compareTo(REPORTS_AFTER) < 0) {
-      reported = false;
-      limit = now - slowAtNanos >= RECOVERED_AFTER.toNanos() ? FIRST_LIMIT : limit;
+      hasWarned = false;
+      limit = now - lastSlowNanos >= RECOVERED_AFTER.toNanos() ? FIRST_LIMIT : limit;
       return;
     }
-    slowAtNanos = now;
-    if (!reported) {
-      reported = true;
+    lastSlowNanos = now;
+    if (!hasWarned) {
+      hasWarned = true;
       LOG.warn("pipeline {}: {}: {}", pipeline, CODE, describe(waited).message());
     }
-    RecoveringSink sink = connections.recovering;
-    if (sink == null || Math.min(waited.toNanos(), now - progressAtNanos) < limit.toNanos()) {
+    RecoveringSink sink = connections.recoveringSink;
+    if (sink == null || Math.min(waited.toNanos(), now - lastProgressNanos) < limit.toNanos()) {
       return;
     }
     if (isMakingProgress(sink)) {
-      progressAtNanos = now;
+      lastProgressNanos = now;
     } else if (connections.waits.longest().compareTo(waited) >= 0) {
-      abandon(connections, new MillraceException(describe(waited), null));
+      // Asking for progress can take seconds, and the slow call has still not returned.
+      closeAfterTimeout(connections, new MillraceException(describe(waited), null));
     }
   }
 
-  /** A probe of a broken server may fail in any way, and must not end the watchdog. */
+  /**
+   * Asks the sink whether its slow call is advancing. Any exception counts as no progress: a broken
+   * server can cause any error, and that must not end the watchdog's thread.
+   */
   private boolean isMakingProgress(RecoveringSink sink) {
     try {
       return sink.isMakingProgress();
@@ -165,10 +184,10 @@ public final class TargetWatchdog {
     }
   }
 
-  private void abandon(Connections connections, MillraceException silence) {
+  private void closeAfterTimeout(Connections connections, MillraceException timeout) {
     limit = limit.multipliedBy(2);
-    connections.abandoned = silence;
-    endPipeline.accept(silence);
+    connections.timeoutError = timeout;
+    endPipeline.accept(timeout);
     connections.resources.close();
   }
 }

@@ -24,27 +24,28 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the changes that collections have missed while they were suspended. A collection with a
- * {@link Gap} gets its events only from the {@link ReplayStream}, until that reaches the position
- * of the pipeline's stream. If the gap cannot be read, the collection gets a snapshot.
+ * {@link Gap} gets its events only from the {@link ReplayStream}, until the replay reaches the
+ * position of the pipeline's stream. If the gap cannot be read, the collection gets a snapshot.
  *
  * <p>A collection is <em>suspended</em> while its table rejects writes; its <em>gap</em> is the
  * part of the stream that it has missed. The <em>replay</em> reads the gap from a second change
  * stream, one <em>page</em> of events at a time. To <em>emit</em> a change is to put it into a
  * batch for the target.
  *
- * <p>The <em>revision</em> is a counter that grows with each change of the snapshot progress.
+ * <p>The <em>revision</em> is a counter that grows with each change of the snapshot progress. Each
+ * batch carries it, so it shows how much of that progress the target has stored.
  */
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
   private static final long RETRY_AFTER = TimeUnit.SECONDS.toNanos(5);
-  private static final long LONGEST_HOLD = TimeUnit.SECONDS.toNanos(1);
+  private static final long STREAM_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int NEAR_SECONDS = 2;
 
   private final SnapshotContext context;
   private final SnapshotProgress progress;
   private final SnapshotCatalog catalog;
   private final ReadRequests reads;
-  private final ReplayStream stream;
+  private final ReplayStream replayStream;
   private State state = new Closed();
 
   /**
@@ -58,27 +59,34 @@ final class CatchUp {
 
   private sealed interface State {}
 
+  /** No replay is running. */
   private record Closed() implements State {}
 
+  /** No page is being read. The next page may be requested from {@code untilNanos} on. */
   private record Idle(long untilNanos) implements State {}
 
   private record Reading() implements State {}
 
   private record Ready(Page page) implements State {}
 
+  /** Reading the page that starts after this position has failed. */
   private record Failed(Position after, Failure failure) implements State {}
 
   CatchUp(
-      SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads, ReplayStream stream) {
+      SnapshotContext context,
+      SnapshotCatalog catalog,
+      ReadRequests reads,
+      ReplayStream replayStream) {
     this.context = context;
     this.progress = context.progress();
     this.catalog = catalog;
     this.reads = reads;
-    this.stream = stream;
+    this.replayStream = replayStream;
   }
 
   /**
-   * Requests the next page. Call it only between changes.
+   * Takes the next step of the replay: requests a page, handles a failed read, or returns a page
+   * that has arrived. Do not call it while a change is being emitted.
    *
    * @param streamAt the pipeline's stream was emitted up to here
    * @return the events to emit before that stream continues, or null
@@ -102,8 +110,11 @@ final class CatchUp {
     return null;
   }
 
-  /** The collections whose tables may accept writes again, each with the start of its gap. */
-  private Map<Namespace, Position> resumed() {
+  /**
+   * Returns the start of the gap of each <em>resumed</em> collection: one that still has a gap, and
+   * whose table the target tries to write again.
+   */
+  private Map<Namespace, Position> resumedGaps() {
     Map<Namespace, Position> resumed = new TreeMap<>();
     for (Namespace name : progress.withGap()) {
       if (context.suspended().isResumed(name)) {
@@ -114,21 +125,21 @@ final class CatchUp {
   }
 
   private void requestPage(Position streamAt, long now) {
-    Map<Namespace, Position> resumed = resumed();
+    Map<Namespace, Position> resumed = resumedGaps();
     if (resumed.isEmpty()) {
       nearSince = null;
       if (!(state instanceof Closed)) {
         submit(() -> {
-          stream.release();
+          replayStream.release();
           return new Closed();
         });
       }
       return;
     }
     Position after = Collections.min(resumed.values());
-    long behind =
+    long lagSeconds =
         ClusterTime.seconds(streamAt.clusterTime()) - ClusterTime.seconds(after.clusterTime());
-    nearSince = behind > NEAR_SECONDS ? null : Objects.requireNonNullElse(nearSince, now);
+    nearSince = lagSeconds > NEAR_SECONDS ? null : Objects.requireNonNullElse(nearSince, now);
     long maxBytes = context.memory().of(CollectionSnapshot.CHUNK_BYTES);
     submit(() -> read(resumed.keySet(), after, maxBytes));
   }
@@ -145,9 +156,9 @@ final class CatchUp {
    */
   private State read(Set<Namespace> names, Position after, long maxBytes) {
     try {
-      return new Ready(stream.read(names, after, maxBytes));
+      return new Ready(replayStream.read(names, after, maxBytes));
     } catch (MillraceException e) {
-      stream.release();
+      replayStream.release();
       return new Failed(after, e.failure());
     }
   }
@@ -158,7 +169,7 @@ final class CatchUp {
       LOG.warn(
           "{}: reading the missed changes of {} failed, and is retried: {}",
           failure.code(),
-          resumed().keySet(),
+          resumedGaps().keySet(),
           failure.message());
       state = new Idle(now + RETRY_AFTER);
       return;
@@ -168,7 +179,7 @@ final class CatchUp {
         failure instanceof Failure.PositionLost
             ? "the oplog no longer has them"
             : "reading them failed: " + failure.message();
-    resumed()
+    resumedGaps()
         .forEach((name, after) -> {
           if (after.equals(failed.after())) {
             takeSnapshot(name, reason);
@@ -193,12 +204,12 @@ final class CatchUp {
     Long since = nearSince;
     return since != null
         && state instanceof Reading
-        && (context.nanoClock().getAsLong() - since) / LONGEST_HOLD % 2 == 0;
+        && (context.nanoClock().getAsLong() - since) / STREAM_PAUSE_NANOS % 2 == 0;
   }
 
   /**
-   * Whether the replay is about to end. It can end only if the oplog advances, which takes a write
-   * in an idle source.
+   * Whether the replay has almost reached the pipeline's stream. To get there, it needs a further
+   * oplog entry, so the engine must cause a write if the source is idle.
    */
   boolean waitsForStream() {
     return nearSince != null;
@@ -208,8 +219,11 @@ final class CatchUp {
   final class Replay {
     private final Iterator<Change.Streamed> events;
     private final Position streamAt;
+
+    /** The end of the page, or {@code streamAt} if that is earlier. No later event is emitted. */
     private final Position end;
-    private final Map<Namespace, Position> gaps = resumed();
+
+    private final Map<Namespace, Position> gaps = resumedGaps();
 
     private Replay(Page page, Position streamAt) {
       this.events = page.events().iterator();
@@ -244,6 +258,7 @@ final class CatchUp {
       return after != null && position.compareTo(after) > 0;
     }
 
+    /** Stops replaying this page for each collection that the event creates, drops or renames. */
     private void abandonGapsAffectedBy(Change.Streamed event, Position position) {
       for (Namespace name : List.copyOf(gaps.keySet())) {
         if (isMissed(name, position) && DocumentRefreshes.isAbout(event, name)) {
@@ -266,6 +281,10 @@ final class CatchUp {
       replayedRevision = progress.revision();
     }
 
+    /**
+     * Marks the collection as caught up if this page has reached the pipeline's stream. Otherwise
+     * it moves the start of the gap to the end of the page.
+     */
     private void narrowOrCloseGap(Namespace name) {
       if (end.equals(streamAt)) {
         progress.become(name, Objects.requireNonNull(progress.find(name)).copy().caughtUp());

@@ -11,36 +11,49 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Publishes commit points, the cluster times at which the target equals the source, and withdraws
- * them before a snapshot. A further point follows only after new data or a withdrawal, and not
- * before the configured interval has passed.
+ * them before a snapshot. To <em>withdraw</em> a point is to report that it is no longer valid. The
+ * target is <em>consistent</em> while the last point is valid. A further point follows only after
+ * new data or a withdrawal, and not before the configured interval has passed.
  *
  * <p>A collection is <em>suspended</em> while the target skips its changes, because its table
  * rejects writes. A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of
  * following a change stream.
  *
- * <p>The <em>barrier</em> is the earliest cluster time that a commit point may have. There is none
- * before the pipeline's first snapshot.
+ * <p>The <em>barrier</em> is the earliest cluster time that a commit point may have. Snapshots
+ * raise it to the time of their reads. There is no barrier before the pipeline's first snapshot.
  */
 final class CommitPoints {
   /**
-   * While the pipeline has a backlog, the interval between points is this many times longer. A
-   * point is outdated at once then, and writing it only delays the target further.
+   * While the pipeline has a backlog, the interval between points is this many times longer. The
+   * waiting changes would make each point outdated at once, and writing the point would delay them
+   * further.
    */
-  private static final int INTERVALS_IN_BACKLOG = 10;
+  private static final int BACKLOG_INTERVAL_FACTOR = 10;
 
   private final SnapshotContext context;
   private final SnapshotProgress progress;
-  private final Announcements announcements;
-  private final DurableState durable;
-  private final long everyNanos;
 
-  /** Whether an earlier start may have published a point that no checkpoint contains. */
+  /** The queue in which points and other markers wait to enter a batch for the target. */
+  private final Announcements announcements;
+
+  /**
+   * The stored checkpoint from which a restart would resume. {@code durable.copy()} is its snapshot
+   * progress.
+   */
+  private final DurableState durable;
+
+  private final long intervalNanos;
+
+  /**
+   * Whether the target may have a point that the checkpoint does not show. An earlier run of the
+   * pipeline may have published a point, and crashed before it saved the checkpoint.
+   */
   private boolean mayHaveUnknownPoint;
 
   /** Whether a withdrawal is queued, but not in a batch yet. */
   private boolean withdrawing;
 
-  private String withdrawnFor = "";
+  private String withdrawalReason = "";
   private boolean hasNewData = true;
   private long newestEventTime;
   private boolean hasBacklog;
@@ -53,12 +66,15 @@ final class CommitPoints {
     this.progress = context.progress();
     this.announcements = context.announcements();
     this.durable = durable;
-    this.everyNanos = context.plan().commitEvery().toNanos();
+    this.intervalNanos = context.plan().commitEvery().toNanos();
     this.mayHaveUnknownPoint =
         !context.sink().keepsCheckpoint() && progress.barrier() != ClusterTime.NONE;
   }
 
-  /** Whether the target receives commit points. The checkpoint and the status always have them. */
+  /**
+   * Whether commit points are sent to the target. Even if they are not, they are recorded in the
+   * checkpoint and shown in the pipeline's status.
+   */
   private boolean publishesToTarget() {
     return context.plan().commitPoints();
   }
@@ -72,7 +88,10 @@ final class CommitPoints {
     hasNewData = true;
   }
 
-  /** Records new data, and that points must follow until one reaches this cluster time. */
+  /**
+   * Records that the target gets new data of this cluster time. New points are then published until
+   * the time of a point is at or after {@code time}.
+   */
   void delivered(long time) {
     hasNewData = true;
     newestEventTime = ClusterTime.later(newestEventTime, time);
@@ -87,7 +106,7 @@ final class CommitPoints {
       return;
     }
     mayHaveUnknownPoint = false;
-    withdrawnFor = reason;
+    withdrawalReason = reason;
     if (!publishesToTarget()) {
       progress.withdraw();
       return;
@@ -110,7 +129,9 @@ final class CommitPoints {
   void advance(long covered, long now) {
     boolean needsPoint = hasNewData || !progress.isConsistent();
     long interval =
-        hasBacklog && progress.isConsistent() ? everyNanos * INTERVALS_IN_BACKLOG : everyNanos;
+        hasBacklog && progress.isConsistent()
+            ? intervalNanos * BACKLOG_INTERVAL_FACTOR
+            : intervalNanos;
     boolean early = publishedAt != null && now - publishedAt < interval;
     if (!announcements.isEmpty() || !needsPoint || early) {
       return;
@@ -122,8 +143,10 @@ final class CommitPoints {
     publishedAt = now;
     // If events after this point were delivered already, they need another point.
     hasNewData = ClusterTime.isAfter(newestEventTime, time) || willBeRejected();
-    // A scan reads each document at another time, so the target equals the source at none.
-    if (!publishesToTarget() || context.watermarks().areOfScans()) {
+    // Only record the point if the target gets no points, or if the pipeline scans. A scan reads
+    // each document at a different time, so there is no single time at which the target equals the
+    // source.
+    if (!publishesToTarget() || context.watermarks().isScanPipeline()) {
       progress.commit(time);
       return;
     }
@@ -133,9 +156,10 @@ final class CommitPoints {
   }
 
   /**
-   * Whether the target will reject the point. It does so while it has suspended a collection that
-   * the snapshot progress lacks, as after the drop of its database. The next batch's checkpoint has
-   * that collection again, and another point must then be published.
+   * Whether the target will reject the point, because it has suspended a collection that the
+   * snapshot progress does not list. That can happen after the collection's database was dropped.
+   * The engine adds the collection to the progress for the next batch, and must then publish
+   * another point.
    */
   private boolean willBeRejected() {
     return context.sink().suspended().keySet().stream().anyMatch(it -> progress.find(it) == null);
@@ -173,11 +197,14 @@ final class CommitPoints {
     return !context.sink().keepsCheckpoint() && isDue();
   }
 
-  /** The point for the status. Unlike the published one, it advances while the source is idle. */
+  /**
+   * Returns the point to show in the pipeline's status. Unlike the published point, it advances
+   * even while the source has no changes.
+   */
   CommitPoint shown() {
     CopyState stored = durable.copy();
     if (!stored.consistent() || !progress.isConsistent() || withdrawing) {
-      return new CommitPoint(stored.committed(), false, withdrawnFor, excluded());
+      return new CommitPoint(stored.committed(), false, withdrawalReason, excluded());
     }
     long reached = context.rules().commitPoint(stored, stored, durable.covered());
     return new CommitPoint(ClusterTime.later(stored.committed(), reached), true, "", excluded());

@@ -22,13 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes requests to refresh documents, that is, to read them again and deliver their current
- * state. One request runs at a time. The change events during each read are recorded, and the
- * {@link SnapshotRules} apply, so a refresh never replaces a newer change. A document that is not
- * found is delivered as deleted.
+ * state. One request runs at a time. As in a snapshot (see {@link SnapshotRules}), a document is
+ * skipped if it had a change event during the read, so a refresh never replaces a newer change. A
+ * document that is not found is delivered as deleted.
  *
  * <p>To <em>emit</em> a change is to put it into a batch for the target.
  *
- * <p>The <em>frontier</em> is the cluster time before which the stream has no further events.
+ * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
+ * time were emitted.
  */
 final class DocumentRefreshes {
   static final int MAX_IDS = 1_000;
@@ -37,30 +38,31 @@ final class DocumentRefreshes {
   private final Watermarks watermarks;
   private final SnapshotProgress progress;
   private final ReadRequests reads;
-  private final Predicate<Namespace> followed;
-  private final Consumer<CompletableFuture<Void>> emitted;
+  private final Predicate<Namespace> isReplicated;
+  private final Consumer<CompletableFuture<Void>> completeWhenStored;
   private final Queue<DocumentRefresh> waiting = new ConcurrentLinkedQueue<>();
 
   /** The running request; null if there is none. */
-  private volatile @Nullable DocumentRefresh open;
+  private volatile @Nullable DocumentRefresh running;
 
   /**
-   * @param emitted receives the future of a finished request, to complete it when the batch is
-   *     stored
+   * @param completeWhenStored receives the future of a request whose documents were all emitted. It
+   *     must complete that future when the target has stored them
    */
   DocumentRefreshes(
       SnapshotContext context,
       ReadRequests reads,
-      Predicate<Namespace> followed,
-      Consumer<CompletableFuture<Void>> emitted) {
+      Predicate<Namespace> isReplicated,
+      Consumer<CompletableFuture<Void>> completeWhenStored) {
     this.rules = context.rules();
     this.watermarks = context.watermarks();
     this.reads = reads;
     this.progress = context.progress();
-    this.followed = followed;
-    this.emitted = emitted;
+    this.isReplicated = isReplicated;
+    this.completeWhenStored = completeWhenStored;
   }
 
+  /** Queues a request to refresh ("renew") documents, or fails {@code answer} if it is invalid. */
   void submit(CopyRequest.Renew request, CompletableFuture<Void> answer) {
     if (request.ids().size() > MAX_IDS) {
       answer.completeExceptionally(
@@ -68,7 +70,7 @@ final class DocumentRefreshes {
               "MR-RENEW-MANY",
               "cannot refresh %d documents at once: the maximum is %d"
                   .formatted(request.ids().size(), MAX_IDS)));
-    } else if (!followed.test(request.namespace())) {
+    } else if (!isReplicated.test(request.namespace())) {
       answer.completeExceptionally(
           Failure.fatal(
               "MR-COLLECTION-UNKNOWN",
@@ -78,18 +80,20 @@ final class DocumentRefreshes {
     }
   }
 
-  /** Starts the next request if none is running. Call it only between changes. */
+  /** Starts the next request if none is running. Do not call it while a change is being emitted. */
   void advance() {
-    // Reads wait for the anchor: a cluster time at or after all that earlier starts delivered.
-    DocumentRefresh next = open == null && watermarks.isAnchored() ? waiting.poll() : null;
+    // Wait until the pipeline has asked MongoDB for its current time (the "anchor"). A document
+    // that is read as of an earlier time could be older than the row that a previous run of the
+    // pipeline has written.
+    DocumentRefresh next = running == null && watermarks.isAnchored() ? waiting.poll() : null;
     if (next != null) {
-      open = next;
+      running = next;
       read(next, true);
     }
-    DocumentRefresh it = open;
+    DocumentRefresh it = running;
     if (it != null && progress.gap(it.namespace()) != null) {
       // Do not refresh a collection that is catching up on the changes that it missed while
-      // suspended: those would overwrite the newer documents.
+      // its table rejected writes. Those older changes would overwrite the refreshed documents.
       fail(
           it,
           Failure.transientFailure(
@@ -100,7 +104,11 @@ final class DocumentRefreshes {
     }
   }
 
-  /** Requests the documents as of a chosen time. Unless {@code exact}, a later time is allowed. */
+  /**
+   * Requests the documents as of a cluster time that is not before any emitted event.
+   *
+   * @param exact false to let MongoDB return a later state of the documents
+   */
   private void read(DocumentRefresh it, boolean exact) {
     it.open(rules.readFrom(watermarks));
     long at = it.openedAt();
@@ -113,7 +121,8 @@ final class DocumentRefreshes {
   }
 
   private void onDocumentsRead(DocumentRefresh it, Outcome outcome) {
-    if (open != it) {
+    // Ignore the reply if its request has failed meanwhile.
+    if (running != it) {
       return;
     }
     switch (outcome) {
@@ -141,23 +150,26 @@ final class DocumentRefreshes {
 
   private void fail(DocumentRefresh it, MillraceException failure) {
     it.answer().completeExceptionally(failure);
-    if (open == it) {
-      open = null;
+    if (running == it) {
+      running = null;
     }
   }
 
   /** Returns the refresh whose documents may be emitted, or null. */
   @Nullable DocumentRefresh ready() {
-    DocumentRefresh it = open;
+    DocumentRefresh it = running;
     Outcome.Rows rows = it == null ? null : it.rows;
     return rows != null && rules.mayEmit(rows.readAt(), watermarks.frontier()) ? it : null;
   }
 
-  /** Finishes the request, or reads the documents that did not fit into the last reply. */
+  /**
+   * Call it after the documents of a reply were emitted. It finishes the request, or reads the
+   * documents that did not fit into that reply.
+   */
   void emitted(DocumentRefresh it) {
     if (it.ids().isEmpty()) {
-      open = null;
-      emitted.accept(it.answer());
+      running = null;
+      completeWhenStored.accept(it.answer());
     } else {
       read(it, true);
     }
@@ -167,39 +179,47 @@ final class DocumentRefreshes {
    * Whether documents were read, and wait until the change stream has passed the time of that read.
    */
   boolean waitsForStream() {
-    DocumentRefresh it = open;
+    DocumentRefresh it = running;
     return it != null && it.rows != null && ready() == null;
   }
 
-  /** Called after each event is emitted. */
+  /**
+   * Records an emitted event. If the event creates, drops or renames the collection that is being
+   * refreshed, the refresh fails.
+   */
   void afterEvent(Change.Streamed change) {
-    DocumentRefresh it = open;
-    if (change instanceof Change.OnDocument one) {
-      afterChange(one, change.event().clusterTime());
+    DocumentRefresh it = running;
+    if (change instanceof Change.OnDocument documentChange) {
+      afterChange(documentChange, change.event().clusterTime());
     } else if (it != null && isAbout(change, it.namespace())) {
       fail(it, collectionChangedError(it));
     }
   }
 
-  /** Called after a change of a document or of a view's row is emitted. */
+  /**
+   * Records an emitted change of a document or of a view's row, so that the running refresh does
+   * not overwrite it with an older state.
+   */
   void afterChange(Change.OnDocument change, long time) {
-    DocumentRefresh it = open;
+    DocumentRefresh it = running;
     if (it != null && change.namespace().equals(it.namespace())) {
       it.note(CanonicalKey.of(change.id()), time);
     }
   }
 
   /**
-   * Fails the running refresh if these changes make its view need a new snapshot. It is unknown
-   * which rows have changed, so the refresh could deliver outdated ones.
+   * Fails the running refresh if it reads a MongoDB view that needs a new snapshot after these
+   * changes. It is then unknown which rows of the view have changed, so the refresh could deliver
+   * outdated ones.
    */
   void beforeViewChanges(ViewChanges changes) {
-    DocumentRefresh it = open;
+    DocumentRefresh it = running;
     if (it != null && changes.outdated().contains(it.namespace())) {
       fail(it, collectionChangedError(it));
     }
   }
 
+  /** Whether the event is on this collection, renames another to it, or drops its database. */
   static boolean isAbout(Change.Streamed change, Namespace namespace) {
     return change.namespace().equals(namespace)
         || (change instanceof Change.Renamed renamed && renamed.to().equals(namespace))
@@ -211,7 +231,7 @@ final class DocumentRefreshes {
 
   /** Fails all open requests. Any thread may call it. */
   void close() {
-    DocumentRefresh it = open;
+    DocumentRefresh it = running;
     if (it != null) {
       it.answer().completeExceptionally(OperatorRequests.notRunningError());
     }

@@ -8,16 +8,21 @@ import dev.millrace.model.internal.Exactness;
 import java.util.Objects;
 
 /**
- * Finds the points in the stream at which the emitted changes add up to a state that the source
- * had: no transaction is incomplete, and no emitted document was looked up as of a time after that
- * point. "Exact commits" in core/DESIGN.md explains why that suffices.
+ * Finds the <em>exact</em> points of the change stream: those at which the target, after applying
+ * all emitted changes, is in a state that the source really had. At such a point, no transaction is
+ * incomplete, and no emitted document was looked up as of a time after that point. "Exact commits"
+ * in core/DESIGN.md explains why that suffices.
+ *
+ * <p>The source looks up the full document for each update event, possibly as of a later time. For
+ * example, if the document for an update at time 5 is read as of time 8, no point is exact until
+ * all events up to time 8 were emitted.
  *
  * <p>To <em>emit</em> a change is to put it into a batch for the target.
  */
 final class ExactPoints {
-  private final DocumentTimes times;
+  private final DocumentTimes lookupTimes;
 
-  /** No emitted event or document is newer than this. */
+  /** A cluster time that no emitted event or looked-up document is newer than. */
   private long newest;
 
   /** Whether all events up to {@link #newest} were emitted. */
@@ -29,9 +34,9 @@ final class ExactPoints {
    */
   private boolean isNewestNear;
 
-  ExactPoints(DocumentTimes times, Checkpoint start) {
+  ExactPoints(DocumentTimes lookupTimes, Checkpoint start) {
     Exactness stored = Objects.requireNonNull(start.exactness());
-    this.times = times;
+    this.lookupTimes = lookupTimes;
     this.newest = stored.newest();
     this.isExact = stored.isExact();
   }
@@ -41,9 +46,10 @@ final class ExactPoints {
    * advance {@link DocumentTimes#newest}.
    */
   void emitted(Event event) {
-    newest = ClusterTime.later(newest, ClusterTime.later(times.newest(), event.clusterTime()));
+    newest =
+        ClusterTime.later(newest, ClusterTime.later(lookupTimes.newest(), event.clusterTime()));
     isExact = newest == event.clusterTime() && !event.inTransaction();
-    isNewestNear = newest == times.newest() && times.isNewestNear();
+    isNewestNear = newest == lookupTimes.newest() && lookupTimes.isNewestNear();
   }
 
   /** Records that all events before this time were emitted. */
@@ -52,18 +58,22 @@ final class ExactPoints {
   }
 
   /**
-   * Call it before {@link CatchUp} emits the events that a collection has missed. Those come with
-   * the present state of their documents, so no point is exact until the stream has reached the
-   * present.
+   * Records that {@link CatchUp} is about to emit the events that a collection missed while its
+   * table rejected writes. Those events come with the present state of their documents, so no point
+   * is exact until the stream has reached the present.
    */
   void beforeReplay() {
-    times.skipToPresent();
-    newest = ClusterTime.later(newest, times.newest());
+    lookupTimes.skipToPresent();
+    newest = ClusterTime.later(newest, lookupTimes.newest());
     isExact = false;
     isNewestNear = false;
   }
 
-  /** Whether a few more events, which the source has read already, lead to the next point. */
+  /**
+   * Whether the next exact point is only a few events away, and the source has already read them.
+   *
+   * @param frontier all events before this cluster time were emitted
+   */
   boolean isNear(long frontier) {
     return !isExact && isNewestNear && ClusterTime.isAfter(newest, frontier);
   }

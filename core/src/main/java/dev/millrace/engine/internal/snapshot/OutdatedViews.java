@@ -12,41 +12,46 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Requests a new snapshot of a view when the source reports that it cannot find the view's changed
- * rows. It also records up to which time the table of each view is complete.
+ * Requests new snapshots of outdated MongoDB views. A view has no change events, so the source
+ * works out its changed rows from the events of the underlying collections. If the source cannot do
+ * that, the view is <em>outdated</em>. This class also records up to which time the table of each
+ * view is <em>complete</em>, that is, has all changes.
  *
  * <p>To <em>emit</em> a change is to put it into a batch for the target. A <em>sweep</em> ends a
- * snapshot: it removes the rows that were last written before the snapshot began, which are called
- * stale.
+ * snapshot: it removes the rows that were last written before the snapshot began.
  *
- * <p>The <em>frontier</em> is the cluster time before which the stream has no further events.
+ * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
+ * time were read. A <em>commit point</em> reports a cluster time at which the target equals the
+ * source.
  */
 final class OutdatedViews {
   /**
-   * How often the cluster time is advanced before a view's snapshot. An existing row can carry a
-   * time one increment after the stream's, and a sweep spares the rows of the last increment before
-   * its snapshot. After three increments, the sweep reaches every existing row.
+   * How many times the cluster time is advanced, by at least one increment, before a view's
+   * snapshot. If the stream is at time T, a row in the target can have the write time T + 1. A
+   * snapshot that reads at time S sweeps only the rows from before S - 1. So S must be at least T +
+   * 3, or the sweep could miss that row.
    */
   private static final int TICKS_BEFORE_SNAPSHOT = 3;
 
   private final SnapshotProgress progress;
   private final Watermarks watermarks;
   private final SnapshotCatalog catalog;
-  private final CommitPoints commits;
-  private final CopyState atStart;
-  private boolean hasRequested;
+  private final CommitPoints commitPoints;
+  private final CopyState progressAtStart;
+  private boolean hasRequestedSnapshot;
 
-  OutdatedViews(SnapshotContext context, SnapshotCatalog catalog, CommitPoints commits) {
+  OutdatedViews(SnapshotContext context, SnapshotCatalog catalog, CommitPoints commitPoints) {
     this.progress = context.progress();
     this.watermarks = context.watermarks();
     this.catalog = catalog;
-    this.commits = commits;
-    this.atStart = progress.state();
+    this.commitPoints = commitPoints;
+    this.progressAtStart = progress.state();
   }
 
   /**
-   * Returns a cluster time from which a snapshot's sweep removes all rows that were emitted so far.
-   * An idle server's clock stands still, so this advances it. Runs on a reader thread.
+   * Returns a cluster time that is late enough to start a snapshot whose sweep treats all rows
+   * emitted so far as old. The cluster time of an idle server stands still, but each call of {@code
+   * source.now()} advances it. Runs on a reader thread.
    */
   static long afterAllRows(CopySource source) {
     long time = ClusterTime.NONE;
@@ -58,8 +63,8 @@ final class OutdatedViews {
 
   /** Returns whether a snapshot was requested since the last call. */
   boolean takeHasRequested() {
-    boolean result = hasRequested;
-    hasRequested = false;
+    boolean result = hasRequestedSnapshot;
+    hasRequestedSnapshot = false;
     return result;
   }
 
@@ -72,26 +77,29 @@ final class OutdatedViews {
     if (views != null) {
       watermarks.advanceFrontier(views.frontier());
 
-      // The source does not know the older rows of these views. Each needs a newer snapshot than
-      // the one that it had when the pipeline started.
-      views.unknown().forEach(name -> require(name, atStart.since(name) + 1));
+      // For these views, the source does not know which rows were delivered earlier. Each needs a
+      // snapshot that begins later than the snapshot that it had when the pipeline started;
+      // since() returns the start time of that old snapshot.
+      views.unknown().forEach(name -> requireSnapshot(name, progressAtStart.since(name) + 1));
     }
     long now = ClusterTime.later(watermarks.emitted(), ClusterTime.before(watermarks.frontier()));
-    outdated.forEach(name -> require(name, ClusterTime.later(now, atStart.since(name) + 1)));
-    noteTimes(views == null ? Map.of() : views.completeUpTo());
+    outdated.forEach(
+        name -> requireSnapshot(name, ClusterTime.later(now, progressAtStart.since(name) + 1)));
+    recordCompleteTimes(views == null ? Map.of() : views.completeUpTo());
   }
 
   /** Makes sure that a view gets a snapshot which begins at this time or later. */
-  private void require(Namespace name, long time) {
+  private void requireSnapshot(Namespace name, long time) {
     CollectionSnapshot it = progress.find(name);
     if (it == null
         || !ClusterTime.isAfter(time, it.copy().generation().since())
         || catalog.awaitsSnapshotStart(name)) {
       return;
     }
-    commits.withdraw("view " + name + " needs a snapshot");
+    commitPoints.withdraw("view " + name + " needs a snapshot");
     if (it.copy().isPending()) {
-      // If each such change restarted the running snapshot, it might never end.
+      // A snapshot is already running. Let it finish, and record that another must follow. If it
+      // were restarted each time that the view becomes outdated, it might never end.
       update(it, it.copy().recovery().withRepeats(true));
     } else {
       request(it);
@@ -99,25 +107,33 @@ final class OutdatedViews {
   }
 
   private void request(CollectionSnapshot it) {
-    hasRequested = true;
+    hasRequestedSnapshot = true;
     catalog.requestNewSnapshot(it);
   }
 
-  /** Ends a snapshot during which the view became outdated, and requests the next one. */
+  /**
+   * Ends a snapshot during which the view became outdated, and requests the next snapshot.
+   * Meanwhile the table counts as complete up to the start of the finished snapshot, or up to the
+   * stored resume position if that is earlier.
+   */
   void repeat(CollectionSnapshot it) {
-    long began = it.copy().generation().since();
-    long stream = progress.stored().position().clusterTime();
+    long snapshotStart = it.copy().generation().since();
+    long resumeTime = progress.stored().position().clusterTime();
     request(it);
     update(
         it,
-        it.copy().recovery().withTime(ClusterTime.isAfter(began, stream) ? stream : began, true));
+        it.copy()
+            .recovery()
+            .withTime(
+                ClusterTime.isAfter(snapshotStart, resumeTime) ? resumeTime : snapshotStart, true));
   }
 
   /**
    * Records up to which time each view is complete. A time is updated only when it reaches a new
-   * second, because ages are shown in seconds, and each update costs a write to the target.
+   * second, because users see a table's lag in whole seconds, and each update costs a write to the
+   * target.
    */
-  private void noteTimes(Map<Namespace, Long> completeUpTo) {
+  private void recordCompleteTimes(Map<Namespace, Long> completeUpTo) {
     for (CollectionSnapshot each : progress.all()) {
       Recovery recovery = each.copy().recovery();
       Long time = completeUpTo.get(each.namespace);

@@ -32,9 +32,10 @@ import org.jspecify.annotations.Nullable;
  * the request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for
  * the target.
  *
- * <p>The <em>frontier</em> is the cluster time before which the stream has no further events. An
- * <em>exact</em> read sees the documents as of the requested time; an inexact one may see a later
- * state.
+ * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
+ * time were emitted. An <em>exact</em> read sees the documents as of the requested time; an inexact
+ * read may see a later state. A collection's {@code copy()} is its snapshot progress, and its
+ * {@code facts()} are its UUID and size, as MongoDB has listed them.
  */
 final class Prefetch {
   private static final long TRY_UNREADABLE_EVERY = TimeUnit.SECONDS.toNanos(30);
@@ -51,8 +52,9 @@ final class Prefetch {
   private static final long BYTES_PER_RANGE = 16L << 20;
 
   /**
-   * The maximum number of small collections whose chunks share one request. The limit on concurrent
-   * chunks is multiplied by it too.
+   * The maximum number of small collections whose chunks share one request. Because so many chunks
+   * can need only one reader, {@code requestChunks} allows this many times more chunks at once, if
+   * they are small.
    */
   private static final int SMALL_CHUNKS_PER_REQUEST = 32;
 
@@ -65,7 +67,7 @@ final class Prefetch {
   private final SnapshotOrder order;
 
   /** The chunks that were read but not emitted, in order of arrival. */
-  private final List<ChunkWindow> arrived = new ArrayList<>();
+  private final List<ChunkWindow> arrivedWindows = new ArrayList<>();
 
   /** Chunks of small collections that one reader will get, so that they share a round trip. */
   private final List<Read> smallReads = new ArrayList<>();
@@ -75,9 +77,17 @@ final class Prefetch {
   /** The estimated size of the chunks that are being read. */
   private long readingBytes;
 
-  private int failures;
+  private int consecutiveFailures;
+
+  /** The collection of the last requested chunk. The round-robin continues after it. */
   private Namespace requestedLast = Namespace.NONE;
 
+  /**
+   * The request for one chunk.
+   *
+   * @param end stops the snapshot at a fixed greatest {@code _id}, so that constant inserts cannot
+   *     prolong it for ever
+   */
   private record Read(ChunkWindow window, CopySource.Chunk chunk, FixedEnd end) {}
 
   Prefetch(SnapshotContext context, ReadRequests reads, SnapshotOrder order) {
@@ -103,8 +113,8 @@ final class Prefetch {
    * @param early selects the windows that need not wait for those events
    */
   @Nullable ChunkWindow ready(Predicate<ChunkWindow> early) {
-    arrived.removeIf(window -> !isWanted(window));
-    for (ChunkWindow window : arrived) {
+    arrivedWindows.removeIf(window -> !isWanted(window));
+    for (ChunkWindow window : arrivedWindows) {
       Outcome.Rows rows = Objects.requireNonNull(window.rows);
       if (rules.isNext(window)
           && (early.test(window) || rules.mayEmit(rows.readAt(), watermarks.frontier()))) {
@@ -115,9 +125,10 @@ final class Prefetch {
   }
 
   void forget(ChunkWindow window) {
-    arrived.remove(window);
+    arrivedWindows.remove(window);
   }
 
+  /** Whether the chunk is still needed: it is not cancelled, and its snapshot still runs. */
   private boolean isWanted(ChunkWindow window) {
     return !window.cancelled && rules.isCurrent(window, window.collection.copy());
   }
@@ -127,13 +138,13 @@ final class Prefetch {
     if (!isWanted(window)) {
       return;
     }
-    failures = 0;
+    consecutiveFailures = 0;
     CollectionSnapshot collection = window.collection;
     RangeSnapshot range = window.range;
     switch (outcome) {
       case Outcome.Rows rows -> {
         window.rows = rows;
-        arrived.add(window);
+        arrivedWindows.add(window);
         window.arrivedAt = watermarks.emitted();
         range.readTo = rows.last() == null ? range.readTo : rows.last();
         range.readAll = rows.complete();
@@ -143,6 +154,8 @@ final class Prefetch {
       }
       case Outcome.NotAtThatTime no -> {
         range.rewind();
+        // MongoDB cannot read as of the requested time. Retry with an inexact read, or after a
+        // delay if this read was inexact already.
         if (window.exact) {
           range.inexact = true;
         } else {
@@ -179,9 +192,9 @@ final class Prefetch {
    * server that throttles gets longer delays and more attempts, because a restart would add to its
    * load.
    */
-  private void failed(List<Read> some, MillraceException failure) {
+  private void onReadFailed(List<Read> chunkReads, MillraceException failure) {
     boolean isThrottled = Throttling.isCode(failure.failure().code());
-    for (Read each : some) {
+    for (Read each : chunkReads) {
       ChunkWindow window = each.window();
       releaseReadSlot(window);
       if (isWanted(window)) {
@@ -190,7 +203,7 @@ final class Prefetch {
         delay(window.collection, isThrottled ? THROTTLED_DELAY : SHORT_DELAY);
       }
     }
-    if (++failures >= (isThrottled ? MAX_THROTTLED_FAILURES : MAX_FAILURES)) {
+    if (++consecutiveFailures >= (isThrottled ? MAX_THROTTLED_FAILURES : MAX_FAILURES)) {
       throw failure;
     }
   }
@@ -201,8 +214,8 @@ final class Prefetch {
   }
 
   /**
-   * Requests two chunks for each reader, and more if they are small. After its read, each chunk
-   * waits until the change stream has passed the time of that read. If thousands of small
+   * Requests two chunks for each reader, and more if the chunks are small. After its read, each
+   * chunk waits until the change stream has passed the time of that read. If thousands of small
    * collections were read one by one, these waits would add up.
    */
   private void requestChunks(long now) {
@@ -223,13 +236,14 @@ final class Prefetch {
   private boolean requestNextChunk(long now) {
     for (Collection<CollectionSnapshot> part : progress.pendingAfter(requestedLast)) {
       for (CollectionSnapshot each : part) {
-        Entry.Copyable facts = each.facts();
-        if (facts == null || !mayRead(each, facts, now)) {
+        Entry.Copyable listingEntry = each.facts();
+        if (listingEntry == null || !mayRead(each, listingEntry, now)) {
           continue;
         }
         for (RangeSnapshot range : each.ranges()) {
           if (range.canOpenWindow()) {
-            return hasRoom(each.chunkBytes(context.memory())) && requestChunk(each, facts, range);
+            return hasRoom(each.chunkBytes(context.memory()))
+                && requestChunk(each, listingEntry, range);
           }
         }
       }
@@ -246,7 +260,7 @@ final class Prefetch {
     return held == 0 || held + bytes <= context.memory().ofPrefetch(plan.prefetchBytes());
   }
 
-  private boolean mayRead(CollectionSnapshot it, Entry.Copyable facts, long now) {
+  private boolean mayRead(CollectionSnapshot it, Entry.Copyable listingEntry, long now) {
     Long notBefore = it.notBeforeNanos;
     if (progress.isPaused(it.namespace)
         || !order.mayRead(it.namespace)
@@ -256,13 +270,14 @@ final class Prefetch {
     it.notBeforeNanos = null;
     return it.isInitialSplitDecided
         || context.sink().needsOrderedSnapshots()
-        || !requestInitialSplit(it, facts);
+        || !requestInitialSplit(it, listingEntry);
   }
 
   /** Requests the split of a large collection before its first read; returns whether it did. */
-  private boolean requestInitialSplit(CollectionSnapshot it, Entry.Copyable facts) {
+  private boolean requestInitialSplit(CollectionSnapshot it, Entry.Copyable listingEntry) {
     it.isInitialSplitDecided = true;
-    long ranges = facts.bytes() < 0 ? plan.parallelism() : 1 + facts.bytes() / BYTES_PER_RANGE;
+    long ranges =
+        listingEntry.bytes() < 0 ? plan.parallelism() : 1 + listingEntry.bytes() / BYTES_PER_RANGE;
     int parts = (int) Math.min(ranges, 4L * plan.parallelism());
     if (parts < 2 || it.ranges().size() > 1 || it.copy().copied() > 0) {
       return false;
@@ -310,33 +325,37 @@ final class Prefetch {
         }
       }
       if (!splitting && each.chunksSinceSplit >= CHUNKS_BEFORE_SPLIT) {
-        List<RangeSnapshot> left = each.ranges().stream().filter(range -> !range.readAll).toList();
-        if (!left.isEmpty() && left.size() < plan.parallelism()) {
-          left.getFirst().split = Split.WANTED;
+        List<RangeSnapshot> unfinished =
+            each.ranges().stream().filter(range -> !range.readAll).toList();
+        if (!unfinished.isEmpty() && unfinished.size() < plan.parallelism()) {
+          unfinished.getFirst().split = Split.WANTED;
           each.chunksSinceSplit = 0;
         }
       }
     }
   }
 
+  /** The size of the chunks that are being read (an estimate) or wait to be emitted. */
   long heldBytes() {
     long held = readingBytes;
-    for (ChunkWindow window : arrived) {
+    for (ChunkWindow window : arrivedWindows) {
       held += Objects.requireNonNull(window.rows).bytes();
     }
     return held;
   }
 
+  /** Requests the next chunk of a range, or adds it to {@code smallReads}. Always returns true. */
   private boolean requestChunk(
-      CollectionSnapshot collection, Entry.Copyable facts, RangeSnapshot range) {
+      CollectionSnapshot collection, Entry.Copyable listingEntry, RangeSnapshot range) {
     long openedAt = rules.readFrom(watermarks);
-    boolean exact = facts.exact() && !range.inexact;
+    boolean exact = listingEntry.exact() && !range.inexact;
     int bytes = collection.chunkBytes(context.memory());
-    ChunkWindow window = new ChunkWindow(collection, range, facts.uuid(), openedAt, exact, bytes);
+    ChunkWindow window =
+        new ChunkWindow(collection, range, listingEntry.uuid(), openedAt, exact, bytes);
     CopySource.Chunk chunk =
         new CopySource.Chunk(
             collection.namespace,
-            facts.uuid(),
+            listingEntry.uuid(),
             range.unread(),
             openedAt,
             exact,
@@ -351,9 +370,9 @@ final class Prefetch {
       submit(List.of(read));
       return true;
     }
-    int together = smallReads.stream().mapToInt(it -> it.window().expectedBytes).sum();
+    int smallReadBytes = smallReads.stream().mapToInt(it -> it.window().expectedBytes).sum();
     if (smallReads.size() == SMALL_CHUNKS_PER_REQUEST
-        || together + bytes > CollectionSnapshot.CHUNK_BYTES) {
+        || smallReadBytes + bytes > CollectionSnapshot.CHUNK_BYTES) {
       submitSmall();
     }
     smallReads.add(read);
@@ -367,26 +386,26 @@ final class Prefetch {
     }
   }
 
-  /** Runs on a reader thread. */
-  private static List<Outcome> readAll(List<Read> some, CopySource source) {
+  /** Reads the chunks, and returns an outcome for each. Runs on a reader thread. */
+  private static List<Outcome> readAll(List<Read> chunkReads, CopySource source) {
     List<Outcome> outcomes =
-        new ArrayList<>(source.readAll(some.stream().map(Read::chunk).toList()));
-    for (int i = 0; i < some.size(); i++) {
-      Read read = some.get(i);
+        new ArrayList<>(source.readAll(chunkReads.stream().map(Read::chunk).toList()));
+    for (int i = 0; i < chunkReads.size(); i++) {
+      Read read = chunkReads.get(i);
       outcomes.set(i, read.end().applyTo(outcomes.get(i), read.chunk(), source));
     }
     return outcomes;
   }
 
-  private void submit(List<Read> some) {
+  private void submit(List<Read> chunkReads) {
     reads.submitChunk(
         new Request<>(
-            source -> readAll(some, source),
+            source -> readAll(chunkReads, source),
             outcomes -> {
-              for (int i = 0; i < some.size(); i++) {
-                onChunkRead(some.get(i).window(), outcomes.get(i));
+              for (int i = 0; i < chunkReads.size(); i++) {
+                onChunkRead(chunkReads.get(i).window(), outcomes.get(i));
               }
             },
-            failure -> failed(some, failure)));
+            failure -> onReadFailed(chunkReads, failure)));
   }
 }

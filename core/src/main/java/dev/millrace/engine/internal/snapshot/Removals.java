@@ -15,30 +15,30 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether rows are removed from the target because MongoDB does not have their documents.
- * Every removal without a change event passes through here. There are three kinds. A <em>reset</em>
- * marks the start of a snapshot, and empties a table whose rows do not record when they were
- * written (their version). A <em>sweep</em> marks the end, and removes the rows that are older than
- * the snapshot. A <em>refresh</em> reads single documents again, and deletes the rows of those that
- * it does not find.
+ * Every removal without a change event passes through here. A <em>reset</em> is a marker that the
+ * target gets at the start of a snapshot. It empties a table whose rows have no <em>version</em>,
+ * that is, do not record when they were written. A <em>sweep</em> is the marker at the end, and
+ * removes the rows that are older than the snapshot. A <em>refresh</em> reads single documents
+ * again, and deletes the row of each document that it does not find.
  *
- * <p>Settings such as {@code on_drop: keep} preserve rows without documents ({@link KeptRows}).
- * With such settings, nothing is removed unless an operator has requested it. There is one
- * exception: if the settings keep only the rows of former collections of the same name, and all
- * rows of a table come from the current collection, the table is swept as usual.
+ * <p>Settings such as {@code on_drop: keep} preserve rows whose documents no longer exist: the
+ * <em>kept rows</em> ({@link KeptRows}). With such settings, nothing is removed unless an operator
+ * has requested it. The exception is a table that cannot have kept rows, which is swept as usual:
+ * see {@code hasNoKeptRows}.
  *
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
  * change stream. A collection is <em>suspended</em> while the target skips its changes, because its
- * table rejects writes.
+ * table rejects writes. A {@code CollectionCopy} is the snapshot progress of one collection.
  *
- * <p>A sink that {@code handlesKeptRows} obeys the flag with which a reset or a sweep forbids
- * removals. {@code copiesBeside} says whether a table can receive its snapshot and its changes at
- * the same time. That needs a version in each row, so this class uses it to learn whether the rows
- * have versions.
+ * <p>To <em>announce</em> a marker is to queue it for the target. Its {@code onEmitted} callback
+ * runs when it enters a batch. If the marker is omitted to protect kept rows, the callback still
+ * runs, after the markers that are already queued. A sink that {@code handlesKeptRows} always gets
+ * resets and sweeps, because it obeys a flag in them that forbids removals.
  */
 final class Removals {
   private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
 
-  private final KeptRows kept;
+  private final KeptRows keptRows;
   private final SinkTraits sink;
   private final SnapshotProgress progress;
   private final Announcements announcements;
@@ -50,18 +50,24 @@ final class Removals {
   private final Set<Namespace> warnedOfRefresh = new HashSet<>();
 
   Removals(SinkTraits sink, SnapshotProgress progress, Announcements announcements) {
-    this.kept = sink.keptRows();
+    this.keptRows = sink.keptRows();
     this.sink = sink;
     this.progress = progress;
     this.announcements = announcements;
   }
 
+  /** Whether the snapshot of this collection must not remove any rows. */
   private boolean keepsRows(CollectionCopy copy) {
-    return kept.any() && !copy.recovery().removalRequested() && !hasNoKeptRows(copy);
+    return keptRows.any() && !copy.recovery().removalRequested() && !hasNoKeptRows(copy);
   }
 
+  /**
+   * Whether the table is known to have no kept rows. That is so if the settings keep only the rows
+   * of dropped or replaced collections, and all rows come from the collection that has the name now
+   * (their {@code origin} is its UUID).
+   */
   private boolean hasNoKeptRows(CollectionCopy copy) {
-    return !kept.ofDeletedDocuments()
+    return !keptRows.ofDeletedDocuments()
         && copy.uuid() != null
         && copy.uuid().equals(copy.recovery().origin());
   }
@@ -70,42 +76,47 @@ final class Removals {
    * Records whether an operator has asked the pending snapshot of a collection to remove kept rows.
    */
   void request(CollectionSnapshot it, boolean removes) {
-    if (!kept.any()) {
+    if (!keptRows.any()) {
       return;
     }
     if (removes) {
       LOG.warn(
           "the requested snapshot of {} will DELETE every row whose document no longer exists, also those that the settings keep ({})",
           it.namespace,
-          kept.settings());
+          keptRows.settings());
     }
     it.update(it.copy().with(it.copy().recovery().withRemovalRequested(removes)));
     progress.changed();
   }
 
   /**
-   * Records that all rows in the target come from the collection's current UUID. This matters only
-   * if the settings keep rows of former collections, but not those of deleted documents.
+   * Returns the progress with a record that all rows of the table come from the collection's
+   * current UUID. This matters only if the settings keep rows of former collections, but not those
+   * of deleted documents.
    */
   CollectionCopy withoutOlderRows(CollectionCopy copy) {
-    boolean matters = kept.any() && !kept.ofDeletedDocuments();
+    boolean matters = keptRows.any() && !keptRows.ofDeletedDocuments();
     return copy.with(Recovery.NONE.withOrigin(matters ? copy.uuid() : null));
   }
 
-  /** The state of a collection after its snapshot. */
+  /**
+   * Returns the progress of a collection after its snapshot has ended. It preserves the flag {@code
+   * filled}, which records that change events have put rows into the table.
+   */
   CollectionCopy completed(CollectionCopy copy) {
     CollectionCopy done = keepsRows(copy) ? copy.done() : withoutOlderRows(copy.done());
     return copy.recovery().filled() ? done.filled() : done;
   }
 
   /**
-   * Warns if stale rows will stay. Call it when a snapshot begins and the target already has rows.
+   * Warns if the snapshot will not remove the rows whose documents no longer exist. Call it when a
+   * snapshot begins and the target already has rows.
    */
   void warnIfRowsStay(Namespace name, CollectionCopy copy) {
     // A pipeline that scans takes snapshots all the time. If its settings keep the rows of deleted
     // documents, the user expects them to stay, so do not warn at each scan.
     boolean isRoutine =
-        kept.ofDeletedDocuments() && ClusterTime.isOfScan(copy.generation().since());
+        keptRows.ofDeletedDocuments() && ClusterTime.isOfScan(copy.generation().since());
     if (keepsRows(copy) && !isRoutine) {
       warn(name);
     }
@@ -116,7 +127,7 @@ final class Removals {
     boolean keeps = keepsRows(copy);
     // Even if rows must stay, send the reset marker for a suspended collection: the target needs it
     // to resume writing the table. The marker deletes nothing, as long as the table's rows have
-    // versions.
+    // versions, which is the case if copiesBeside() is true.
     if (!keeps
         || sink.handlesKeptRows()
         || (sink.suspended().containsKey(name) && sink.copiesBeside(name))) {
@@ -137,11 +148,12 @@ final class Removals {
   }
 
   /**
-   * Announces the drop of a collection that a scan no longer finds. It may have been renamed, so a
-   * table that can have kept rows stays.
+   * Announces the drop of a collection that a scan no longer finds. If the settings keep any rows,
+   * the table is not dropped: a scan cannot tell a drop from a rename, and no snapshot could
+   * restore the kept rows under the new name.
    */
   void drop(Namespace name, CollectionCopy copy, Runnable onEmitted) {
-    if (kept.any()) {
+    if (keptRows.any()) {
       announcements.afterAll(onEmitted);
       return;
     }
@@ -152,7 +164,7 @@ final class Removals {
   /** Whether the target may receive the result of a refresh. */
   boolean allows(Change.Renewed change) {
     CollectionSnapshot it = progress.find(change.namespace());
-    if (change.document() != null || !kept.any() || (it != null && hasNoKeptRows(it.copy()))) {
+    if (change.document() != null || !keptRows.any() || (it != null && hasNoKeptRows(it.copy()))) {
       return true;
     }
     if (warnedOfRefresh.add(change.namespace())) {
@@ -165,8 +177,8 @@ final class Removals {
     LOG.warn(
         "MR-ROWS-KEPT: rows and dead letters of {} whose documents no longer exist stay in the target, because the settings keep such rows ({}). They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot {}`, or drop the table of a dropped collection. A document that left MongoDB before Millrace could deliver it has no row",
         name,
-        kept.settings(),
-        kept.ofDeletedDocuments()
+        keptRows.settings(),
+        keptRows.ofDeletedDocuments()
             ? ""
             : " Rows whose delete Millrace has missed, or that a new filter excludes, stay too.",
         name);

@@ -12,17 +12,19 @@ import org.jspecify.annotations.Nullable;
 /**
  * Repeats the snapshots of a pipeline that follows no change stream. Each such snapshot of a
  * collection is a <em>scan</em>. When the last running scan has ended and the configured pause has
- * passed, the scans of all collections begin together. While a long scan runs, the much shorter
- * ones are repeated beside it.
+ * passed, the scans of all collections begin together. While a long scan runs, collections with
+ * much shorter scans are scanned again in parallel.
  *
- * <p>If each collection kept a rhythm of its own, two long scans could overlap for ever. But {@code
- * verify} and {@code copy} wait for a moment at which no scan runs. That moment comes here, because
- * a scan is only repeated beside one that takes at least twice as long. Times are in nanoseconds.
+ * <p>The commands {@code verify} and {@code copy} wait for a moment at which no scan runs. If each
+ * collection had its own schedule, two long scans could overlap for ever, and that moment would
+ * never come. So a scan is repeated early only while another scan has already run at least twice as
+ * long. Times are in nanoseconds.
  */
 final class Rescans {
   /**
-   * How often in each pause to look for short scans that are due. Looking this seldom makes several
-   * begin together, so that they share one query for the source's collections.
+   * How many times to look for due short scans within the length of the configured pause: with a
+   * pause of 60 s, every 15 s. The number is low so that several scans begin together, and share
+   * one query for the source's collections.
    */
   private static final int CHECKS_PER_PAUSE = 4;
 
@@ -37,9 +39,12 @@ final class Rescans {
   /** When the last scan ended; null while one runs. */
   private @Nullable Long idleSince;
 
-  private long checkedAt;
+  private long shortScansCheckedAt;
+
+  /** When this class last caused a listing: a query for the source's collections. */
   private long listedAt;
 
+  /** A finished scan: when it ended, and how long it took. */
   private record Scan(long endedAt, long took) {}
 
   Rescans(SnapshotContext context, SnapshotCatalog catalog, Duration pause) {
@@ -47,10 +52,11 @@ final class Rescans {
     this.progress = context.progress();
     this.catalog = catalog;
     this.pauseNanos = pause.toNanos();
-    this.checkedAt = context.nanoClock().getAsLong();
-    this.listedAt = checkedAt;
+    this.shortScansCheckedAt = context.nanoClock().getAsLong();
+    this.listedAt = shortScansCheckedAt;
   }
 
+  /** Starts the scans that are due. */
   void advance(long now) {
     noteStartsAndEnds(now);
     if (isScanning()) {
@@ -80,7 +86,11 @@ final class Rescans {
     }
   }
 
-  /** A collection that cannot proceed does not delay the next scan of the others. */
+  /**
+   * Whether the collection is being scanned. False if it is unreadable or paused, or if its table
+   * rejects writes (it is "suspended"), so that it does not delay the next scan of the other
+   * collections.
+   */
   private boolean isRunning(@Nullable CollectionSnapshot it) {
     return it != null
         && it.copy().status() == Status.PENDING
@@ -88,6 +98,10 @@ final class Rescans {
         && context.suspended().reason(it.namespace).isEmpty();
   }
 
+  /**
+   * Whether the current round of scans is unfinished. The round includes listing the collections
+   * before the scans, and recording the target as consistent after them.
+   */
   private boolean isScanning() {
     return progress.isAnyPending()
         ? !progress.isListed() || !runningSince.isEmpty()
@@ -95,22 +109,27 @@ final class Rescans {
   }
 
   private void repeatShortScans(long now) {
-    if (now - checkedAt < pauseNanos / CHECKS_PER_PAUSE) {
+    if (now - shortScansCheckedAt < pauseNanos / CHECKS_PER_PAUSE) {
       return;
     }
-    checkedAt = now;
+    shortScansCheckedAt = now;
     lastScans.keySet().removeIf(name -> progress.find(name) == null);
-    long longest = runningSince.values().stream().mapToLong(since -> now - since).max().orElse(0);
-    if (longest > pauseNanos) {
-      repeat(name -> isDueBeside(longest, lastScans.get(name), now), now);
+    long longestRunningNanos =
+        runningSince.values().stream().mapToLong(since -> now - since).max().orElse(0);
+    if (longestRunningNanos > pauseNanos) {
+      repeat(name -> isDueDuringLongScan(longestRunningNanos, lastScans.get(name), now), now);
     }
   }
 
   /**
-   * @param last null if the collection was complete before the pipeline reconnected
+   * Whether to scan a collection again although other scans still run.
+   *
+   * @param longestRunningNanos how long the oldest running scan has run so far
+   * @param last the collection's last scan; null if it ended before the pipeline reconnected
    */
-  private boolean isDueBeside(long longest, @Nullable Scan last, long now) {
-    return last == null || (now - last.endedAt() >= pauseNanos && longest >= 2 * last.took());
+  private boolean isDueDuringLongScan(long longestRunningNanos, @Nullable Scan last, long now) {
+    return last == null
+        || (now - last.endedAt() >= pauseNanos && longestRunningNanos >= 2 * last.took());
   }
 
   private void repeat(Predicate<Namespace> isDue, long now) {

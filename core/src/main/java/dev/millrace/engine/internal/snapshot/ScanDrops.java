@@ -8,79 +8,90 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops the tables of collections that a scan no longer finds, and of temporary collections that
- * are gone. No event reports such a drop, so the table is swept first, and is dropped only when the
- * target has stored that sweep. If the sweep was refused or left out, the collection is suspended,
- * and its table stays.
+ * Drops the tables of collections that a scan no longer finds, and of MongoDB's temporary
+ * collections (as for {@code $out}) that no longer exist. No event confirms such a drop, so the
+ * table is first emptied by a sweep, which is refused if the source still has the documents. The
+ * table is dropped only after the target has stored that sweep. If the target has refused or
+ * skipped the sweep, it reports the collection as suspended, and the table stays.
  *
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
  * change stream. A <em>sweep</em> ends a snapshot: it removes the rows that were last written
- * before the snapshot began, which are called stale. A collection is <em>suspended</em> while the
- * target skips its changes, because its table rejects writes. The <em>revision</em> is a counter
- * that grows with each change of the snapshot progress.
+ * before the snapshot began. A collection is <em>suspended</em> while the target skips its changes,
+ * because its table rejects writes. The <em>revision</em> is a counter that grows with each change
+ * of the snapshot progress. {@code storedRevision} is its value in the last batch that the target
+ * has stored.
  */
 final class ScanDrops {
   private static final Logger LOG = LoggerFactory.getLogger(ScanDrops.class);
 
   private final SnapshotContext context;
   private final SnapshotProgress progress;
-  private final Map<Namespace, Swept> waiting = new TreeMap<>();
+  private final Map<Namespace, PendingDrop> pendingDrops = new TreeMap<>();
 
   /**
-   * @param pending the collection's state until the drop. It shows a pending snapshot, so a restart
-   *     repeats the sweep
-   * @param gone the state that the sweep was announced with
+   * A drop that waits until the target has stored the sweep.
+   *
+   * @param pending the collection's snapshot progress while the drop waits. It shows that a
+   *     snapshot is needed, so that a restart repeats the sweep
+   * @param gone the progress that describes the collection as missing. The sweep was built from it,
+   *     and the drop event will be too
    * @param revision the revision in the checkpoint of the batch that contains the sweep
    */
-  private record Swept(CollectionCopy pending, CollectionCopy gone, long revision) {}
+  private record PendingDrop(CollectionCopy pending, CollectionCopy gone, long revision) {}
 
   ScanDrops(SnapshotContext context) {
     this.context = context;
     this.progress = context.progress();
   }
 
-  /** Records that the sweep of a missing collection is in a batch. */
+  /**
+   * Records that the sweep of a missing collection is in a batch. Until the drop, the collection is
+   * marked as needing a new snapshot ({@code again()}).
+   */
   void swept(Namespace name, CollectionCopy gone) {
     CollectionSnapshot known = progress.find(name);
     CollectionCopy pending =
         progress.become(name, (known == null ? gone : known.copy()).again()).copy();
-    waiting.put(name, new Swept(pending, gone, progress.revision()));
+    pendingDrops.put(name, new PendingDrop(pending, gone, progress.revision()));
   }
 
   boolean isWaiting(Namespace name) {
-    return waiting.containsKey(name);
+    return pendingDrops.containsKey(name);
   }
 
-  /** Whether a target that collects batches must commit them, because a drop waits for that. */
+  /**
+   * Whether a drop waits for a sweep that the target has not stored yet. A target that buffers many
+   * batches for each commit must then commit early.
+   */
   boolean waitsForCommit(long storedRevision) {
-    return !waiting.isEmpty()
+    return !pendingDrops.isEmpty()
         && context.announcements().isEmpty()
-        && waiting.values().stream().anyMatch(it -> it.revision() > storedRevision);
+        && pendingDrops.values().stream().anyMatch(it -> it.revision() > storedRevision);
   }
 
-  /** Announces the drops whose sweeps the target has stored. */
+  /** Queues the drop event of each collection whose sweep the target has stored. */
   void advance(long storedRevision) {
     // Wait until all queued snapshot markers are in a batch. One of them may begin the snapshot of
     // a collection that exists again, whose table must not be dropped.
-    if (waiting.isEmpty() || !context.announcements().isEmpty()) {
+    if (pendingDrops.isEmpty() || !context.announcements().isEmpty()) {
       return;
     }
-    new TreeMap<>(waiting)
-        .forEach((name, swept) -> {
-          if (swept.revision() <= storedRevision) {
-            waiting.remove(name);
-            dropUnlessSuspended(name, swept);
+    new TreeMap<>(pendingDrops)
+        .forEach((name, drop) -> {
+          if (drop.revision() <= storedRevision) {
+            pendingDrops.remove(name);
+            dropUnlessSuspended(name, drop);
           }
         });
   }
 
-  private void dropUnlessSuspended(Namespace name, Swept swept) {
+  private void dropUnlessSuspended(Namespace name, PendingDrop drop) {
     CollectionSnapshot it = progress.find(name);
     if (it != null
-        && it.copy().equals(swept.pending())
+        && it.copy().equals(drop.pending())
         && context.suspended().reason(name).isEmpty()) {
       LOG.info("collection {} no longer exists in the source", name);
-      context.removals().drop(name, swept.gone(), () -> progress.forget(name));
+      context.removals().drop(name, drop.gone(), () -> progress.forget(name));
     }
   }
 }

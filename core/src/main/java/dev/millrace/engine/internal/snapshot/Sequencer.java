@@ -35,12 +35,15 @@ import org.jspecify.annotations.Nullable;
  * or document, so that the changes add up to a state that the source really had. A collection is
  * <em>suspended</em> while the target skips its changes, because its table rejects writes.
  *
- * <p>The <em>frontier</em> is the cluster time before which the stream has no further events.
+ * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
+ * time were emitted. Note that the type {@code Batch} is one reply of the stream, while "the batch"
+ * in these comments is the one that is being filled for the target.
  */
 public final class Sequencer {
   /**
    * Transactions over several shards can overlap endlessly. Once their events span this many
-   * seconds of cluster time, the batch ends anyway, or snapshots and requests would starve.
+   * seconds of cluster time, the batch ends anyway, because snapshots and operators' requests would
+   * otherwise never get their turn.
    */
   private static final int MAX_OVERLAP_SECONDS = 4;
 
@@ -52,21 +55,23 @@ public final class Sequencer {
   private final CommitPoints commits;
   private final Watermarks watermarks;
   private final Announcements announcements;
-  private final KeptRows kept;
 
-  /** Null unless the source looks up documents as of the ends of batches. */
+  /** Decides which drops and renames the target must not get, so that their rows stay. */
+  private final KeptRows keptRows;
+
+  /** Tracks whether checkpoints are exact; null unless {@code trackExactness} was called. */
   private @Nullable ExactPoints exactPoints;
 
   /** Supplies the other fields of each checkpoint, besides position and snapshot progress. */
-  private Checkpoint base;
+  private Checkpoint baseCheckpoint;
 
   /** All events up to this position were emitted. */
-  private Position takenThrough;
+  private Position emittedThrough;
 
   /** The cluster time up to which all events were emitted. */
   private long covered;
 
-  /** The newest emitted event that {@link #takenThrough} does not include yet. */
+  /** The newest emitted event that {@link #emittedThrough} does not include yet. */
   private Change.@Nullable Streamed last;
 
   /** The run of changes that is being emitted; null between two runs. */
@@ -84,6 +89,7 @@ public final class Sequencer {
   /** Whether no change of the current reply of the stream was decoded yet. */
   private boolean runIsNew;
 
+  /** Whether a chunk that is ready goes before the next reply of the stream. */
   private boolean chunkIsNext;
 
   /** Bytes of the stream since the last chunk. */
@@ -101,9 +107,11 @@ public final class Sequencer {
       Batch batch, Iterator<Change.Streamed> changes, Iterator<Change.Renewed> viewRows)
       implements Run {}
 
+  /** Documents that were read again on request, to repair their rows. */
   private record RefreshRun(DocumentRefresh refresh, Iterator<Change.Renewed> changes)
       implements Run {}
 
+  /** Events that collections missed while suspended, read from a second change stream. */
   private record ReplayRun(CatchUp.Replay replay) implements Run {}
 
   private static final class ChunkRun implements Run {
@@ -114,7 +122,7 @@ public final class Sequencer {
     /** The last row that was offered or skipped. */
     @Nullable Row last;
 
-    /** The last emitted row, until the progress includes it. */
+    /** The last emitted row; null once the snapshot progress has recorded its {@code _id}. */
     @Nullable Row unrecorded;
 
     ChunkRun(ChunkWindow window) {
@@ -124,7 +132,8 @@ public final class Sequencer {
   }
 
   /**
-   * @param operations filters events about whole collections; the source filters the others
+   * @param operations the kinds of events that the target gets. This class applies the filter to
+   *     events about whole collections; the source has already applied it to events about documents
    */
   public Sequencer(
       Checkpoint start,
@@ -139,15 +148,15 @@ public final class Sequencer {
     this.progress = coordinator.context().progress();
     this.watermarks = coordinator.context().watermarks();
     this.announcements = coordinator.context().announcements();
-    this.kept = new KeptRows(operations, false);
-    this.base = start;
-    this.takenThrough = start.position();
+    this.keptRows = new KeptRows(operations, false);
+    this.baseCheckpoint = start;
+    this.emittedThrough = start.position();
     this.covered = ClusterTime.before(start.position().clusterTime());
   }
 
   /** Makes checkpoints show whether they are exact. Call it before the first change. */
   public void trackExactness(DocumentTimes times) {
-    exactPoints = new ExactPoints(times, base);
+    exactPoints = new ExactPoints(times, baseCheckpoint);
     commits.delivered(exactPoints.newest());
   }
 
@@ -163,27 +172,27 @@ public final class Sequencer {
   public @Nullable Change next(boolean mayWait) {
     while (offered == null && !batchMustEnd) {
       Change.Streamed event = deferred;
-      Run now = run;
+      Run current = run;
       if (!announcements.isEmpty()) {
         offered = announcements.next();
       } else if (event != null) {
         deferred = null;
         offered = nextDeferred(event);
-      } else if (now instanceof ChunkRun chunk) {
+      } else if (current instanceof ChunkRun chunk) {
         offered = nextRow(chunk);
-      } else if (now instanceof ReplayRun missed) {
-        offered = nextMissed(missed);
-      } else if (now instanceof RefreshRun again) {
-        offered = nextRefreshed(again);
-      } else if (now instanceof StreamRun batch
+      } else if (current instanceof ReplayRun replayRun) {
+        offered = nextMissed(replayRun);
+      } else if (current instanceof RefreshRun refreshRun) {
+        offered = nextRefreshed(refreshRun);
+      } else if (current instanceof StreamRun batch
           && runIsNew
           && !mayWait
           && !batch.batch().isReady()) {
         return null;
-      } else if (now instanceof StreamRun batch && batch.changes().hasNext()) {
+      } else if (current instanceof StreamRun batch && batch.changes().hasNext()) {
         runIsNew = false;
         offered = nextEvent(batch.changes().next());
-      } else if (now instanceof StreamRun batch && batch.viewRows().hasNext()) {
+      } else if (current instanceof StreamRun batch && batch.viewRows().hasNext()) {
         offered = batch.viewRows().next();
       } else if (!beginNext()) {
         return null;
@@ -212,17 +221,17 @@ public final class Sequencer {
     return null;
   }
 
-  private @Nullable Change nextRefreshed(RefreshRun again) {
-    if (again.changes().hasNext()) {
-      return again.changes().next();
+  private @Nullable Change nextRefreshed(RefreshRun refreshRun) {
+    if (refreshRun.changes().hasNext()) {
+      return refreshRun.changes().next();
     }
     run = null;
-    refreshes.emitted(again.refresh());
+    refreshes.emitted(refreshRun.refresh());
     return null;
   }
 
-  private @Nullable Change nextMissed(ReplayRun missed) {
-    Change event = missed.replay().next();
+  private @Nullable Change nextMissed(ReplayRun replayRun) {
+    Change event = replayRun.replay().next();
     if (event == null) {
       run = null;
     }
@@ -238,7 +247,7 @@ public final class Sequencer {
         return event;
       }
       // Skip the event: its collection still lacks changes that it missed while suspended. CatchUp
-      // reads the event again, and delivers it after those.
+      // reads the event again, and delivers it after the missed changes.
       taken(event);
       return null;
     }
@@ -256,11 +265,12 @@ public final class Sequencer {
     // while suspended. The collection gets a new snapshot afterwards.
     boolean overtakesGap =
         event instanceof Change.Created && progress.gap(event.namespace()) != null;
-    if (getsNoTable || overtakesGap || !kept.delivers(event.event())) {
+    if (getsNoTable || overtakesGap || !keptRows.delivers(event.event())) {
       taken(event);
       return null;
     }
-    return event instanceof Change.Renamed renamed && kept.ofReplacedCollections()
+    // If the settings require it, tell the target to keep the rows that the new name already has.
+    return event instanceof Change.Renamed renamed && keptRows.ofReplacedCollections()
         ? new Change.Renamed(renamed.event(), renamed.to(), true)
         : event;
   }
@@ -275,7 +285,7 @@ public final class Sequencer {
       run = null;
       advancePastReply(ended.batch());
       if (!announcements.isEmpty()) {
-        // A view needs a snapshot, and has withdrawn the commit point.
+        // A view needs a snapshot. First emit the marker that declares the commit point invalid.
         return true;
       }
     }
@@ -305,7 +315,7 @@ public final class Sequencer {
                   .iterator());
       return true;
     }
-    CatchUp.Replay replay = coordinator.catchUp().advance(takenThrough);
+    CatchUp.Replay replay = coordinator.catchUp().advance(emittedThrough);
     if (replay != null) {
       if (exactPoints != null) {
         exactPoints.beforeReplay();
@@ -344,8 +354,8 @@ public final class Sequencer {
   }
 
   /**
-   * Returns the changed rows of views that a batch of the source has. This does not advance the
-   * resume position, because further batches may have more rows for the same events.
+   * Returns the changed rows of views in a reply of the stream. This does not advance the resume
+   * position, because further replies may have more rows for the same events.
    */
   private Iterator<Change.Renewed> beginViewChanges(@Nullable ViewChanges changes) {
     if (changes == null) {
@@ -353,7 +363,7 @@ public final class Sequencer {
     }
     Landmark event = changes.lastEvent();
     if (event != null) {
-      base = base.reaching(event);
+      baseCheckpoint = baseCheckpoint.reaching(event);
       watermarks.emitted(event.time());
     }
     refreshes.beforeViewChanges(changes);
@@ -371,7 +381,7 @@ public final class Sequencer {
       return;
     }
     advancePastLastEvent();
-    takenThrough = through.compareTo(takenThrough) > 0 ? through : takenThrough;
+    emittedThrough = through.compareTo(emittedThrough) > 0 ? through : emittedThrough;
     long frontier = batch.frontier();
     watermarks.advanceFrontier(frontier);
     if (exactPoints != null) {
@@ -388,9 +398,9 @@ public final class Sequencer {
       // Unlike other announcements, that of an empty collection does not end the batch, because a
       // database can have thousands of them.
       case Change.Created empty when !announcements.isEmpty() -> announcements.taken();
-      case Change.Dropped drop when !announcements.isEmpty() -> announced();
-      case Change.Streamed event when run instanceof ReplayRun missed ->
-          missed.replay().taken(event);
+      case Change.Dropped drop when !announcements.isEmpty() -> announcementTaken();
+      case Change.Streamed event when run instanceof ReplayRun replayRun ->
+          replayRun.replay().taken(event);
       case Change.Streamed event -> taken(event);
       case Change.Read row -> {
         ChunkRun chunk = (ChunkRun) Objects.requireNonNull(run);
@@ -409,9 +419,9 @@ public final class Sequencer {
         refreshes.afterChange(row, row.copiedAt());
       }
       case Change.Renewed renewed -> commits.delivered();
-      case Change.Reset reset -> announced();
-      case Change.Swept swept -> announced();
-      case Change.Committed point -> announced();
+      case Change.Reset reset -> announcementTaken();
+      case Change.Swept swept -> announcementTaken();
+      case Change.Committed point -> announcementTaken();
     }
   }
 
@@ -420,7 +430,7 @@ public final class Sequencer {
     return !announcements.isEmpty();
   }
 
-  private void announced() {
+  private void announcementTaken() {
     announcements.taken();
     batchMustEnd = true;
   }
@@ -431,7 +441,7 @@ public final class Sequencer {
     commits.delivered(event.event().clusterTime());
     if (exactPoints != null) {
       exactPoints.emitted(event.event());
-      // Commit points must follow until one is exact, also if no further event arrives.
+      // Request a commit point for the newest looked-up document, even if no event follows.
       commits.delivered(exactPoints.newest());
     }
     snapshotter.afterEvent(event);
@@ -462,7 +472,11 @@ public final class Sequencer {
         && !(offered instanceof Change.Streamed next && isAfterTransaction(next));
   }
 
-  /** Whether an emitted document was read as of a later event, which should join this batch. */
+  /**
+   * Whether the batch should take a few more events, so that its checkpoint is exact. That is so if
+   * the document of an emitted update was looked up as of a later time, and the source has already
+   * read the events up to that time.
+   */
   public boolean isInsideLookup() {
     return exactPoints != null && !batchMustEnd && exactPoints.isNear(watermarks.frontier());
   }
@@ -474,13 +488,17 @@ public final class Sequencer {
         && isAfterTransaction(event);
   }
 
+  /**
+   * Moves the resume position to the newest emitted event. That event also becomes the checkpoint's
+   * landmark, which the next start looks for to detect a restore from a backup.
+   */
   private void advancePastLastEvent() {
     Change.Streamed newest = last;
     if (newest != null) {
       last = null;
-      base = base.reaching(Landmark.of(newest.event()));
+      baseCheckpoint = baseCheckpoint.reaching(Landmark.of(newest.event()));
       Position position = newest.event().position();
-      takenThrough = position.compareTo(takenThrough) > 0 ? position : takenThrough;
+      emittedThrough = position.compareTo(emittedThrough) > 0 ? position : emittedThrough;
       covered = ClusterTime.later(covered, ClusterTime.before(newest.event().clusterTime()));
     }
   }
@@ -494,16 +512,19 @@ public final class Sequencer {
       snapshotter.emittedThrough(chunk.window, chunk.unrecorded.id());
       chunk.unrecorded = null;
     }
-    Checkpoint reached = base.at(takenThrough).with(progress.state());
+    Checkpoint reached = baseCheckpoint.at(emittedThrough).with(progress.state());
     return exactPoints == null ? reached : reached.withExactness(exactPoints.state());
   }
 
-  /** Whether other work waits until a further batch has ended. */
+  /**
+   * Whether the current batch should be sent without waiting for more changes: it must end here, or
+   * the snapshot progress has changed since the checkpoint {@code sent}.
+   */
   public boolean needsCheckpointAfter(Checkpoint sent) {
     return batchMustEnd || progress.revision() != sent.copy().revision();
   }
 
-  /** The checkpoint covers all events up to this cluster time. */
+  /** Returns the cluster time up to which all events were emitted. */
   public long covered() {
     advancePastLastEvent();
     return covered;
@@ -514,7 +535,7 @@ public final class Sequencer {
    * into the following ones.
    */
   public void adoptMark(Checkpoint checkpoint) {
-    base = base.marked(checkpoint.mark());
+    baseCheckpoint = baseCheckpoint.marked(checkpoint.mark());
   }
 
   /** The size of the reply of the stream that is being emitted; 0 if there is none. */

@@ -26,33 +26,43 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides from listings and events when the snapshot of a collection begins or is cancelled.
+ * Decides from listings and events when the snapshot of a collection begins or is cancelled. A
+ * <em>listing</em> is a query for the collections that the source has. The rules for a collection
+ * are:
  *
  * <ul>
  *   <li>Found in the first listing, or unknown when its first event arrives: gets a snapshot.
- *   <li>Found in a later listing: waits for the event that creates it, and gets a snapshot if there
- *       is none.
+ *   <li>Found in a later listing: waits for its create event, and gets a snapshot if no such event
+ *       comes.
  *   <li>Created: needs no snapshot, unless it may have documents that no event reports.
  *   <li>Dropped: its snapshot is cancelled. If that snapshot already reads a newer collection of
  *       the same name, it starts again.
  *   <li>Renamed: gets a snapshot, unless the target has all its rows and moves them.
  *   <li>Missing or replaced during its snapshot: waits for the event that explains this. Without
  *       such an event, it gets a new snapshot, or its rows are removed if it no longer exists.
- *   <li>A view or a time series has the name: its rows stay, unless they are those of a former
- *       collection. {@code --views} or a scan may have written them.
- *   <li>No longer followed: its rows stay. If it is followed again, a snapshot replaces them.
- *   <li>Found only in the target: its rows stay, with a warning, until the source has it.
+ *   <li>Its name belongs to a view or a time series: the table's rows stay, because a run with
+ *       {@code --views} or a scan may have written them. Rows of a former collection of that name
+ *       are removed.
+ *   <li>No longer followed (selected for replication): its rows stay. If it is followed again, a
+ *       snapshot replaces them.
+ *   <li>Found only in the target: its rows stay, with a warning, until the source has a collection
+ *       of that name.
  * </ul>
  *
- * <p>A <em>listing</em> is a query for the collections that the source has. To <em>emit</em> a
- * change is to put it into a batch for the target. A snapshot that replaces existing rows sends two
- * markers to the target: a <em>reset</em> at its start, and a <em>sweep</em> at its end, which
- * removes the rows that are older than the snapshot. A <em>commit point</em> reports a cluster time
- * at which the target equals the source. A collection is <em>suspended</em> while the target skips
- * its changes, because its table rejects writes.
+ * <p>To <em>emit</em> a change is to put it into a batch for the target. A snapshot that replaces
+ * existing rows sends two markers to the target: a <em>reset</em> at its start, and a
+ * <em>sweep</em> at its end, which removes the rows that are older than the snapshot. A <em>commit
+ * point</em> reports a cluster time at which the target equals the source. A collection is
+ * <em>suspended</em> while the target skips its changes, because its table rejects writes. A
+ * <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a change
+ * stream.
  *
- * <p>The <em>frontier</em> is the cluster time before which the stream has no further events. The
- * <em>barrier</em> is the earliest cluster time that a commit point may have. {@code isFound} means
+ * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
+ * time were emitted. The <em>barrier</em> is the earliest cluster time that a commit point may
+ * have. A <em>generation</em> is the id and start time of one snapshot.
+ *
+ * <p>A {@code CollectionCopy} is the snapshot progress of one collection. If it is pending and has
+ * no UUID, the snapshot has not begun; {@code again()} returns that state. {@code isFound} means
  * that a collection is known only from its rows in the target, and {@code LEFT} that it is no
  * longer followed. {@code copiesBeside} means that a table can receive a snapshot together with
  * changes; it is false if the rows do not record when they were written.
@@ -67,31 +77,35 @@ final class SnapshotCatalog {
   private final SnapshotProgress progress;
   private final Watermarks watermarks;
   private final Removals removals;
-  private final CommitPoints commits;
+  private final CommitPoints commitPoints;
   private final Predicate<Namespace> followed;
+
+  /** Tracks the collections that a listing shows, but that have had no create event. */
   private final UnreportedCollections unreported;
+
   private final ScanDrops scanDrops;
 
   /**
    * Whether an earlier start took snapshots, so that the target may have rows of any collection.
    */
-  private final boolean copiedBefore;
+  private final boolean hadEarlierSnapshots;
 
   private boolean awaitsFirstListing;
   private boolean listingWanted = true;
   private int generationCount;
 
-  SnapshotCatalog(SnapshotContext context, CommitPoints commits, Predicate<Namespace> followed) {
+  SnapshotCatalog(
+      SnapshotContext context, CommitPoints commitPoints, Predicate<Namespace> followed) {
     this.context = context;
     this.progress = context.progress();
     this.watermarks = context.watermarks();
     this.removals = context.removals();
-    this.commits = commits;
+    this.commitPoints = commitPoints;
     this.followed = followed;
     this.unreported = new UnreportedCollections(context);
     this.scanDrops = new ScanDrops(context);
     this.awaitsFirstListing = progress.state().awaitsFirstListing();
-    this.copiedBefore = progress.barrier() != ClusterTime.NONE;
+    this.hadEarlierSnapshots = progress.barrier() != ClusterTime.NONE;
     // Mark unfollowed collections at once, without waiting for the next listing. If an operator
     // added one again before that listing, it would look as if it had always been followed, and no
     // snapshot would repair the changes that it missed.
@@ -130,10 +144,11 @@ final class SnapshotCatalog {
     };
   }
 
+  /** Applies the result of a listing: begins snapshots, and handles missing collections. */
   void listed(Listing listing) {
     if (!progress.isListed()) {
       // Cache the answers of copiesBeside() for all new collections, with one request.
-      context.sink().preloadCopiesBeside(newIn(listing));
+      context.sink().preloadCopiesBeside(newCollectionsIn(listing));
     }
     if (awaitsFirstListing) {
       claimTables(listing);
@@ -145,8 +160,8 @@ final class SnapshotCatalog {
         .collections()
         .forEach((name, entry) -> {
           switch (entry) {
-            case Entry.NotCopyable no -> markNotCopyable(name, no.reason());
-            case Entry.Copyable yes -> onPresentInListing(name, yes, listing.time());
+            case Entry.NotCopyable skipped -> markNotCopyable(name, skipped.reason());
+            case Entry.Copyable copyable -> onPresentInListing(name, copyable, listing.time());
           }
         });
     for (CollectionSnapshot each : before) {
@@ -181,7 +196,7 @@ final class SnapshotCatalog {
     }
   }
 
-  private Stream<Namespace> newIn(Listing listing) {
+  private Stream<Namespace> newCollectionsIn(Listing listing) {
     return listing.collections().entrySet().stream()
         .filter(it -> it.getValue() instanceof Entry.Copyable && progress.find(it.getKey()) == null)
         .map(Map.Entry::getKey);
@@ -208,22 +223,28 @@ final class SnapshotCatalog {
       return;
     }
     if (it == null || it.copy().uuid() == null) {
-      Generation none = it == null ? Generation.NONE : it.copy().generation();
+      Generation generation = it == null ? Generation.NONE : it.copy().generation();
       if (it == null || it.copy().status() != Status.NOT_COPYABLE) {
         progress.become(
             name,
-            new CollectionCopy(null, none, Status.NOT_COPYABLE, false, reason, List.of(), 0, 0));
+            new CollectionCopy(
+                null, generation, Status.NOT_COPYABLE, false, reason, List.of(), 0, 0));
       }
     }
   }
 
+  /**
+   * Handles a collection that the listing of this cluster time shows. After the first listing, an
+   * unknown collection normally waits for its create event: {@code unreported.sighted} returns true
+   * only once the stream has passed the first sighting without that event.
+   */
   private void onPresentInListing(Namespace name, Entry.Copyable entry, long time) {
     CollectionSnapshot it = progress.find(name);
     if (it == null) {
       if (!progress.isListed()
-          || watermarks.areOfScans()
+          || watermarks.isScanPipeline()
           || unreported.sighted(name, entry.uuid(), time)) {
-        beginSnapshot(name, entry, copiedBefore);
+        beginSnapshot(name, entry, hadEarlierSnapshots);
       }
       return;
     }
@@ -255,7 +276,7 @@ final class SnapshotCatalog {
 
   private void onAbsentFromListing(CollectionSnapshot it, Listing listing) {
     long time = listing.time();
-    boolean isNameTaken = listing.hasWithoutStream(it.namespace);
+    boolean isViewOrTimeSeries = listing.hasWithoutStream(it.namespace);
     if (it.copy().isFound()) {
       // Only the target has this collection. Keep its rows, which may belong to another pipeline
       // that writes to the same target, and warn at the first listing.
@@ -267,7 +288,7 @@ final class SnapshotCatalog {
       return;
     }
     if (it.copy().status() == Status.LEFT) {
-      if (!isNameTaken) {
+      if (!isViewOrTimeSeries) {
         removeRowsOfMissing(it.namespace);
       }
       return;
@@ -280,7 +301,7 @@ final class SnapshotCatalog {
     // The collection may have been renamed, so wait for the event before removing rows.
     if (!isMissingWithoutEvent(it, time)) {
       it.markMissing(time);
-    } else if (isNameTaken && mayHaveRowsOfView(it)) {
+    } else if (isViewOrTimeSeries && mayHaveRowsOfView(it)) {
       LOG.warn(
           "MR-SINK-LEFTOVER: the rows of {} stay in the target and get no changes, because it is a view or a time series, which this pipeline does not follow. To keep them current, use --views or --scan; if you do not need them, delete their table or topic",
           it.namespace);
@@ -316,7 +337,7 @@ final class SnapshotCatalog {
     // stale rows, so the reset must empty it first.
     boolean replaces =
         replacesRows || context.sink().needsSnapshotMarkers() || !context.sink().copiesBeside(name);
-    commits.withdraw("collection " + name + " needs a snapshot");
+    commitPoints.withdraw("collection " + name + " needs a snapshot");
     Generation generation = newGeneration();
     CollectionSnapshot known = progress.find(name);
     CollectionCopy copy =
@@ -340,8 +361,8 @@ final class SnapshotCatalog {
 
   /**
    * Returns the collection's {@link Recovery} after a reset. A reset empties a table whose rows do
-   * not record when they were written. For such a table, this removes the record that it has all
-   * changes up to some time.
+   * not record when they were written. For such a table, the result no longer has a time up to
+   * which the table is complete.
    */
   private Recovery recoveryAfterReset(CollectionSnapshot it) {
     Recovery recovery = it.copy().recovery();
@@ -355,13 +376,13 @@ final class SnapshotCatalog {
    * event will remove them.
    */
   private void removeRowsOfMissing(Namespace name) {
-    commits.withdraw("collection " + name + " no longer exists");
+    commitPoints.withdraw("collection " + name + " no longer exists");
     CollectionSnapshot known = progress.find(name);
     boolean wasScanned = known != null && ClusterTime.isOfScan(known.copy().generation().since());
     CollectionCopy gone = CollectionCopy.empty(null, newGeneration());
     removals.warnIfRowsStay(name, gone);
     removals.reset(name, gone, () -> {});
-    if (watermarks.areOfScans() || wasScanned || PrivateFields.isTemporary(name)) {
+    if (watermarks.isScanPipeline() || wasScanned || PrivateFields.isTemporary(name)) {
       removals.sweep(name, gone, () -> scanDrops.swept(name, gone));
     } else {
       removals.sweep(name, gone, () -> progress.forget(name));
@@ -378,7 +399,7 @@ final class SnapshotCatalog {
   /** Records that the target has skipped changes of a collection. */
   void onChangesSkipped(Namespace name) {
     if (isReplicated(name)) {
-      commits.withdraw("collection " + name + " is suspended");
+      commitPoints.withdraw("collection " + name + " is suspended");
     } else if (progress.find(name) == null) {
       progress.become(name, CollectionCopy.left(newGeneration()));
     }
@@ -432,15 +453,15 @@ final class SnapshotCatalog {
     if (change instanceof Change.Dropped dropped) {
       dropped
           .renamedTo()
-          .ifPresent(to -> commits.withdraw("collection " + to + " needs a snapshot"));
+          .ifPresent(to -> commitPoints.withdraw("collection " + to + " needs a snapshot"));
     }
     if (change instanceof Change.Created created && needsSnapshot(created)) {
-      commits.withdraw("collection " + change.namespace() + " needs a snapshot");
+      commitPoints.withdraw("collection " + change.namespace() + " needs a snapshot");
     }
     if (change instanceof Change.Renamed renamed
         && followed.test(renamed.to())
         && !renameMovesAllRows(renamed)) {
-      commits.withdraw(
+      commitPoints.withdraw(
           "collection %s was renamed to %s".formatted(change.namespace(), renamed.to()));
     }
   }
@@ -477,11 +498,13 @@ final class SnapshotCatalog {
    */
   private boolean renameMovesAllRows(Change.Renamed renamed) {
     CollectionSnapshot from = progress.find(renamed.namespace());
-    UUID moved = renamed.event().collectionUuid().orElse(null);
+    UUID renamedUuid = renamed.event().collectionUuid().orElse(null);
     return context.sink().movesRenamed()
         && from != null
         && from.copy().status() == Status.DONE
-        && (moved == null || from.copy().uuid() == null || moved.equals(from.copy().uuid()))
+        && (renamedUuid == null
+            || from.copy().uuid() == null
+            || renamedUuid.equals(from.copy().uuid()))
         && followed.test(renamed.namespace());
   }
 
@@ -568,7 +591,7 @@ final class SnapshotCatalog {
   /**
    * Whether the collection awaits a snapshot, but was missing from a listing without a drop or
    * rename event, as after the oplog has lost the resume position. If it is created again, another
-   * listing is needed, because one that is already running may not show it.
+   * listing is needed, because a listing that is already running may not show the new collection.
    */
   private static boolean isMissingUnexplained(CollectionSnapshot it) {
     return it.copy().isPending() && it.copy().uuid() == null && it.isMissing();
@@ -577,13 +600,13 @@ final class SnapshotCatalog {
   private void dropped(Namespace name, Event event) {
     CollectionSnapshot it = progress.find(name);
     UUID gone = event.collectionUuid().orElse(null);
-    boolean another =
+    boolean readsNewerCollection =
         it != null
             && it.copy().isPending()
             && it.copy().uuid() != null
             && gone != null
             && !gone.equals(it.copy().uuid());
-    if (it != null && another) {
+    if (it != null && readsNewerCollection) {
       // The event drops an earlier collection of this name, but the snapshot already reads the
       // newer one. The drop also removes the rows that the snapshot has delivered, so start it
       // again.
@@ -603,7 +626,12 @@ final class SnapshotCatalog {
     return progress.gap(name) != null && !context.sink().keptRows().delivers(event);
   }
 
-  /** Cancels any snapshot of this name: from here on, events deliver all its documents. */
+  /**
+   * Cancels any snapshot of the collection with this name, because change events deliver all its
+   * documents from here on.
+   *
+   * @param uuid the collection's UUID after the event; null if it no longer exists or is unknown
+   */
   private void markNoSnapshotNeeded(Namespace name, Event event, @Nullable UUID uuid) {
     if (isLeftToCatchUp(name, event)) {
       return;
@@ -635,6 +663,10 @@ final class SnapshotCatalog {
     progress.raiseBarrier(event.clusterTime());
   }
 
+  /**
+   * Handles a collection that appears under this name and already has documents, as after a rename.
+   * No insert events report them, so it needs a snapshot unless the target has their rows.
+   */
   private void onAppearedWithDocuments(Namespace name, Event event, boolean targetHasAllRows) {
     if (isLeftToCatchUp(name, event)) {
       return;
@@ -653,8 +685,8 @@ final class SnapshotCatalog {
   /** Requests a snapshot of a collection that has an event, but is not in the catalog. */
   void onUnknownCollection(Namespace name) {
     if (followed.test(name)) {
-      commits.withdraw("collection " + name + " needs a snapshot");
-      progress.become(name, CollectionCopy.pending(null, newGeneration(), copiedBefore));
+      commitPoints.withdraw("collection " + name + " needs a snapshot");
+      progress.become(name, CollectionCopy.pending(null, newGeneration(), hadEarlierSnapshots));
       listingWanted = true;
     }
   }

@@ -28,10 +28,12 @@ import org.jspecify.annotations.Nullable;
  * counter that grows with each change of the progress. A <em>commit point</em> reports a cluster
  * time at which the target equals the source.
  *
- * <p>The <em>time of a table</em> is the cluster time from which its age counts: usually the time
- * before which it has all changes. A <em>generation</em> identifies one snapshot of a collection,
- * and has the time at which it began. A collection is <em>suspended</em> while the target skips its
- * changes, because its table rejects writes.
+ * <p>A {@code CollectionCopy} is the stored progress of one collection. The <em>time of a
+ * table</em> is usually the cluster time before which it has all changes; for an incomplete table,
+ * it shows since when a snapshot has been needed. The table's <em>age</em> is how long ago that
+ * time was. A <em>generation</em> identifies one snapshot of a collection, and has the time at
+ * which it began. A collection is <em>suspended</em> while the target skips its changes, because
+ * its table rejects writes.
  */
 final class SnapshotProgress {
   /** Whether the pipeline takes snapshots. */
@@ -45,12 +47,16 @@ final class SnapshotProgress {
    */
   private final NavigableMap<Namespace, CollectionSnapshot> pending = new TreeMap<>();
 
+  /** The pending collections for whose snapshots the change stream may have to pause. */
   private final Map<Namespace, CollectionSnapshot> mayHoldStream = new TreeMap<>();
 
   private final Set<Namespace> withGap = new HashSet<>();
 
-  /** The revision in which each snapshot began or ended, until the target has acknowledged it. */
-  private final Map<Namespace, Long> redefined = new HashMap<>();
+  /**
+   * For each collection, the revision in which its snapshot last began or ended. The entry is
+   * removed when the target has acknowledged that revision.
+   */
+  private final Map<Namespace, Long> redefinedAtRevision = new HashMap<>();
 
   /** Whether the source was asked which of the followed collections exist. */
   private boolean listed;
@@ -68,7 +74,10 @@ final class SnapshotProgress {
   private CopyState.Edits edits;
 
   private long revision;
+
+  /** The immutable form of this progress. {@code state()} rebuilds it if the revision has grown. */
   private CopyState state;
+
   private boolean collectionChanged;
 
   /**
@@ -163,8 +172,9 @@ final class SnapshotProgress {
   }
 
   /**
-   * The pending collections whose snapshots may have to precede the stream's events. The caller
-   * removes those for which that is not the case.
+   * Returns the pending collections for which the change stream may have to pause, because some
+   * tables need their whole snapshot before any event. The result is a live view: the caller
+   * removes each collection that needs no pause, so that it is not checked again.
    */
   Collection<CollectionSnapshot> mayHoldStream() {
     return mayHoldStream.values();
@@ -176,7 +186,7 @@ final class SnapshotProgress {
    * listed once.
    */
   Map<Namespace, UUID> completedUuids() {
-    Map<Namespace, UUID> copied = new HashMap<>();
+    Map<Namespace, UUID> uuids = new HashMap<>();
     collections.forEach((name, snapshot) -> {
       CollectionCopy copy = snapshot.copy();
       UUID uuid = copy.uuid();
@@ -184,10 +194,10 @@ final class SnapshotProgress {
           && uuid != null
           && copy.status() == CollectionCopy.Status.DONE
           && copy.copied() > 0) {
-        copied.put(name, uuid);
+        uuids.put(name, uuid);
       }
     });
-    return copied;
+    return uuids;
   }
 
   /**
@@ -198,13 +208,15 @@ final class SnapshotProgress {
     return withGap;
   }
 
+  /** Returns the part of the stream that the collection missed while suspended, or null. */
   @Nullable Gap gap(Namespace name) {
     CollectionSnapshot it = withGap.isEmpty() ? null : find(name);
     return it == null ? null : it.copy().recovery().gap();
   }
 
   /**
-   * Records that the target has a row of this collection, so that a start notices an empty table.
+   * Records that the target has received a row of this collection. If a later start of the pipeline
+   * finds the table empty, it can then tell that rows may have been lost.
    */
   void filled(Namespace name) {
     CollectionSnapshot it = find(name);
@@ -250,7 +262,7 @@ final class SnapshotProgress {
     }
     updateIndexes(snapshot);
     changed();
-    redefined.put(namespace, revision);
+    redefinedAtRevision.put(namespace, revision);
     return snapshot;
   }
 
@@ -274,7 +286,10 @@ final class SnapshotProgress {
         .storeIn(next);
   }
 
-  /** Sets the time of a suspended collection back to what its table has accepted. */
+  /**
+   * Sets the time of a suspended collection's table back to its value in {@code stored}, which does
+   * not count the changes that the target has skipped.
+   */
   void keepStoredTime(Namespace name) {
     CollectionSnapshot it = Objects.requireNonNull(find(name));
     CollectionCopy next =
@@ -302,14 +317,14 @@ final class SnapshotProgress {
       gone.become(CollectionCopy.empty(null, gone.copy().generation()));
       lastFound = null;
       changed();
-      redefined.put(namespace, revision);
+      redefinedAtRevision.put(namespace, revision);
     }
   }
 
   /** Records that the target has acknowledged the checkpoint of this revision. */
-  void acknowledged(long durable) {
-    if (!redefined.isEmpty()) {
-      redefined.values().removeIf(since -> since <= durable);
+  void acknowledged(long storedRevision) {
+    if (!redefinedAtRevision.isEmpty()) {
+      redefinedAtRevision.values().removeIf(since -> since <= storedRevision);
     }
   }
 
@@ -317,13 +332,14 @@ final class SnapshotProgress {
    * The revision in which the collection's snapshot began or ended; 0 once that is acknowledged.
    */
   long redefinedAt(Namespace namespace) {
-    return redefined.getOrDefault(namespace, 0L);
+    return redefinedAtRevision.getOrDefault(namespace, 0L);
   }
 
   boolean isListed() {
     return listed;
   }
 
+  /** Records that the source's collections were listed. */
   void listed() {
     if (!listed) {
       listed = true;
@@ -351,12 +367,14 @@ final class SnapshotProgress {
     return consistent;
   }
 
+  /** Records a commit point at this cluster time. */
   void commit(long time) {
     committed = time;
     consistent = true;
     revision++;
   }
 
+  /** Records that the last commit point is no longer valid. */
   void withdraw() {
     consistent = false;
     revision++;

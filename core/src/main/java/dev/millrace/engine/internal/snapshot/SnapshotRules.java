@@ -15,7 +15,8 @@ import dev.millrace.model.CopyState;
  *
  * <p>The rules use three cluster times of {@link Watermarks}. E ({@code emitted}) is the time of
  * the newest emitted event. All events before F ({@code frontier}) were emitted. Z ({@code anchor})
- * is at or after everything that an earlier start of the pipeline can have delivered.
+ * is MongoDB's time when the pipeline started, so nothing that an earlier run delivered is newer
+ * than Z.
  *
  * <ol>
  *   <li>A window opens at a time L that is not before any emitted event ({@link #readFrom}). From
@@ -27,23 +28,29 @@ import dev.millrace.model.CopyState;
  *       document is unchanged from L to F, so its row is current when it is emitted.
  * </ol>
  *
- * <p>After a crash the target may be ahead of the saved position. No row is read before Z, so none
- * is emitted until the stream has repeated those events.
+ * <p>After a crash the target may be ahead of the saved position. No row is read as of a time
+ * before Z, so no row is emitted until the stream has repeated the events that the target already
+ * has.
  *
- * <p>These rules use only the order of delivery, so they hold for logs as well as tables. Two cases
- * need more. A document that was deleted while the stream was not followed has no event; its row is
- * removed at the end of the snapshot, because the row's version (the time of its last write) is
- * older than the snapshot. A table whose rows have no such version receives its rows before F has
- * passed H; it can show older states, and has no commit point, until the stream has caught up.
+ * <p>These rules use only the order of delivery, so they hold for append-only targets such as Kafka
+ * as well as for tables. They do not cover two cases. First, a document that was deleted while the
+ * stream was not followed has no event; its row is removed at the end of the snapshot, because the
+ * row's version (the time of its last write) is older than the snapshot. Second, if a table's rows
+ * have no such version, the stream pauses during the snapshot, and the rows are emitted without
+ * waiting for F to pass H. Older events can then overwrite newer rows for a while, so there is no
+ * commit point until the stream has caught up.
  */
 public class SnapshotRules {
   /**
-   * The earliest time at which a listing or a chunk may be read. Before E or Z, a row could be
-   * older than an event in the target. Before F - 1, the server may no longer have the data.
+   * The earliest time at which a listing or a chunk may be read. A row that is read as of a time
+   * before {@code emitted} or {@code anchor} could be older than an event in the target. In an idle
+   * source both times can be so old that MongoDB can no longer read as of them, so the result is
+   * also at least {@code frontier - 1}.
    */
-  long readFrom(Watermarks at) {
-    long passed = ClusterTime.later(at.emitted(), ClusterTime.before(at.frontier()));
-    return ClusterTime.later(passed, at.anchor());
+  long readFrom(Watermarks watermarks) {
+    long streamTime =
+        ClusterTime.later(watermarks.emitted(), ClusterTime.before(watermarks.frontier()));
+    return ClusterTime.later(streamTime, watermarks.anchor());
   }
 
   /** Whether the stream has passed the time at which a chunk was read. */
@@ -76,8 +83,8 @@ public class SnapshotRules {
   }
 
   /**
-   * Whether the window is the first of its range. The progress of a range is a single key, so its
-   * windows must be emitted in order.
+   * Whether this is the first open window of its range of {@code _id}s. The checkpoint stores only
+   * the last emitted {@code _id} of each range, so the range's windows must be emitted in order.
    */
   boolean isNext(ChunkWindow window) {
     return window.range.windows.peekFirst() == window;
@@ -93,15 +100,17 @@ public class SnapshotRules {
 
   /**
    * Returns the next commit point, or {@link ClusterTime#NONE}. A point requires that no snapshot
-   * is pending, even after a restart, and that no row was read later than the point.
+   * is pending, either now or in the stored checkpoint from which a restart would resume. The point
+   * must also not be before the {@code barrier}, which is at or after the time of the latest
+   * snapshot read.
    *
    * @param durable the snapshot progress in the stored checkpoint
    * @param covered that checkpoint covers all events up to this time
    */
   long commitPoint(CopyState current, CopyState durable, long covered) {
     boolean pending = current.isAnyPending() || durable.isAnyPending();
-    boolean grown = ClusterTime.isAfter(covered, current.committed());
-    return !pending && grown && !ClusterTime.isAfter(current.barrier(), covered)
+    boolean isAfterLastPoint = ClusterTime.isAfter(covered, current.committed());
+    return !pending && isAfterLastPoint && !ClusterTime.isAfter(current.barrier(), covered)
         ? covered
         : ClusterTime.NONE;
   }

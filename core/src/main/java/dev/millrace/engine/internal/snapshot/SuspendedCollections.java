@@ -23,20 +23,22 @@ import org.slf4j.LoggerFactory;
  * Schedules the repair of <em>suspended</em> collections: a {@link
  * dev.millrace.sink.SuspendingSink} skips their changes, because their tables reject writes. If the
  * target has a valid {@link Bookmark}, the position from which it skipped, {@link CatchUp} delivers
- * the missed changes. Otherwise the collection gets a new snapshot. Each attempt tests whether the
- * table accepts writes again. The pause before it doubles with every rejection.
+ * the missed changes (the <em>gap</em>). Otherwise the collection gets a new snapshot. Only such a
+ * repair shows whether the table accepts writes again. Each time that it does not, the pause before
+ * the next repair doubles.
  *
  * <p>The target's report, its list of suspended collections, describes acknowledged batches only.
  * So it is ignored for a collection whose snapshot began or ended in a later batch.
  *
  * <p>The <em>revision</em> is a counter in each checkpoint, which grows with each change of the
- * snapshot progress. A <em>sweep</em> ends a snapshot, and removes the rows that are older than the
- * snapshot's start. A <em>commit point</em> reports a cluster time at which the target equals the
- * source.
+ * snapshot progress. A <em>sweep</em> ends a snapshot, and removes the <em>stale</em> rows: those
+ * that were last written before the snapshot's start. A <em>commit point</em> reports a cluster
+ * time at which the target equals the source.
  *
- * <p>The <em>frontier</em> is the cluster time before which the stream has no further events. After
- * a start, the pipeline asks MongoDB for its current time, because no row that an earlier process
- * wrote can be newer than that. The watermarks are <em>anchored</em> once that answer has arrived.
+ * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
+ * time were put into batches. After a start, the pipeline asks MongoDB for its current time,
+ * because no row that an earlier process wrote can be newer than that. {@code
+ * watermarks.isAnchored()} is true once that answer has arrived.
  */
 final class SuspendedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedCollections.class);
@@ -51,7 +53,7 @@ final class SuspendedCollections {
   private final Map<Namespace, State> states = new TreeMap<>();
 
   /** The suspended collections and the reasons, as of the last acknowledged batch. */
-  private Map<Namespace, String> reported;
+  private Map<Namespace, String> reportedReasons;
 
   private Map<Namespace, String> bookmarks;
 
@@ -65,13 +67,15 @@ final class SuspendedCollections {
   private final Set<Namespace> newlyReported = new HashSet<>();
 
   /**
-   * True at the start, when repairs begin without a pause: an operator may have fixed the table.
+   * True until the first {@code advance} has ended. Collections that are already suspended when the
+   * pipeline starts are repaired without a pause, because an operator may have fixed their tables.
    */
   private boolean starting = true;
 
   private boolean mayCatchUp = true;
 
   private sealed interface State {
+    /** The length of the pause before the latest repair, in nanoseconds. */
     long pause();
   }
 
@@ -79,8 +83,8 @@ final class SuspendedCollections {
    * The repair has not begun.
    *
    * @param until the end of the pause, in nanoseconds
-   * @param newestRowTime the cluster time of the table's newest possible row. A snapshot must begin
-   *     after it, or its sweep could leave stale rows
+   * @param newestRowTime no row of the table was written later than this cluster time. A snapshot
+   *     must begin after it, or its sweep could leave stale rows
    */
   private record Waiting(long pause, long until, long newestRowTime) implements State {}
 
@@ -104,10 +108,10 @@ final class SuspendedCollections {
     this.watermarks = watermarks;
     this.sink = sink;
     this.nanoClock = nanoClock;
-    this.reported = sink.suspended();
+    this.reportedReasons = sink.suspended();
     this.bookmarks = sink.bookmarks();
     this.revision = progress.revision();
-    this.newlyReported.addAll(reported.keySet());
+    this.newlyReported.addAll(reportedReasons.keySet());
   }
 
   /** Makes every repair take a snapshot, for a source that cannot read missed changes again. */
@@ -117,10 +121,10 @@ final class SuspendedCollections {
 
   /** Reads the target's report after a batch was stored. No other batch may be in flight. */
   void acknowledged(long copyRevision) {
-    reported = sink.suspended();
-    bookmarks = reported.isEmpty() ? Map.of() : sink.bookmarks();
+    reportedReasons = sink.suspended();
+    bookmarks = reportedReasons.isEmpty() ? Map.of() : sink.bookmarks();
     revision = copyRevision;
-    newlyReported.addAll(reported.keySet());
+    newlyReported.addAll(reportedReasons.keySet());
     progress.acknowledged(copyRevision);
   }
 
@@ -129,12 +133,12 @@ final class SuspendedCollections {
    * #acknowledged}.
    */
   Freshness timesAfter(Checkpoint stored) {
-    return progress.stored().after(stored, reported.keySet(), bookmarks);
+    return progress.stored().after(stored, reportedReasons.keySet(), bookmarks);
   }
 
   /**
-   * Records new suspensions, and lets the repairs begin whose pause is over. Call it only between
-   * changes.
+   * Records new suspensions, and lets the repairs begin whose pause is over. Do not call it while a
+   * change is being added to a batch.
    */
   void advance(SnapshotCatalog catalog, DurableState durable) {
     if (newlyReported.isEmpty() && states.isEmpty()) {
@@ -144,7 +148,7 @@ final class SuspendedCollections {
     newlyReported.forEach(catalog::onChangesSkipped);
     newlyReported.clear();
     long now = nanoClock.getAsLong();
-    for (Namespace name : reported.keySet()) {
+    for (Namespace name : reportedReasons.keySet()) {
       if (isReportCurrent(name) && catalog.isReplicated(name)) {
         scheduleRepair(name, catalog, now);
       }
@@ -194,11 +198,12 @@ final class SuspendedCollections {
    * changes. Returns null if it needs a snapshot instead.
    */
   private @Nullable Gap reportedGap(Namespace name, CollectionCopy copy) {
-    Gap known = copy.recovery().gap();
-    UUID uuid = known == null ? copy.uuid() : known.uuid();
-    if (!mayCatchUp || uuid == null || (known == null && copy.isPending())) {
+    Gap knownGap = copy.recovery().gap();
+    UUID uuid = knownGap == null ? copy.uuid() : knownGap.uuid();
+    if (!mayCatchUp || uuid == null || (knownGap == null && copy.isPending())) {
       return null;
     }
+    // A bookmark is valid only if it belongs to the collection's latest snapshot ("generation").
     return Bookmark.parse(bookmarks.getOrDefault(name, Bookmark.NONE))
         .filter(it -> it.generation().equals(copy.generation().id()))
         .map(it -> new Gap(uuid, it.position()))
@@ -206,7 +211,7 @@ final class SuspendedCollections {
   }
 
   private State nextState(Namespace name, State state, long now, DurableState durable) {
-    boolean isLeftOut = reported.containsKey(name) || !isReportCurrent(name);
+    boolean mayBeSuspended = reportedReasons.containsKey(name) || !isReportCurrent(name);
     return switch (state) {
       // End the suspension only after a stored checkpoint has the position to catch up from. The
       // target deletes its bookmark when the suspension ends, so a crash would otherwise lose that
@@ -216,10 +221,11 @@ final class SuspendedCollections {
               ? resume(waiting)
               : state;
       case Waiting waiting
-          when (!isLeftOut || isPauseOver(waiting, now)) && canSweepAllStaleRows(waiting) ->
+          when (!mayBeSuspended || isPauseOver(waiting, now)) && canSweepAllStaleRows(waiting) ->
           new Trying(waiting.pause());
-      case Resuming resuming when !reported.containsKey(name) -> new Trying(resuming.pause());
-      case Trying trying when !isLeftOut && !isPending(name) -> {
+      case Resuming resuming when !reportedReasons.containsKey(name) ->
+          new Trying(resuming.pause());
+      case Trying trying when !mayBeSuspended && !isPending(name) -> {
         LOG.info("the suspension of collection {} has ended", name);
         yield new Recovered(trying.pause(), now);
       }
@@ -240,10 +246,11 @@ final class SuspendedCollections {
     return names;
   }
 
-  /** Whether the target tries to write the changes of this collection. */
+  /** Whether the target tries to write the changes of this collection, instead of skipping them. */
   boolean isResumed(Namespace name) {
     State state = states.get(name);
-    return !reported.containsKey(name) && !(state instanceof Waiting || state instanceof Resuming);
+    return !reportedReasons.containsKey(name)
+        && !(state instanceof Waiting || state instanceof Resuming);
   }
 
   /** Whether the target has written the collection's changes up to this revision. */
@@ -266,6 +273,7 @@ final class SuspendedCollections {
     return it != null && it.copy().isPending();
   }
 
+  /** Whether the repair has held for so long that a new suspension gets the shortest pause. */
   private static boolean isForgotten(State state, long now) {
     return state instanceof Recovered recovered && now - recovered.since() > recovered.pause();
   }
@@ -300,6 +308,6 @@ final class SuspendedCollections {
 
   /** The cause of a suspension and its remedy; empty if the collection is not suspended. */
   String reason(Namespace name) {
-    return reported.getOrDefault(name, "");
+    return reportedReasons.getOrDefault(name, "");
   }
 }

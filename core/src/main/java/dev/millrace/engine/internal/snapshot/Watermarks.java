@@ -24,10 +24,10 @@ final class Watermarks {
    */
   private long anchor = ClusterTime.NONE;
 
-  private final boolean areOfScans;
+  private final boolean isScanPipeline;
 
   Watermarks(Position start) {
-    areOfScans = start.isOfScan();
+    isScanPipeline = start.isOfScan();
     frontier = start.clusterTime();
     emitted = start.isHighWater() ? ClusterTime.NONE : frontier;
   }
@@ -52,8 +52,8 @@ final class Watermarks {
   }
 
   /** Whether the times are made up, and the stream has no events. */
-  boolean areOfScans() {
-    return areOfScans;
+  boolean isScanPipeline() {
+    return isScanPipeline;
   }
 
   long emitted() {

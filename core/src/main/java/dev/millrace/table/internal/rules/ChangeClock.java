@@ -14,45 +14,54 @@ import java.util.Optional;
 
 /**
  * Chooses the values of the column {@code changed_at}, so that a reader finds every change by
- * asking for rows above the highest value that it has seen. A row gets the second of its change in
- * the source. If an earlier commit has reached that time, the row gets a time just after the
- * highest one of that commit.
+ * asking for rows above the highest value that it has seen. A row normally gets the time of its
+ * change in the source, rounded down to a whole second. But each commit must use higher values than
+ * all earlier commits. So if an earlier commit has used 12:00:05, another change from that second
+ * gets 12:00:05.000100.
  *
- * <p>Each commit stores {@link #latest} in its checkpoint, as the number in the {@link DataMark}.
- * So the order survives restarts, new leaders and deleted rows, and depends on no machine's clock.
- * Numbers are microseconds since 1970. One thread at a time moves the clock; any thread may call
- * {@link #of}.
+ * <p>Each commit stores {@link #latest} in its checkpoint, in the field {@code written} of the
+ * {@link DataMark}. So the order survives restarts, new leaders and deleted rows, and depends on no
+ * machine's clock. Times are microseconds since 1970. One thread at a time moves the clock; any
+ * thread may call {@link #of}.
  *
- * <p>The <em>version</em> of a row records the cluster time of the event or read that wrote it.
+ * <p>The <em>open commit</em> is the target transaction that is being prepared. The
+ * <em>version</em> of a row records the cluster time of the event or read that wrote it.
  */
 public final class ChangeClock {
-  /** The least distance between two commits. The times in between are for {@link #reserveEarly}. */
-  private static final int STEP = 100;
+  /** The least gap between the times of two commits. {@link #reserveEarly} uses the gap. */
+  private static final int GAP_MICROS = 100;
 
-  /** The lowest time of the open commit, which is the one being prepared. */
+  /** The lowest time that a row of the open commit can get. */
   private volatile long earliest;
 
   private long latest;
+
+  /** The time that {@code reserveEarly} returns next. */
   private long nextEarly;
 
   /** Begins the commit that follows this checkpoint of the target. */
-  public void continueAfter(Optional<Checkpoint> own) {
-    // In a checkpoint of an older Millrace, the DataMark has a count of batches instead of a time.
-    // Such a build never gave a row a later time than the second of its position. Continuing after
-    // both the mark and the position is therefore right for old and for new checkpoints.
-    own.ifPresent(it -> skipPast(Math.max(latestOf(it), microsOf(it.position().clusterTime()))));
+  public void continueAfter(Optional<Checkpoint> stored) {
+    // Older versions of Millrace stored a count of batches in the DataMark, instead of a time.
+    // They never gave a row a later time than that of the checkpoint's resume position. So the
+    // greater of the two values is right for both old and new checkpoints.
+    stored.ifPresent(it -> skipPast(Math.max(latestOf(it), microsOf(it.position().clusterTime()))));
   }
 
   /** Makes all further times higher than this one. */
   public void skipPast(long micros) {
-    if (micros + STEP > earliest) {
+    if (micros + GAP_MICROS > earliest) {
       nextEarly = micros + 1;
-      earliest = micros + STEP;
+      earliest = micros + GAP_MICROS;
       latest = Math.max(latest, earliest);
     }
   }
 
-  /** Adds these steps to the open commit. */
+  /**
+   * Raises {@code latest} to the time of the newest row in these steps of the open commit, and at
+   * least to the time of the resume position.
+   *
+   * @param through the checkpoint that is reached after these steps
+   */
   public void include(List<TableStep> steps, Checkpoint through) {
     String newest = "";
     for (TableStep step : steps) {
@@ -89,15 +98,16 @@ public final class ChangeClock {
   }
 
   /**
-   * Returns a time for snapshot rows that are committed ahead of their batch (see {@code
-   * EarlyRows}). It is above all earlier times, and below those of the open commit. Their
-   * transactions must commit in the order of these times.
+   * Returns a time for snapshot rows that are committed in a separate transaction, before the open
+   * commit (see {@code EarlyRows}). The time is above all times of earlier transactions, and below
+   * those of the open commit. Such transactions must commit in the order of their times, or a
+   * reader could miss rows.
    */
   public long reserveEarly() {
     return nextEarly++;
   }
 
-  /** The start of a cluster time's second. */
+  /** Converts a cluster time to microseconds since 1970, using only its whole seconds. */
   public static long microsOf(long clusterTime) {
     return ClusterTime.seconds(clusterTime) * 1_000_000;
   }

@@ -23,10 +23,12 @@ import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Converts changes to Kafka records for a program that sends them itself, such as the connector for
- * Kafka Connect. Unlike in the sink, commit points (markers of a consistent state) and database
- * drops get no record, and a change of a whole collection gets one record per topic instead of one
- * per partition. Not thread-safe.
+ * Converts changes to Kafka records for a program that sends the records itself, such as the
+ * connector for Kafka Connect. Not thread-safe.
+ *
+ * <p>The records differ from those of Millrace's own Kafka sink. This class creates no record for a
+ * database drop, or for {@code Change.Committed}, which marks a consistent state. And a change of a
+ * whole collection, such as a drop, gets one record per topic instead of one per partition.
  */
 public final class ChangeRecords {
   private final RecordMaker maker;
@@ -34,7 +36,7 @@ public final class ChangeRecords {
   private final JsonMode mode;
 
   /**
-   * @param source names the pipeline in CloudEvents
+   * @param source the pipeline's name, for records in the CloudEvents format
    * @param tombstones whether a tombstone follows the event of a delete
    */
   public ChangeRecords(
@@ -74,13 +76,13 @@ public final class ChangeRecords {
   /**
    * Returns the records of a change, in order.
    *
-   * @param follows tests whether the program replicates a collection. Used only for a rename, which
-   *     gets no record if the old name fails the test, and none in the new name's topic if the new
-   *     name fails it.
+   * @param isReplicated tests whether the program replicates a collection. It matters only for a
+   *     rename. If the old name is not replicated, the rename gets no record. If only the old name
+   *     is replicated, only that name's topic gets a record
    * @throws dev.millrace.model.MillraceException if the configured format cannot represent the
    *     change
    */
-  public List<One> of(Change change, Predicate<Namespace> follows) {
+  public List<One> of(Change change, Predicate<Namespace> isReplicated) {
     if (change instanceof Change.DatabaseDropped || change instanceof Change.Committed) {
       return List.of();
     }
@@ -90,13 +92,14 @@ public final class ChangeRecords {
         case Outgoing.OfDocument it ->
             records.add(new One(it.topic(), it.key(), it.value(), it.headers()));
         case Outgoing.OfCollection it -> {
-          for (String topic : topics(it, follows)) {
+          for (String topic : topics(it, isReplicated)) {
             records.add(new One(topic, it.key(), it.value(), it.headers()));
           }
         }
         // Create no tombstones for a whole collection: finding its keys requires reading the topic,
         // which this class never does.
         case Outgoing.Tombstones it -> {}
+        // The configured format has no record for this change of a collection.
         case Outgoing.Unwritten it -> {}
         case Outgoing.Rejected it -> {}
       }
@@ -113,15 +116,16 @@ public final class ChangeRecords {
   }
 
   /**
-   * Returns the topics that get this record. If a collection enters the pipeline by a rename, no
-   * topic gets the rename: a snapshot delivers its documents instead.
+   * Returns the topics that get this record. If a collection is renamed from a name that is not
+   * replicated to one that is, no topic gets the rename. A snapshot delivers the collection's
+   * documents instead.
    */
-  private List<String> topics(Outgoing.OfCollection record, Predicate<Namespace> follows) {
+  private List<String> topics(Outgoing.OfCollection record, Predicate<Namespace> isReplicated) {
     if (!(record.collection() instanceof CollectionChange.Renamed renamed)
-        || (follows.test(renamed.from()) && follows.test(renamed.to()))) {
+        || (isReplicated.test(renamed.from()) && isReplicated.test(renamed.to()))) {
       return record.topics();
     }
-    return follows.test(renamed.from()) ? List.of(names.of(renamed.from())) : List.of();
+    return isReplicated.test(renamed.from()) ? List.of(names.of(renamed.from())) : List.of();
   }
 
   /** Returns the topic of a collection. */

@@ -57,47 +57,70 @@ import org.bson.BsonValue;
  * nothing. Drops, renames and the deletion of stale documents after a snapshot run outside
  * transactions, so a batch is divided into parts at these steps ({@link CollectionSteps}).
  *
- * <p>Documents get no version field: each change arrives once and in order. To find the stale
- * documents, a repeated snapshot records the ids that are written while it runs, and then deletes
- * all other documents.
+ * <p>Documents need no version field, because each change arrives once and in order. A target
+ * document is <em>stale</em> if it no longer exists in the source. While a snapshot writes over
+ * existing documents, the sink records the ids that it writes. Afterwards it deletes all other
+ * documents of that collection as stale.
+ *
+ * <p>The <em>engine</em> is the part of Millrace that reads the source and calls this sink. Each
+ * checkpoint has the resume position and, in {@code copy()}, the progress of the snapshots.
  */
 final class MongoSink extends TableWriter {
 
   private final TargetClient target;
-  private final Secret source;
+  private final Secret sourceUri;
   private final StateDocument state;
+
+  /** Replicates indexes and collection options; empty if the settings ask for neither. */
   private final Optional<SinkDefinitions> definitions;
+
   private final boolean createsEmptyCollections;
   private final TargetCollections collections;
+
+  /** The stored list of the target collections that the pipeline has written to. */
   private final WrittenCollections written;
+
+  /** Detects collections that the setting {@code sink.namespaces} now maps to another database. */
   private final MovedCollections moved;
+
   private final DeadLetters deadLetters;
   private final DeadLetterStore deadLetterStore;
   private final RetriedDocuments retries = new RetriedDocuments();
+
+  /** The collections whose changes are skipped, because they cannot be written to the target. */
   private final SuspendedCollections suspended;
+
+  /**
+   * Stores the <em>commit point</em>: a cluster time at which the whole target is consistent with
+   * the source.
+   */
   private final CommitDocument commits;
+
   private final Components components;
   private final CollectionSteps steps;
+
+  /** Runs requests on other threads, so that closing the sink can interrupt them. */
   private final SinkCalls calls;
 
   /**
-   * The checkpoint for a first start. Empty unless this pipeline replicates back to the former
-   * source after a cut-over, the switch of the applications to another pipeline's target.
+   * Supplies the first checkpoint of a reverse pipeline; empty for all other pipelines. In a
+   * <em>cut-over</em>, the applications switch from a source A to its target B. A reverse pipeline
+   * (the "way back") then replicates from B to A.
    */
   private final Supplier<Optional<Checkpoint>> afterCutover;
 
-  /** The target's deployment id, if the user may read it. */
+  /** The id of the target's replica set or cluster; empty if the database user may not read it. */
   private String deployment = "";
 
   private boolean hasComparedDeployments;
-  private volatile boolean fenced;
+  private volatile boolean hasTakenOver;
 
   MongoSink(MongoSettings config, TableOptions options, String pipeline) {
     super(options);
     // Use a long timeout, because a rename to another database copies the whole collection. The
-    // engine limits the waits itself.
+    // engine has its own limit on how long it waits for the sink.
     this.target = TargetClient.withLongTimeout(config);
-    this.source = config.source();
+    this.sourceUri = config.source();
     this.commits = new CommitDocument(target, config.database(), pipeline);
     this.state = new StateDocument(target, config.states(), pipeline);
     this.createsEmptyCollections = config.definitions();
@@ -147,13 +170,20 @@ final class MongoSink extends TableWriter {
     return components.books();
   }
 
-  /** This sink needs no {@code Change.Created} at the end of a snapshot without documents. */
+  /**
+   * False: the engine need not send a {@code Change.Created} when the snapshot of a collection ends
+   * without documents. See {@code needsSnapshotMarkers} for how empty collections are created.
+   */
   @Override
   public boolean needsEmptyCollections() {
     return false;
   }
 
-  /** Receives the pipeline's record of the errors of earlier connections. */
+  /**
+   * Receives the pipeline's {@code Escalation}, which remembers errors across reconnects. It
+   * decides whether to retry after an error, to reconnect, or to continue without the data that
+   * caused it.
+   */
   @Override
   public void escalateWith(Escalation escalation) {
     target.escalateWith(escalation);
@@ -164,18 +194,26 @@ final class MongoSink extends TableWriter {
     return target.takeProgress();
   }
 
+  /**
+   * Takes over the pipeline, so that the writes of earlier leaders fail, and returns the checkpoint
+   * to resume from.
+   *
+   * @param term a number that grows each time an instance takes over the pipeline
+   * @param stored the checkpoint from the checkpoint store, which may differ from the checkpoint
+   *     that was written with the last batch
+   */
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
-    return calls.call("taking over the pipeline in", () -> fenceOnce(term, stored));
+    return calls.call("taking over the pipeline in", () -> takeOver(term, stored));
   }
 
-  private Optional<Checkpoint> fenceOnce(Term term, Optional<Checkpoint> stored) {
+  private Optional<Checkpoint> takeOver(Term term, Optional<Checkpoint> stored) {
     ServerFacts facts = target.facts();
     target.requireTransactions(facts);
     deployment = facts.deployment();
-    StateDocument.Stored taken = state.takeOver(term);
-    Optional<Checkpoint> own = taken.checkpoint();
-    if (own.isEmpty()) {
+    StateDocument.Stored targetState = state.takeOver(term);
+    Optional<Checkpoint> targetCheckpoint = targetState.checkpoint();
+    if (targetCheckpoint.isEmpty()) {
       // Create Millrace's own collections in advance, because on a sharded cluster a batch's
       // transaction cannot create them.
       collections.create(commits.namespace());
@@ -184,36 +222,39 @@ final class MongoSink extends TableWriter {
     collections.create(suspended.namespace());
     suspended.load();
     deadLetters.load();
-    if (!taken.steps().isEmpty()) {
-      // An interrupted drop, rename or deletion is about to be repeated. First load the list of the
-      // collections that the pipeline has written, so that the step does not overwrite an existing
-      // entry.
+    if (!targetState.steps().isEmpty()) {
+      // steps.finish below repeats an interrupted drop, rename or deletion, and may add a
+      // collection to the list in `written`. Load that list first, or the step would miss an
+      // existing entry and overwrite it.
       written.read();
     }
-    steps.finish(taken.steps(), own, sweepCheck());
+    steps.finish(targetState.steps(), targetCheckpoint, sweepCheck());
     collections.dropUnusedIdCollections(written::isInUse);
     // Choose between the target's checkpoint and that of the checkpoint store.
-    Optional<Checkpoint> resumeFrom = DataMark.holding(own, stored, target.name()).or(afterCutover);
+    Optional<Checkpoint> resumeFrom =
+        DataMark.holding(targetCheckpoint, stored, target.name()).or(afterCutover);
     Map<Namespace, BsonBinary> uuids = written.read();
     Set<Namespace> missing = collections.missing(uuids);
     moved.review(missing, uuids);
-    own.map(Checkpoint::copy).ifPresent(components.ownership()::recordDelivered);
+    // Add to `written` the collections that earlier versions of Millrace wrote but did not list.
+    targetCheckpoint.map(Checkpoint::copy).ifPresent(components.ownership()::recordDelivered);
     if (!missing.isEmpty()) {
       withdrawCommitPoint("a target collection no longer exists");
     }
-    fenced = true;
-    follow(resumeFrom.map(Checkpoint::copy).orElse(CopyState.NONE));
+    hasTakenOver = true;
+    followDefinitions(resumeFrom.map(Checkpoint::copy).orElse(CopyState.NONE));
     return resumeFrom.map(
         checkpoint -> withNewSnapshotsOf(missing, checkpoint).marked(state.batches().mark()));
   }
 
-  private void follow(CopyState snapshots) {
+  /** Passes the current collections to the thread that replicates their indexes and options. */
+  private void followDefinitions(CopyState snapshots) {
     definitions.ifPresent(it -> it.follower().follow(snapshots));
   }
 
   /**
-   * With {@code definitions: true}, the sink must learn of each snapshot's start, to create empty
-   * collections too.
+   * Whether the engine must report the start of each snapshot. With the setting {@code definitions:
+   * true}, the sink needs that to create a collection even if it has no documents.
    */
   @Override
   public boolean needsSnapshotMarkers() {
@@ -222,8 +263,8 @@ final class MongoSink extends TableWriter {
 
   /**
    * Whether the sink needs a batch, even an empty one. That is so after a cut-over, and when it is
-   * time to check that the target still has all committed batches. An idle pipeline would notice
-   * neither a cut-over nor a loss.
+   * time to check that the target still has all committed batches. The sink reacts to a cut-over or
+   * to lost batches only when it writes, so an idle pipeline would miss both.
    */
   @Override
   public boolean needsParcel() {
@@ -231,12 +272,13 @@ final class MongoSink extends TableWriter {
         || definitions.filter(it -> it.follower().isCutOver()).isPresent();
   }
 
-  /** Withdraws the stored claim that the target is consistent with the source. */
+  /** Records in the target that it is no longer consistent with the source. */
   private void withdrawCommitPoint(String reason) {
     target.inTransaction(
         "writing to",
         session -> {
           state.requireWriter(session);
+          // The transaction may be retried, so forget what a failed attempt changed in memory.
           books().rolledBack();
           commits.withdraw(session, reason);
           return true;
@@ -244,6 +286,10 @@ final class MongoSink extends TableWriter {
     books().committed();
   }
 
+  /**
+   * Returns the checkpoint with new snapshots scheduled for the missing collections. Throws if a
+   * collection is missing and snapshots are turned off.
+   */
   private Checkpoint withNewSnapshotsOf(Set<Namespace> missing, Checkpoint checkpoint) {
     return new MissingTables(target.name(), "MR-MONGODB-GONE")
         .leftOut(
@@ -253,16 +299,19 @@ final class MongoSink extends TableWriter {
                 .formatted(written.namespace()));
   }
 
+  /** True, because the target stores the checkpoint together with each batch. */
   @Override
   public boolean keepsCheckpoint() {
     return true;
   }
 
+  /** Returns the source names that map to an existing target collection. */
   @Override
   public Set<Namespace> collections() {
     return calls.call("listing the collections in", collections::sources);
   }
 
+  /** Returns the source names whose target collection any pipeline has written to. */
   @Override
   public Set<Namespace> writtenCollections() {
     return calls.call(
@@ -282,63 +331,73 @@ final class MongoSink extends TableWriter {
         () -> retries.next(deadLetterStore::page, suspended.reasons().keySet()));
   }
 
+  /** Returns an empty batch ({@code Parcel}), which the engine fills and sends. */
   @Override
   public Parcel newParcel() {
     return new MongoBatch(retries, this::send);
   }
 
-  private Delivery send(List<BatchPart> parts, Checkpoint through) {
-    if (!fenced) {
+  private Delivery send(List<BatchPart> parts, Checkpoint batchCheckpoint) {
+    if (!hasTakenOver) {
       throw new IllegalStateException("the pipeline was not taken over before the first write");
     }
-    return calls.write(() -> write(parts, through));
+    return calls.write(() -> write(parts, batchCheckpoint));
   }
 
-  private Checkpoint write(List<BatchPart> parts, Checkpoint through) {
+  private Checkpoint write(List<BatchPart> parts, Checkpoint batchCheckpoint) {
     return target.translatingErrors(
         "writing to",
         () -> {
-          compareDeployments(through.deployment());
+          compareDeployments(batchCheckpoint.deployment());
           suspended.requireRepairable(
-              through, "MR-MONGODB-SUSPENDED", target.name(), suspended.namespace().toString());
-          Checkpoint written = through;
+              batchCheckpoint,
+              "MR-MONGODB-SUSPENDED",
+              target.name(),
+              suspended.namespace().toString());
+          Checkpoint stored = batchCheckpoint;
           for (BatchPart part : parts) {
             boolean last = part == parts.getLast();
             // Each part stores the batch's checkpoint with the part's own position. That is
             // correct because a batch has several parts only if snapshots are off, so there is no
             // snapshot progress to store.
             Optional<Checkpoint> checkpoint =
-                last ? Optional.of(through) : part.through().map(through::at);
-            written = write(part, checkpoint, through).orElse(written);
+                last ? Optional.of(batchCheckpoint) : part.through().map(batchCheckpoint::at);
+            stored = write(part, checkpoint, batchCheckpoint).orElse(stored);
           }
-          follow(through.copy());
-          return written;
+          followDefinitions(batchCheckpoint.copy());
+          return stored;
         });
   }
 
   /**
-   * Checks once whether the target is the same deployment as the source, and if so, records that in
-   * {@code collections}.
+   * Checks once whether the target is the same deployment as the source, because {@code
+   * collections} must then refuse to write a collection onto itself.
    *
    * @param sourceDeployment the source's deployment id
    */
   private void compareDeployments(String sourceDeployment) {
     if (!hasComparedDeployments) {
-      if (Deployments.isSame(target.client(), deployment, source, sourceDeployment)) {
+      if (Deployments.isSame(target.client(), deployment, sourceUri, sourceDeployment)) {
         collections.markSameDeployment();
       }
       hasComparedDeployments = true;
     }
   }
 
+  /**
+   * Writes one part in a transaction, and then runs the drop, rename or deletion that follows it.
+   *
+   * @param partCheckpoint the checkpoint to store with the part; empty keeps the stored checkpoint
+   * @return the checkpoint that was stored with the part, if any
+   */
   private Optional<Checkpoint> write(
-      BatchPart part, Optional<Checkpoint> through, Checkpoint last) {
+      BatchPart part, Optional<Checkpoint> partCheckpoint, Checkpoint batchCheckpoint) {
     definitions.ifPresent(it -> it.rememberCreateOptions(part.created()));
-    Optional<BatchChain.Link> link = through.map(state.batches()::next);
-    PartTransaction transaction = new PartTransaction(components, part, link, last);
+    Optional<BatchChain.Link> link = partCheckpoint.map(state.batches()::next);
+    PartTransaction transaction = new PartTransaction(components, part, link, batchCheckpoint);
     transaction.write();
     link.ifPresent(state.batches()::committed);
-    steps.finish(transaction.steps(), Optional.of(last), sweepCheck());
+    steps.finish(transaction.steps(), Optional.of(batchCheckpoint), sweepCheck());
     return link.map(BatchChain.Link::checkpoint);
   }
 

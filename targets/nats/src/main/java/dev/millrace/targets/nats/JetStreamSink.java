@@ -49,14 +49,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Publishes each change as one message of a JetStream stream. The last message of a batch carries
- * the checkpoint. Every write expects the stream's last sequence, so the server rejects a second
- * writer.
+ * the checkpoint. Every write names the sequence number at which it expects the stream to end, so
+ * the server rejects it if another writer has published in between.
  *
  * <p>With nats-server 2.12.1 or newer, each batch is atomic, so messages and checkpoint are stored
- * together or not at all: exactly once, in order. A backlog may be sent without atomicity ({@link
- * FastIngestPublisher}). On older servers each message is stored only directly after the previous
- * one. If such a batch is interrupted, the pipeline resumes after the last stored message. Any
- * server can store part of a batch if its storage runs out ({@link PartialBatches}).
+ * together or not at all: exactly once, in order. To catch up faster on a backlog of changes, the
+ * sink may send non-atomic batches ({@link FastIngestPublisher}). On older servers the messages are
+ * <em>chained</em>: the server accepts each message only if its predecessor is the last in the
+ * stream. If a non-atomic batch is interrupted, the pipeline resumes after the last stored message.
+ * Any server can store part of a batch if its storage runs out ({@link PartialBatches}).
  *
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
@@ -106,7 +107,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   }
 
   /**
-   * Opens the stream's dead letters, without creating the stream.
+   * Opens the store of the stream's dead letters (records of rejected documents), without creating
+   * the stream.
    *
    * @throws MillraceException as {@link #open}
    */
@@ -114,7 +116,11 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     return new JetStreamDeadLetterStore(config, pipeline);
   }
 
-  /** Receives the pipeline's record of the errors of earlier connections. */
+  /**
+   * Receives the pipeline's {@code Escalation}, which remembers errors across reconnects. It
+   * decides whether to retry after an error, to reconnect, or to continue without the data that
+   * caused it.
+   */
   @Override
   public void escalateWith(Escalation escalation) {
     session.escalateWith(escalation);
@@ -130,6 +136,14 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     return bytesAtLastCheck.getAndSet(bytes) != bytes;
   }
 
+  /**
+   * Takes over the pipeline: reads the end of the stream, and returns the checkpoint to resume
+   * from. Throws if a leader with a higher term has written to the stream.
+   *
+   * @param term a number that grows each time an instance takes over the pipeline
+   * @param stored the checkpoint from the checkpoint store, which may differ from the checkpoint
+   *     that was written with the last batch
+   */
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     StreamView stream = admin.prepare(config.replicas());
@@ -139,10 +153,12 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     Optional<Checkpoint> start = prepareWriters(stream, tail.last(), term, stored);
     if (stream.allowsFastIngest()
         && tail.last().orElse(null) instanceof LastMessage.Partial partial) {
+      // An earlier leader may have left a non-atomic batch open. Make the server end that batch.
       FastIngestPublisher.abort(session, subjects, partial.term());
     }
-    // Loading also deletes resolved dead letters. Only the leader may do that, so it comes after
-    // prepareWriters, which fails if a newer leader has written to the stream.
+    // load() also deletes the dead letters that are resolved. Only the leader may delete them, so
+    // this call comes after prepareWriters, which fails if a newer leader has written to the
+    // stream.
     deadLetters.load();
     Writers ready = writers();
     LOG.info(
@@ -155,7 +171,10 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     return start.map(it -> ready.partial().load(tail, it));
   }
 
-  /** Warms up a follower's JVM for a faster failover. Writes nothing. */
+  /**
+   * Runs the start-up and conversion code without writing anything. A standby instance calls this
+   * to warm up its JVM, so that a failover is faster.
+   */
   @Override
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     Optional<StreamView> stream = admin.find();
@@ -169,9 +188,11 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     }
   }
 
+  /** Sets {@code writers}, and returns the checkpoint to resume from. */
   private Optional<Checkpoint> prepareWriters(
       StreamView stream, Optional<LastMessage> tail, Term term, Optional<Checkpoint> stored) {
-    // The first batch expects this sequence, so it fails if another writer publishes before it.
+    // The mark has the stream's identity and its last sequence. The first batch expects that
+    // sequence, so the batch fails if another writer publishes first.
     StreamMark mark = stream.mark();
     Optional<Checkpoint> start =
         new ResumeDecision(mark, stored, stream.isWrittenByServer()).decide(term, tail);
@@ -216,6 +237,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     AccountStorage storage = AccountStorage.of(admin, stream);
     AtomicPublisher atomic =
         new AtomicPublisher(session, writePosition, chain, stream, storage, ids);
+    // Fast ingest is JetStream's non-atomic way to publish a batch. It pays off if the server
+    // would write an atomic batch to disk twice: once to stage it, and once to store it.
     boolean isFastIngestFaster =
         stream.allowsFastIngest() && stream.stagesBatchesOnDisk() && !stream.isWrittenByServer();
     return isFastIngestFaster && stream.keepsRecentMessages()
@@ -227,6 +250,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     return Math.min(session.maxPayload(), stream.maxMessageBytes());
   }
 
+  /** True, because the target stores the checkpoint together with each batch. */
   @Override
   public boolean keepsCheckpoint() {
     return true;
@@ -241,8 +265,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     if (config.misfits() == MisfitPolicy.STOP) {
-      // Retry no dead letters: with this policy, a document that is rejected again would stop the
-      // pipeline.
+      // A misfit is a document that no message can hold. With this policy it stops the pipeline,
+      // so retry no dead letters: their documents might be rejected again.
       return Map.of();
     }
     if (retries.isPassComplete()) {
@@ -260,6 +284,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     }
   }
 
+  /** Returns an empty batch ({@code Parcel}), which the engine fills and sends. */
   @Override
   public Parcel newParcel() {
     Writers ready = writers();

@@ -32,7 +32,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One connection to a PostgreSQL database, plus {@link SideConnections} during a snapshot.
+ * One connection to a PostgreSQL database. During a snapshot it also has {@link SideConnections}:
+ * additional connections that write rows in parallel. Each of them is another instance of this
+ * class, used as a {@code SideDatabase}.
  *
  * <p>A process that freezes in a transaction keeps the lock on its pipeline's row in {@code
  * millrace_state}, and its connection may stay open forever. So the server ends a session of
@@ -43,28 +45,38 @@ final class PostgresDatabase implements SideDatabase {
   /**
    * Longer keys are hashed, because an index entry can have only 2,704 bytes, a third of a page.
    */
-  private static final int KEY_BYTES = 2_000;
+  private static final int MAX_KEY_BYTES = 2_000;
 
   private static final Duration SILENCE_TIMEOUT = Duration.ofSeconds(30);
+
+  /** Activity of the session counts as progress if it is at most this old. */
   private static final Duration PROGRESS_WINDOW = Duration.ofSeconds(3);
 
   /** After a pause of this length, a session is tested before a transaction relies on it. */
-  private static final Duration PAUSE = Duration.ofSeconds(5);
+  private static final Duration TEST_AFTER_IDLE = Duration.ofSeconds(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(PostgresDatabase.class);
 
   private final String name;
   private final PostgresDialect dialect;
   private final String pipeline;
+
+  /** Aborts the connection if the server stops answering during a transaction. */
   private final SilenceGuard guard;
+
   private final PipelinedStatements statements;
   private final Connection connection;
+
+  /** Limits the tables of one transaction, so that the server's lock table does not fill up. */
   private final LockBudget locks;
+
   private final SideConnections sides;
   private volatile PostgresSession session;
   private volatile boolean closed;
   private long usedAtNanos = System.nanoTime();
-  private boolean isOwner;
+
+  /** Whether this is the connection of the pipeline's <em>owner</em>: the instance that runs it. */
+  private boolean runsPipeline;
 
   private PostgresDatabase(
       String name, String schema, String pipeline, PostgresSession session, SideConnections sides)
@@ -99,7 +111,8 @@ final class PostgresDatabase implements SideDatabase {
   }
 
   /**
-   * Connects without a timeout for a silent server, because the engine's watchdog covers a sink.
+   * Connects without a timeout for a silent server. A sink needs no such timeout, because the
+   * pipeline's engine itself detects a sink that makes no progress.
    */
   static PostgresDatabase openForSink(PostgresTarget config, String pipeline) {
     PostgresUrl url = config.driverUrl(pipeline);
@@ -148,7 +161,7 @@ final class PostgresDatabase implements SideDatabase {
         it -> {
           dialect.locks().lockSetup(it);
           locks.read(it);
-          isOwner = true;
+          runsPipeline = true;
           lockAsOwner();
           createSchema(it);
           PublicAccess.warnOnce(it, dialect, name);
@@ -162,7 +175,7 @@ final class PostgresDatabase implements SideDatabase {
    * session and its lock could outlive this process.
    */
   private boolean lockAsOwner() throws SQLException {
-    return isOwner && !session.isPooled() && tryOwnerLock("pg_try_advisory_lock_shared");
+    return runsPipeline && !session.isPooled() && tryOwnerLock("pg_try_advisory_lock_shared");
   }
 
   private boolean tryOwnerLock(String function) throws SQLException {
@@ -171,18 +184,19 @@ final class PostgresDatabase implements SideDatabase {
   }
 
   /**
-   * Whether an instance that runs the pipeline holds its advisory lock. Without a lock, the answer
-   * is unknown (empty) behind a pooler, and in the first 20 minutes after the server's start,
-   * because an idle instance may not have reconnected yet.
+   * Whether an instance that runs the pipeline is connected, as its advisory lock shows. If no
+   * session holds the lock, the answer is unknown (empty) in two cases. Behind a pooler, instances
+   * do not take the lock. And in the first 20 minutes after the server's start, an idle instance
+   * may not have reconnected yet.
    */
   @Override
   public Optional<Boolean> isOwnerConnected() {
-    String isSettled = "SELECT 1 WHERE pg_postmaster_start_time() < now() - interval '20 min'";
+    String isUpLongEnough = "SELECT 1 WHERE pg_postmaster_start_time() < now() - interval '20 min'";
     return read(
         "looking for a running instance in",
         it -> {
           boolean isLocked = !tryOwnerLock("pg_try_advisory_xact_lock");
-          boolean isKnown = isLocked || (!session.isPooled() && Queries.any(it, isSettled));
+          boolean isKnown = isLocked || (!session.isPooled() && Queries.any(it, isUpLongEnough));
           return isKnown ? Optional.of(isLocked) : Optional.empty();
         });
   }
@@ -192,7 +206,7 @@ final class PostgresDatabase implements SideDatabase {
     return locks.tables();
   }
 
-  /** Creates the schema if it does not exist, and returns whether it did. */
+  /** Creates the schema if it does not exist. Returns true if this call has created it. */
   boolean createSchema(Connection it) throws SQLException {
     boolean missing =
         !Queries.any(it, "SELECT 1 FROM pg_namespace WHERE nspname = ?", dialect.schema());
@@ -202,6 +216,11 @@ final class PostgresDatabase implements SideDatabase {
     return missing;
   }
 
+  /**
+   * Runs the work in a transaction, and commits it.
+   *
+   * @param doing the activity for error messages, such as "writing to"; the database's name follows
+   */
   @Override
   public <T> T write(String doing, Work<T> work) {
     return transaction(doing, () -> runAndCommit(doing, work));
@@ -215,7 +234,7 @@ final class PostgresDatabase implements SideDatabase {
   private <T> T transaction(String doing, Supplier<T> body) {
     try {
       PostgresSession next =
-          System.nanoTime() - usedAtNanos < PAUSE.toNanos() ? session : session.revived();
+          System.nanoTime() - usedAtNanos < TEST_AFTER_IDLE.toNanos() ? session : session.revived();
       if (!next.equals(session)) {
         session.abort();
         session = next;
@@ -233,6 +252,10 @@ final class PostgresDatabase implements SideDatabase {
     }
   }
 
+  /**
+   * Like {@code write}, but side connections may commit the snapshot rows in {@code early} before
+   * this transaction commits.
+   */
   @Override
   public <T> T writeBatch(String doing, EarlyWrites early, Work<T> work) {
     sides.permit(early);
@@ -243,6 +266,10 @@ final class PostgresDatabase implements SideDatabase {
     }
   }
 
+  /**
+   * Closes the side connections unless a snapshot still uses them. If one of them has broken, this
+   * also ends stalled sessions, because its session may still hold locks on the server.
+   */
   @Override
   public void afterBatch(boolean isSnapshotPending) {
     sides.trim(isSnapshotPending);
@@ -310,9 +337,10 @@ final class PostgresDatabase implements SideDatabase {
   }
 
   /**
-   * Guards against a failed {@code BEGIN}, as after a cancel. The driver sends the first statements
-   * without waiting for its result, so the server would commit them on their own. A savepoint fails
-   * outside a transaction, and the server then skips them.
+   * Guards against a failed {@code BEGIN}, as after a cancel request. The driver sends the first
+   * statements without waiting for the result of {@code BEGIN}, so the server would run them in
+   * autocommit mode. This method puts a {@code SAVEPOINT} before them. It fails outside a
+   * transaction, and the server then skips the statements that follow.
    */
   private void requireTransaction() throws SQLException {
     statements.prepend("SAVEPOINT millrace_begun");
@@ -344,6 +372,7 @@ final class PostgresDatabase implements SideDatabase {
     }
   }
 
+  /** Returns the error for work that did not start because this connection is closed. */
   @Override
   public MillraceException closed(@Nullable RuntimeException cause) {
     return closed(name, cause);
@@ -385,6 +414,6 @@ final class PostgresDatabase implements SideDatabase {
    * has characters that the database cannot store.
    */
   Function<RawValue, String> rowKey() {
-    return RowKey.within(KEY_BYTES, encoding()::canStore);
+    return RowKey.within(MAX_KEY_BYTES, encoding()::canStore);
   }
 }

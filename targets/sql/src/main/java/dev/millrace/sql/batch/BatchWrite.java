@@ -32,22 +32,45 @@ import org.slf4j.LoggerFactory;
  * Writes one batch in one transaction. The first attempt queues its statements to send them
  * together ({@link StatementQueue}), and usually costs two round trips. Later attempts use
  * savepoints to find the table or row that has failed.
+ *
+ * <p>If one table rejects writes, its collection is <em>suspended</em>: the sink skips its changes,
+ * so that the other collections can continue.
  */
 public final class BatchWrite {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWrite.class);
 
+  /**
+   * The sink's components that all batches share. Their {@code books()} are the records that are
+   * stored with the rows, such as dead letters and suspensions.
+   */
   private final Parts parts;
+
   private final Database database;
+
+  /** The pipeline's row in {@code millrace_state}, which holds the checkpoint. */
   private final StateTable state;
+
+  /** Records for users the time up to which each table is complete. */
   private final FreshnessTable freshness;
-  private final BatchChain batches;
+
+  /** Links each batch to the previous one, to detect a database that has lost commits. */
+  private final BatchChain batchChain;
+
   private final SuspendedTables suspended;
+
+  /** The batch's operations on tables, in order. */
   private final List<TableStep> steps;
+
   private final Checkpoint through;
   private final Catalog tables;
+
+  /** The collections that the next attempt must suspend, with the reasons. */
   private final Map<Namespace, String> toSuspend = new HashMap<>();
+
   private Savepoints savepoints = Savepoints.NONE;
   private boolean isFirstAttempt = true;
+
+  /** Why the current attempt has failed. The default, {@code DATABASE}, blames no single table. */
   private TableError errorKind = TableError.DATABASE;
 
   /**
@@ -57,22 +80,26 @@ public final class BatchWrite {
       Parts parts,
       StateTable state,
       FreshnessTable freshness,
-      BatchChain batches,
+      BatchChain batchChain,
       List<TableStep> steps,
       Checkpoint through) {
     this.parts = parts;
     this.database = parts.database();
     this.state = state;
     this.freshness = freshness;
-    this.batches = batches;
+    this.batchChain = batchChain;
     this.suspended = parts.suspended();
     this.steps = steps;
     this.through = through;
     this.tables = parts.tables();
   }
 
-  /** Commits the batch. If one table may have caused an error, repeats it with savepoints. */
+  /**
+   * Commits the batch, and returns the stored checkpoint. After an error that a single table may
+   * have caused, this writes the batch again with a savepoint for each table.
+   */
   public Checkpoint write() {
+    // Stop the pipeline if a suspended collection needs a snapshot, but snapshots are turned off.
     suspended.requireRepairable(
         through,
         database.dialect().code("TABLE-SUSPENDED"),
@@ -86,16 +113,19 @@ public final class BatchWrite {
       try {
         return commit();
       } catch (BatchTransaction.RolledBackByTable e) {
+        // A table has rolled back the whole transaction, for example with a trigger.
         rolledBack();
         toSuspend.putAll(e.reasons());
       } catch (SkippedWrites.UncheckedTableException e) {
+        // A table turns out to have a trigger or rule that can silently skip writes. The next
+        // attempt checks that the rows of that table were written.
         rolledBack();
       } catch (MillraceException e) {
         try {
           if (savepoints == Savepoints.PER_TABLE || !errorKind.mayAffectOnlyOneTable()) {
             throw e;
           }
-          noteAlteredTables();
+          suspendIfAlteredDuringSnapshot();
         } finally {
           rolledBack();
         }
@@ -106,7 +136,7 @@ public final class BatchWrite {
     }
   }
 
-  private void noteAlteredTables() {
+  private void suspendIfAlteredDuringSnapshot() {
     for (Namespace name : altered()) {
       CollectionCopy snapshot = through.copy().collections().get(name);
       if (snapshot != null && snapshot.isPending()) {
@@ -119,8 +149,10 @@ public final class BatchWrite {
   }
 
   private Checkpoint commit() {
+    // The clock chooses the values of the column changed_at, which must grow with each commit.
     tables.clock().include(steps, through);
-    BatchChain.Link link = batches.next(through, tables.clock().latest());
+    BatchChain.Link link = batchChain.next(through, tables.clock().latest());
+    // Choose the snapshot rows that other connections may commit before this transaction.
     EarlyWrites early =
         savepoints == Savepoints.NONE
             ? EarlyWrites.of(
@@ -128,7 +160,7 @@ public final class BatchWrite {
             : EarlyWrites.NONE;
     database.writeBatch("writing to", early, connection -> apply(connection, link));
     database.afterBatch(through.copy().isAnyPending());
-    batches.committed(link);
+    batchChain.committed(link);
     tables.clock().continueAfter(Optional.of(link.checkpoint()));
     tables.committed();
     parts.books().committed();
@@ -150,9 +182,10 @@ public final class BatchWrite {
     }
     try {
       if (isQueued) {
-        // Send COMMIT only after the result of these statements. The server has then locked the
-        // state row, so a batch that is delayed in the network cannot commit after the next
-        // start.
+        // hold() waits for the results of these statements, so COMMIT is sent only after the
+        // server has locked the row in millrace_state. A restarted pipeline waits for that lock.
+        // If COMMIT were sent with the statements, a batch that is delayed in the network could
+        // commit after the restart has read the checkpoint.
         queue.hold(() -> {
           if (queuesCheckpoint) {
             state.save(connection, link, database.name());

@@ -46,7 +46,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds or creates the table of each collection, and caches the open tables.
+ * Finds or creates the table of each collection, and caches the open tables. A table is
+ * <em>open</em> once its columns have been read and a {@code Table} object exists to write to it.
  *
  * <p>Every method works inside the open transaction. A rollback makes the cache invalid, so call
  * {@link #forget} after it.
@@ -54,7 +55,10 @@ import org.slf4j.LoggerFactory;
 public final class Catalog {
   private static final Logger LOG = LoggerFactory.getLogger(Catalog.class);
 
-  /** The time between two reviews of the open tables' columns grows by this for each table. */
+  /**
+   * The interval between two rounds of {@code reviewColumns} is this time multiplied by the number
+   * of open tables.
+   */
   private static final long REVIEW_NANOS_PER_TABLE = TimeUnit.MILLISECONDS.toNanos(500);
 
   private final Dialect dialect;
@@ -78,18 +82,35 @@ public final class Catalog {
   private final CatalogParts parts;
   private final ForeignKeyCatalog foreignKeys;
   private final RowSecurity rowSecurity;
+
+  /** Detects writes that a user's trigger or rule has silently skipped. */
   private final SkippedWrites skippedWrites;
+
+  /**
+   * The tables that another program had filled before Millrace began to use (<em>adopted</em>)
+   * them.
+   */
   private final AdoptedTables adopted;
+
+  /** Finds the tables again if their list in {@code millrace_collections} was lost. */
   private final UnrecordedTables unrecorded;
-  private boolean keepsPrivateNotes;
-  private Optional<UnchangedRows> unchanged = Optional.empty();
+
+  private boolean skipsPrivateFieldUpdates;
+
+  /**
+   * Records the rows that a repeated snapshot has found unchanged and has not rewritten, so that
+   * they are not deleted as outdated. Empty until {@code prepareSweeps}.
+   */
+  private Optional<UnchangedRows> unchangedRows = Optional.empty();
 
   /** Empty if the tables store only whole documents, without columns for fields. */
   private final Optional<TypedTables> typed;
 
   private final Map<Namespace, String> incomplete = new LinkedHashMap<>();
 
+  /** Chooses the values of the column {@code changed_at}. */
   private final ChangeClock clock = new ChangeClock();
+
   private final OpenTables open;
   private long columnsReviewedNanos = System.nanoTime();
   private final TableDefinitions definitions;
@@ -152,6 +173,7 @@ public final class Catalog {
     return skippedWrites;
   }
 
+  /** Returns the connection, settings and helpers that the classes of this package share. */
   public CatalogParts parts() {
     return parts;
   }
@@ -161,11 +183,11 @@ public final class Catalog {
    * it before {@link #sweeps}, and before a table is opened.
    */
   public void prepareSweeps(String pipeline) throws SQLException {
-    unchanged = Optional.of(new UnchangedRows(dialect, connection, pipeline));
+    unchangedRows = Optional.of(new UnchangedRows(dialect, connection, pipeline));
   }
 
   public Sweeps sweeps() {
-    return new Sweeps(this, parts, unchanged.orElseThrow());
+    return new Sweeps(this, parts, unchangedRows.orElseThrow());
   }
 
   public DropsAndRenames dropsAndRenames() {
@@ -215,10 +237,11 @@ public final class Catalog {
    * values are concealed in each table. This is for a caller that only rewrites stored documents,
    * and does not know which fields the settings conceal.
    */
-  public void keepPrivateNotes() {
-    keepsPrivateNotes = true;
+  public void skipPrivateFieldUpdates() {
+    skipsPrivateFieldUpdates = true;
   }
 
+  /** Creates Millrace's own tables, in which it describes the tables of the collections. */
   public void create() throws SQLException {
     names.create();
     privateRows.create();
@@ -241,16 +264,22 @@ public final class Catalog {
   }
 
   /**
-   * @param first the rows whose fields get columns if the table must be created
+   * Returns the collection's table from the cache, or else opens it, and creates it if necessary.
+   *
+   * @param firstRows the rows whose fields get columns if the table must be created
    */
-  private Table tableFor(Collection<Row> first, Namespace namespace) throws SQLException {
+  private Table tableFor(Collection<Row> firstRows, Namespace namespace) throws SQLException {
     Table table = open.get(namespace);
     if (table == null) {
+      // If no table is recorded for the collection, names.free() picks a name that no other
+      // collection uses.
       Optional<String> known = nameOf(namespace);
       String name =
-          known.isPresent() ? known.get() : createOrAdopt(namespace, names.free(namespace), first);
+          known.isPresent()
+              ? known.get()
+              : createOrAdopt(namespace, names.free(namespace), firstRows);
       if (droppedByUser.contains(namespace) && !dialect.metadata().exists(connection, name)) {
-        definitions.create(namespace, name, first);
+        definitions.create(namespace, name, firstRows);
         recreated.add(namespace);
       }
       open.makeRoom();
@@ -277,13 +306,13 @@ public final class Catalog {
     for (RelatedRows each : related) {
       each.snapshotReason().ifPresent(reason -> markIncomplete(namespace, reason));
     }
-    if (!keepsPrivateNotes) {
+    if (!skipsPrivateFieldUpdates) {
       privateRows.opened(
           namespace, name, related.stream().anyMatch(HistoryTable.class::isInstance));
     }
     Table table = new Table(connection, dialect, shape, clock, fields, related, skippedWrites);
-    if (unchanged.isPresent()) {
-      table.compareSnapshots(namespace, unchanged.get());
+    if (unchangedRows.isPresent()) {
+      table.compareSnapshots(namespace, unchangedRows.get());
     }
     return table;
   }
@@ -300,7 +329,10 @@ public final class Catalog {
         && definitions.hasUnaltered(table.name(), table.present());
   }
 
-  /** The collections that are due for {@link #reviewColumns}. */
+  /**
+   * Returns the collections that are due for {@link #reviewColumns}. If a review is due, this also
+   * starts the interval until the next one.
+   */
   public List<Namespace> takeDueForReview() {
     if (!config.columns().storesRest()
         || System.nanoTime() - columnsReviewedNanos
@@ -352,6 +384,7 @@ public final class Catalog {
     return table(namespace);
   }
 
+  /** Adds the planned columns, and returns the updated table. */
   Table withColumns(Table table, Namespace namespace, ColumnPlan plan) throws SQLException {
     if (typed.isEmpty() || plan.isEmpty()) {
       return table;
@@ -359,6 +392,8 @@ public final class Catalog {
     TableShape shape = table.shape();
     String name = shape.name();
     close(namespace);
+    // An unused table may be dropped and created again with the new columns. Attachments are what
+    // users would lose by that, such as views and indexes.
     boolean isUnused =
         shape.columns().versioned()
             && !rows(name, shape.columns()).hasRowWhere(TableRows.ALL)
@@ -368,10 +403,10 @@ public final class Catalog {
   }
 
   /** Assigns a table to the collection. Creates it, or adopts an existing one of this name. */
-  String createOrAdopt(Namespace namespace, String name, Collection<Row> first)
+  String createOrAdopt(Namespace namespace, String name, Collection<Row> firstRows)
       throws SQLException {
     if (!dialect.metadata().exists(connection, name)) {
-      definitions.create(namespace, name, first);
+      definitions.create(namespace, name, firstRows);
     } else {
       if (inventory().hasRows(name)) {
         adopted.add(namespace, name);
@@ -379,6 +414,8 @@ public final class Catalog {
       if (typed.isPresent()) {
         typed.get().adopted(name);
       } else {
+        // This pipeline writes only whole documents. Warn if the table has columns for fields,
+        // because they will not be updated.
         ColumnOrder.of(dialect.metadata().columnNames(connection, name))
             .ifPresent(it -> warnings.unwritten(name, it.original()));
       }
@@ -387,6 +424,7 @@ public final class Catalog {
     return name;
   }
 
+  /** Records that this table belongs to the collection, and warns of conflicts over its name. */
   void assign(Namespace namespace, String name) throws SQLException {
     names.historyWithoutOwner(name).ifPresent(it -> warnings.historyOfUnknownOwner(namespace, it));
     names.sharedName(namespace, name).ifPresent(warnings::add);
@@ -435,15 +473,15 @@ public final class Catalog {
     return names.of(namespace);
   }
 
-  /** Collections whose tables lack something that only a new snapshot brings, with the reasons. */
+  /** Returns the collections that need a new snapshot to fill their tables, with the reasons. */
   public Map<Namespace, String> incomplete() {
     return incomplete;
   }
 
   /**
    * Adds a collection to {@link #incomplete}. If the collection is already listed because its table
-   * has lost values, that reason is kept. A pipeline with {@code snapshot: never} must stop for
-   * lost values, and it would continue if a milder reason replaced that one.
+   * has lost values, that reason is kept. A pipeline with {@code snapshot: never} stops when it
+   * sees that reason, and would wrongly continue if another reason replaced it.
    */
   void markIncomplete(Namespace namespace, String reason) {
     if (!incomplete.getOrDefault(namespace, "").startsWith(SuspendedTables.VALUES_LOST)) {

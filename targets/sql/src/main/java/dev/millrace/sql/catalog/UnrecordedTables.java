@@ -28,10 +28,16 @@ public final class UnrecordedTables {
   private final CatalogParts parts;
   private final Dialect dialect;
   private final Connection connection;
+
+  /** Reads and writes {@code millrace_collections}. */
   private final TableNames names;
 
-  /** The tables to report if no collection has them when the snapshots are complete. */
-  private final Set<String> maybeUnused = new TreeSet<>();
+  /**
+   * The tables that looked like Millrace's when {@code millrace_collections} was found empty. Such
+   * a table is <em>abandoned</em> if it still belongs to no collection when the snapshots are
+   * complete.
+   */
+  private final Set<String> maybeAbandoned = new TreeSet<>();
 
   UnrecordedTables(CatalogParts parts) {
     this.parts = parts;
@@ -41,17 +47,24 @@ public final class UnrecordedTables {
   }
 
   /**
-   * Call it at a start. If the list is empty, this enters the existing tables of the checkpoint's
-   * collections again. Otherwise a later drop or rename of a collection would not find its table.
+   * Fills {@code millrace_collections} again if it is empty, with the existing table of each
+   * collection whose snapshot is complete. Without these entries, a later drop or rename of a
+   * collection would not find its table. Call it when the pipeline starts.
+   *
+   * @param inTarget the checkpoint that is stored in the target database. Its {@code copy()} has
+   *     the status of each collection's snapshot
    */
   public void review(Optional<Checkpoint> inTarget) throws SQLException {
     if (!names.isEmpty()) {
       return;
     }
-    maybeUnused.addAll(dialect.metadata().tablesWithColumn(connection, TableShape.MISMATCHES));
+    // Millrace adds the column _mismatches to its tables that have columns for fields.
+    maybeAbandoned.addAll(dialect.metadata().tablesWithColumn(connection, TableShape.MISMATCHES));
     for (Map.Entry<Namespace, CollectionCopy> each :
         inTarget.map(Checkpoint::copy).orElse(CopyState.NONE).collections().entrySet()) {
       if (each.getValue().status() == CollectionCopy.Status.DONE) {
+        // Look under the name that a new table of the collection would get. Accept the table if it
+        // has Millrace's key and its columns document and version.
         String name = names.free(each.getKey());
         if (dialect
             .metadata()
@@ -65,30 +78,32 @@ public final class UnrecordedTables {
   }
 
   /**
-   * Call it at the end of each batch. Warns once of the tables that no snapshot has written. Reads
-   * none of them, because a lock or a missing privilege would fail the batch.
+   * Warns once of the abandoned tables, as soon as all snapshots are complete. Call it at the end
+   * of each batch. It reads only metadata and no rows of these tables, because a lock or a missing
+   * privilege would fail the batch.
    */
   void reportAbandoned(CopyState snapshots) throws SQLException {
-    if (maybeUnused.isEmpty() || snapshots.collections().isEmpty() || snapshots.isAnyPending()) {
+    if (maybeAbandoned.isEmpty() || snapshots.collections().isEmpty() || snapshots.isAnyPending()) {
       return;
     }
     List<String> abandoned = new ArrayList<>();
-    for (String table : maybeUnused) {
-      if (!names.isTaken(table) && isOwn(table)) {
+    for (String table : maybeAbandoned) {
+      if (!names.isTaken(table) && isCreatedByMillrace(table)) {
         abandoned.add(table);
       }
     }
-    maybeUnused.clear();
+    maybeAbandoned.clear();
     if (!abandoned.isEmpty()) {
       parts.warnings().abandoned(abandoned);
     }
   }
 
   /**
-   * Whether Millrace has created this table, judging by its columns. A collection's table must also
-   * have its key, because a user's copy of it, such as a backup, has the same columns but no key.
+   * Whether Millrace has created this table, judging by its columns. A table that looks like a
+   * collection's main table must also have the key on {@code id}, because a user's copy, such as a
+   * backup, has the same columns but no key. {@code optionalColumns} is empty without that key.
    */
-  private boolean isOwn(String table) throws SQLException {
+  private boolean isCreatedByMillrace(String table) throws SQLException {
     Optional<ColumnOrder.Kind> kind = names.kindOf(table);
     return kind.isPresent()
         && (kind.get() != ColumnOrder.Kind.COLLECTION

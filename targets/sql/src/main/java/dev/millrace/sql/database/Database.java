@@ -12,8 +12,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Only one thread calls {@link #prepare}, {@link #write} and {@link #read}. Any thread may call
  * {@link #close}, which aborts the running work without a commit. That work and all later calls
- * fail with {@code Transient}. Work on a borrowed connection is aborted only when the connection's
- * owner closes it.
+ * fail with a {@code Failure.Transient}.
+ *
+ * <p>An implementation may borrow the connection of another {@code Database}, as SQLite's
+ * checkpoint store borrows the sink's. Then only closing the lender aborts the running work.
  */
 public interface Database extends AutoCloseable {
   Dialect dialect();
@@ -21,7 +23,10 @@ public interface Database extends AutoCloseable {
   /** Returns the database's name for messages. It contains no secret. */
   String name();
 
-  /** Sets the database up. Call it once per start, before the first write. */
+  /**
+   * Sets the database up, for example by creating the schema. Call it each time the pipeline
+   * starts, before the first write.
+   */
   void prepare();
 
   /**
@@ -35,8 +40,9 @@ public interface Database extends AutoCloseable {
 
   /**
    * Like {@link #write}, but other connections may write the snapshot rows in {@code early}, so
-   * these may become durable even if the transaction fails. The work must write the pipeline's
-   * state before any row.
+   * those rows may become durable even if the transaction fails. The work must update the
+   * pipeline's row in {@code millrace_state} before it writes any other row. That update proves,
+   * for the other connections too, that no newer leader has taken over.
    */
   default <T> T writeBatch(String doing, EarlyWrites early, Work<T> work) {
     return write(doing, work);
@@ -57,22 +63,26 @@ public interface Database extends AutoCloseable {
   }
 
   /**
-   * Whether the database's storage was removed, which the next transaction reports. Any thread may
-   * call it, and it does not block.
+   * Whether the database's storage, such as a SQLite file, was removed. If so, the next transaction
+   * fails with an error that says so. Any thread may call this method, and it does not block.
    */
   default boolean isLost() {
     return false;
   }
 
   /**
-   * Whether slow work is still advancing, so that a new connection would only repeat it. Always
-   * true for a local file. Any thread may call it, and it returns within seconds.
+   * Whether a slow transaction is still advancing. If so, the caller should wait, because
+   * reconnecting would only start the same work again. Always true for a database in a local file.
+   * Any thread may call this method, and it returns within seconds.
    */
   default boolean isMakingProgress() {
     return true;
   }
 
-  /** Whether another connection has prepared the database for this pipeline; empty if unknown. */
+  /**
+   * Whether an instance that runs this pipeline (its owner) is connected: that is, whether another
+   * connection has called {@code prepare} and is still open. Empty if unknown.
+   */
   default Optional<Boolean> isOwnerConnected() {
     return Optional.empty();
   }

@@ -5,7 +5,8 @@ import java.util.List;
 
 /**
  * Everything that differs between SQL databases: the rules for names, DDL, DML, metadata, locks and
- * errors. All parts are immutable. A method that takes a connection works in its open transaction.
+ * errors. A dialect and the objects that it returns are immutable. Their methods that take a
+ * connection work in that connection's open transaction.
  */
 public interface Dialect extends ColumnNames {
   SqlDdl ddl();
@@ -28,29 +29,38 @@ public interface Dialect extends ColumnNames {
     return false;
   }
 
-  /** How fields are stored in columns of their own. */
+  /**
+   * Returns the SQL types and conversions for the columns that each hold one field of a document.
+   */
   ColumnValues columnValues();
 
-  /** Returns the full code for a suffix, such as {@code MR-SQLITE-TABLE} for {@code TABLE}. */
+  /**
+   * Returns this database's error code for a problem, such as {@code MR-SQLITE-TABLE} for {@code
+   * TABLE}.
+   */
   String code(String problem);
 
-  /** A table's name for a statement, with its schema if it has one. */
+  /** Quotes a table's name for use in SQL, and adds the schema if the database has schemas. */
   String quoted(String table);
 
   /** Whether the database or Millrace reserves this table name. */
   boolean isReserved(String name);
 
   /**
-   * Restores a text in which {@link #storable} has escaped characters for the database's encoding.
+   * Reverses {@link #storable}, which escapes the characters that the database's encoding cannot
+   * store.
    */
   default String original(String stored) {
     return stored;
   }
 
-  /** A column's name for a statement. */
+  /** Quotes a column's name for use in SQL. */
   String quotedColumn(String name);
 
-  /** The names of columns that {@code ALTER TABLE} cannot add, rename or drop. */
+  /**
+   * Returns the names of columns that {@code ALTER TABLE} cannot add, rename or drop, such as
+   * SQLite's {@code rowid}.
+   */
   default List<String> fixedColumnNames() {
     return List.of();
   }

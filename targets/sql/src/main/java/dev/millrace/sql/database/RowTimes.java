@@ -16,18 +16,25 @@ import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
 /**
- * SQL for {@code changed_at} and {@code deleted_at}, which get a new value only if the row's
- * content changes. In the statements, {@code held} is the alias of the stored row.
+ * SQL for the columns {@code changed_at} and {@code deleted_at}, which get a new value only if the
+ * row's content changes. The surrounding statement must give the stored row the alias {@code held}.
+ * As usual in an upsert, {@code excluded} is the new row.
  */
 public final class RowTimes {
   private RowTimes() {}
 
-  /** Returns the assignments of an upsert that writes these columns, of which id is the first. */
+  /**
+   * Returns the {@code SET} list of an upsert. It keeps the stored {@code changed_at} if the
+   * content is the same. The column {@code version} only orders the writes, and is not content.
+   *
+   * @param columns the columns that the upsert writes; {@code id} must be the first
+   */
   public static String upsertAssignments(SqlDml dml, TableShape table, Collection<String> columns) {
     List<String> content = columns.stream().skip(1).filter(it -> !it.equals("version")).toList();
     String isSame = dml.areSame(compared("held.", content), compared("excluded.", content));
     if (table.columns().documentType().equals("jsonb")) {
-      // Most rows differ, and this shows it without converting both documents to text.
+      // areSame compares the documents as text, which is slow. Compare them as jsonb first: most
+      // documents differ, and then need no conversion to text.
       isSame = "held.document = excluded.document AND " + isSame;
     }
     String time =
@@ -38,25 +45,34 @@ public final class RowTimes {
         .collect(Collectors.joining(", "));
   }
 
-  /** Returns the expressions that decide whether a row has changed. */
+  /**
+   * Returns the expressions that decide whether a row has changed.
+   *
+   * @param prefix the row's alias with a dot, such as "held."
+   */
   public static List<String> compared(String prefix, Collection<String> columns) {
     return columns.stream().map(it -> compared(it, prefix + it)).toList();
   }
 
   /**
    * Returns the expression by which one column is compared. For {@code changed_at}, it only tests
-   * for null: a different time does not make a row changed, but a missing one does.
+   * for null. So two rows that differ only in that time count as equal, but a stored row without a
+   * time counts as changed, and gets one.
+   *
+   * @param value the SQL expression for the column's value
    */
   public static String compared(String column, String value) {
     return column.equals(CHANGED_AT) ? "(%s IS NULL)".formatted(value) : value;
   }
 
   /**
-   * Returns the assignments of a soft delete. A row that is already marked keeps its times.
+   * Returns the {@code SET} list of a soft delete, which marks a row as deleted by setting {@code
+   * deleted_at}. A row that is already marked keeps its {@code deleted_at} and {@code changed_at}.
    *
-   * @param isTyped whether the table has typed columns; only such a table has {@code changed_at}
+   * @param isTyped whether the table has columns for the documents' fields; only such a table has
+   *     {@code changed_at}
    */
-  public static String markAssignments(boolean isTyped, String deletedAt, String changedAt) {
+  public static String softDeleteAssignments(boolean isTyped, String deletedAt, String changedAt) {
     return "deleted_at = coalesce(held.deleted_at, %s)".formatted(deletedAt)
         + (isTyped
             ? ", changed_at = CASE WHEN held.deleted_at IS NULL THEN %s ELSE held.changed_at END"
@@ -71,7 +87,8 @@ public final class RowTimes {
         || !dialect.metadata().hasColumn(connection, table, CHANGED_AT)) {
       return OptionalLong.empty();
     }
-    // PostgreSQL's sessions are in UTC, so its text differs from SQLite's only by the offset.
+    // Millrace's PostgreSQL sessions use UTC. So PostgreSQL prints a time as SQLite does, except
+    // for the suffix "+00".
     String sql = "SELECT coalesce(CAST(max(changed_at) AS TEXT), '') FROM " + dialect.quoted(table);
     String text = Queries.texts(connection, sql).getFirst().replace("+00", "").replace(' ', 'T');
     try {

@@ -22,14 +22,18 @@ public final class SkippedWrites {
   private final Dialect dialect;
 
   /** The tables whose writes are checked. */
-  private final Set<String> checked = new HashSet<>();
+  private final Set<String> tablesToCheck = new HashSet<>();
 
   /** The tables that were written since the last look at the catalog. */
-  private final Set<String> written = new HashSet<>();
+  private final Set<String> writtenTables = new HashSet<>();
 
-  /** The tables whose triggers are known for as long as the schema has {@link #schemaVersion}. */
-  private final Set<String> reviewed = new HashSet<>();
+  /**
+   * The tables whose triggers {@code reviewTables} has looked up. They need no further lookup until
+   * the database's schema version differs from {@link #schemaVersion}.
+   */
+  private final Set<String> reviewedTables = new HashSet<>();
 
+  /** The database's schema version at the last review; empty if unknown. */
   private Optional<String> schemaVersion = Optional.empty();
 
   /** What a statement does to a row. */
@@ -55,19 +59,20 @@ public final class SkippedWrites {
 
   /** Notes a write to the table, and returns whether the caller must check its result. */
   public boolean mustCheck(String table) {
-    written.add(table);
-    return checked.contains(table);
+    writtenTables.add(table);
+    return tablesToCheck.contains(table);
   }
 
+  /** Returns the error which reports that a trigger or rule has skipped this write. */
   public SQLException error(String table, Write write) {
     return dialect.errors().skipped(table, write);
   }
 
   /**
-   * Checks a write to the rows of some ids.
+   * Throws if a write has skipped the row of one of these ids.
    *
-   * @param missed a FROM clause, and a WHERE clause that ends with {@code IN}. They select the rows
-   *     that the write has missed
+   * @param missed the part of a query that selects the skipped rows, from {@code FROM} to {@code
+   *     IN}. For a delete, this could be {@code FROM orders WHERE id IN}
    */
   public void requireNone(String table, Write write, String missed, Collection<String> ids)
       throws SQLException {
@@ -81,10 +86,10 @@ public final class SkippedWrites {
   }
 
   /**
-   * Checks a write to a whole table.
+   * Throws if a write to a whole table has skipped a row.
    *
-   * @param missed a FROM clause with the table of {@code ranges}, and a WHERE clause. They select
-   *     the rows that the write has missed
+   * @param missed the FROM and WHERE clauses of a query that selects the skipped rows
+   * @param ranges divides the queried table into key ranges, so that each query is short
    */
   public void requireNone(String table, Write write, String missed, KeyRanges ranges)
       throws SQLException {
@@ -99,42 +104,44 @@ public final class SkippedWrites {
   }
 
   /**
-   * Looks at the triggers of the written tables. Call it after the transaction's last write.
+   * Asks the system catalog which of the written tables have a trigger or rule that can skip
+   * writes. Call it after the transaction's last write.
    *
-   * @param sharing further queries, which travel in the same round trip
+   * @param otherQueries unrelated queries of the caller, which are sent in the same round trip
    * @throws UncheckedTableException if a write may have been skipped unnoticed
    */
-  public void reviewTables(Task sharing) throws SQLException {
+  public void reviewTables(Task otherQueries) throws SQLException {
     Set<String> tables = takeUnreviewed();
     Set<String> found = new HashSet<>();
     if (!tables.isEmpty()) {
       dialect.constraints().addQueryForSkippingTables(connection, tables, found::add);
     }
-    sharing.run();
+    otherQueries.run();
     if (tables.isEmpty()) {
       return;
     }
 
     StatementQueue.of(connection).await();
-    boolean wereAllChecked = checked.containsAll(found);
-    checked.removeAll(tables);
-    checked.addAll(found);
-    reviewed.addAll(tables);
+    boolean wereAllChecked = tablesToCheck.containsAll(found);
+    tablesToCheck.removeAll(tables);
+    tablesToCheck.addAll(found);
+    reviewedTables.addAll(tables);
     if (!wereAllChecked) {
       throw new UncheckedTableException();
     }
   }
 
+  /** Returns the written tables whose triggers are unknown, and clears {@code writtenTables}. */
   private Set<String> takeUnreviewed() throws SQLException {
-    Set<String> tables = new HashSet<>(written);
-    written.clear();
+    Set<String> tables = new HashSet<>(writtenTables);
+    writtenTables.clear();
     if (!tables.isEmpty()) {
       Optional<String> version = dialect.constraints().schemaVersion(connection);
       if (version.isEmpty() || !version.equals(schemaVersion)) {
-        reviewed.clear();
+        reviewedTables.clear();
       }
       schemaVersion = version;
-      tables.removeIf(reviewed::contains);
+      tables.removeIf(reviewedTables::contains);
     }
     return tables;
   }
@@ -144,6 +151,6 @@ public final class SkippedWrites {
    * later, different schema could get a number that this class has already seen.
    */
   public void rolledBack() {
-    reviewed.clear();
+    reviewedTables.clear();
   }
 }

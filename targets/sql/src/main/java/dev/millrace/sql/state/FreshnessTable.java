@@ -23,15 +23,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A pipeline's rows in {@code millrace_freshness}: for each collection, the time up to which its
- * table is complete. The rows are written only in the transaction of a start or a batch. So they
- * never show a time whose changes are not visible yet, and cause no extra transaction that would
- * wake an idle serverless database.
+ * Writes a pipeline's rows in {@code millrace_freshness}. They show users, for each collection, the
+ * time up to which its table is complete. The rows are written only in the transaction that starts
+ * the pipeline or writes a batch. So they never show a time whose changes are not visible yet, and
+ * cause no extra transaction that would wake an idle serverless database.
  *
  * <p>Millrace does not read these rows. So if the database refuses them, the pipeline continues.
  *
  * <p>A table is <em>streaming</em> if it has all changes up to the pipeline's resume position, so
- * that its time advances with that position.
+ * that its time advances with that position. A table is {@code BEHIND} if it is complete up to a
+ * time that does not follow that position.
  */
 public final class FreshnessTable {
   private static final Logger LOG = LoggerFactory.getLogger(FreshnessTable.class);
@@ -40,8 +41,8 @@ public final class FreshnessTable {
   private static final int ROWS_PER_STATEMENT = 1_000;
 
   /**
-   * Limits how many rows are updated for each second that the resume position advances. With more
-   * tables than this, their times are updated less often.
+   * Limits how many rows are updated for each second that the resume position advances. For
+   * example, the rows of 500 tables are updated only after it has advanced by ten seconds.
    */
   private static final int ROWS_PER_SECOND = 50;
 
@@ -49,13 +50,16 @@ public final class FreshnessTable {
    * With more than {@code ROWS_PER_SECOND} tables, their times are updated only when they would
    * advance by at least this fraction of the pipeline's lag.
    */
-  private static final double STEP_IN_BACKLOG = 0.25;
+  private static final double MIN_ADVANCE_PER_LAG = 0.25;
 
   private static final Duration RETRY_AFTER = Duration.ofMinutes(1);
 
   private final Dialect dialect;
   private final String pipeline;
+
+  /** The collections whose changes are skipped, usually because their tables reject writes. */
   private final Suspensions suspensions;
+
   private final InstantSource clock;
 
   /** The tables' times as of the last commit; null before the pipeline's first checkpoint. */
@@ -72,17 +76,21 @@ public final class FreshnessTable {
   private Rows nextRows = rows;
   private boolean hasWarned;
 
+  /** What this class knows about the pipeline's rows in {@code millrace_freshness}. */
   private sealed interface Rows {}
 
   /**
-   * @param tables the times in the rows, except that those of streaming tables may differ
+   * The state in which the stored rows are known.
+   *
+   * @param tables the stored time of each table. For streaming tables, use {@code second} instead,
+   *     because their rows advance without an update of this map
    * @param second the Unix time that the rows of all streaming tables have reached
    */
   private record Written(Map<Namespace, TableTime> tables, long second) implements Rows {}
 
   /**
-   * The state in which the stored rows are unknown or outdated. The first batch after this time
-   * replaces all rows.
+   * The state in which the stored rows are unknown or outdated. The first batch after {@code
+   * retryAt} replaces all rows.
    */
   private record Unwritten(Instant retryAt) implements Rows {}
 
@@ -96,15 +104,15 @@ public final class FreshnessTable {
   }
 
   /**
-   * Creates the table, and replaces the pipeline's rows: the position may have been set back, or an
-   * older version may have run.
+   * Creates the table, and replaces the pipeline's rows. The old rows may be wrong, because the
+   * resume position was set back, or because an older version of Millrace did not update them.
    *
    * @param resumeFrom null for a new pipeline
    */
   public void start(Connection connection, @Nullable Checkpoint resumeFrom) throws SQLException {
     times = null;
     nextTimes = resumeFrom == null ? null : timesAfter(resumeFrom);
-    tolerating(connection, () -> replaceAll(in(connection)));
+    runOrRetryLater(connection, () -> replaceAll(tableIn(connection)));
   }
 
   /**
@@ -113,36 +121,38 @@ public final class FreshnessTable {
    *
    * @param needsSavepoint whether an error must leave the transaction intact
    */
-  public void save(Connection connection, Checkpoint through, boolean needsSavepoint)
+  public void save(Connection connection, Checkpoint checkpoint, boolean needsSavepoint)
       throws SQLException {
-    Freshness next = timesAfter(through);
+    Freshness next = timesAfter(checkpoint);
     nextTimes = next;
     nextRows = rows;
     switch (rows) {
       case Unwritten(Instant retryAt) -> {
         if (clock.instant().isAfter(retryAt)) {
-          tolerating(connection, () -> replaceAll(in(connection)));
+          runOrRetryLater(connection, () -> replaceAll(tableIn(connection)));
         }
       }
       case Written before when !haveTablesChanged(next) && !isAdvanceDue(before, next) -> {}
       case Written before when needsSavepoint ->
-          tolerating(connection, () -> update(in(connection), before, next));
-      case Written before -> update(in(connection), before, next);
+          runOrRetryLater(connection, () -> update(tableIn(connection), before, next));
+      case Written before -> update(tableIn(connection), before, next);
     }
   }
 
+  /** Call it after the transaction of {@code start} or {@code save} has committed. */
   public void committed() {
     times = nextTimes;
     rows = nextRows;
   }
 
-  private OwnTable in(Connection connection) {
+  private OwnTable tableIn(Connection connection) {
     return new OwnTable(dialect, connection, NAME);
   }
 
   private Freshness timesAfter(Checkpoint checkpoint) {
     Map<Namespace, Suspensions.Suspension> all = suspensions.all();
     Freshness before = times == null ? Freshness.of(checkpoint) : times;
+    // A bookmark is the stream position from which a collection's changes have been skipped.
     return before.after(checkpoint, all.keySet(), Suspensions.bookmarksOf(all));
   }
 
@@ -155,19 +165,23 @@ public final class FreshnessTable {
     return ClusterTime.seconds(times.position().clusterTime());
   }
 
+  /** Whether the resume position has moved far enough to update the streaming tables' rows. */
   private boolean isAdvanceDue(Written before, Freshness next) {
     int count = before.tables().size();
     long step = secondOf(next) - before.second();
-    // A pipeline that scans the source, without a change stream, has only artificial times.
+    // A pipeline that scans the source repeatedly has no change stream, so the time in its
+    // position does not show how complete the tables are.
     if (count == 0 || next.position().isOfScan() || step * ROWS_PER_SECOND < count) {
       return false;
     }
-    // In a backlog, each batch can span minutes, and would otherwise write all rows.
+    // While the pipeline works through a backlog, each batch can advance the position by minutes.
+    // The limit above would then let every batch update all rows, so also compare with the lag.
     long lag = clock.instant().getEpochSecond() - secondOf(next);
-    return count <= ROWS_PER_SECOND || step >= lag * STEP_IN_BACKLOG;
+    return count <= ROWS_PER_SECOND || step >= lag * MIN_ADVANCE_PER_LAG;
   }
 
   private void replaceAll(OwnTable own) throws SQLException {
+    // This creates a missing table under a lock, because another pipeline may be creating it too.
     own.createLate(
         """
         pipeline TEXT NOT NULL,
@@ -224,6 +238,10 @@ public final class FreshnessTable {
     }
   }
 
+  /**
+   * Whether a table's row must be written individually. A new time of a streaming table does not
+   * count, because {@code update} advances all streaming tables with one statement.
+   */
   private static boolean needsWrite(@Nullable TableTime before, TableTime after) {
     return before == null
         || before.kind() != after.kind()
@@ -252,7 +270,7 @@ public final class FreshnessTable {
   }
 
   /** Runs the statements. If the database refuses one, undoes them and schedules another try. */
-  private void tolerating(Connection connection, StatementQueue.Task statements)
+  private void runOrRetryLater(Connection connection, StatementQueue.Task statements)
       throws SQLException {
     StatementQueue.of(connection)
         .alone(() -> {

@@ -32,14 +32,18 @@ import java.util.Optional;
  *
  * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. Only the
  * instance with the stored term may write.
+ *
+ * <p>The column {@code format} holds the <em>format version</em> of the stored data. A release of
+ * Millrace refuses to start if that number is higher than its own {@code NEWEST_FORMAT}.
  */
 public final class StateTable {
   private static final String NAME = "millrace_state";
-  private static final String COLUMNS = "columns";
+  private static final String LAYOUT_COLUMN = "columns";
 
   /**
-   * The state's format version while a snapshot skips unchanged rows and lists them in {@link
-   * UnchangedRows}. It keeps older versions of Millrace from starting: see {@code raiseFormat}.
+   * The format version while a snapshot does not rewrite unchanged rows, and only lists them in
+   * {@link UnchangedRows}. The entries of that list are called <em>notes</em>. This version keeps
+   * older releases, which ignore the notes, from starting: see {@code raiseFormat}.
    */
   public static final int FORMAT_WITH_NOTES = 3;
 
@@ -56,7 +60,7 @@ public final class StateTable {
    * An SQL expression that gives {@code ADDED_FOR_REST} if the stored format version includes it,
    * and otherwise 0.
    */
-  private static final String ADDED =
+  private static final String REST_OFFSET_SQL =
       "CASE WHEN format > %s THEN %s ELSE 0 END".formatted(FORMAT_WITH_NOTES, ADDED_FOR_REST);
 
   private final Dialect dialect;
@@ -75,14 +79,14 @@ public final class StateTable {
     return dialect.quoted(NAME);
   }
 
-  private OwnTable in(Connection connection) {
+  private OwnTable tableIn(Connection connection) {
     return new OwnTable(dialect, connection, NAME);
   }
 
   /** Creates the table. No other process can take over a pipeline until this transaction ends. */
   public void create(Connection connection) throws SQLException {
     dialect.locks().lockSetup(connection);
-    in(connection)
+    tableIn(connection)
         .create(
             """
             pipeline TEXT NOT NULL PRIMARY KEY,
@@ -117,8 +121,8 @@ public final class StateTable {
   /** The snapshot progress of all pipelines that have a checkpoint here, by their names. */
   public Map<String, CopyState> snapshotsOfAll(Connection connection) throws SQLException {
     Map<String, CopyState> all = new HashMap<>();
-    if (in(connection).exists()) {
-      for (String name : in(connection).texts("SELECT pipeline FROM %s")) {
+    if (tableIn(connection).exists()) {
+      for (String name : tableIn(connection).texts("SELECT pipeline FROM %s")) {
         new StateTable(dialect, name)
             .read(connection)
             .flatMap(Stored::checkpoint)
@@ -130,7 +134,7 @@ public final class StateTable {
 
   /** Whether the stored term equals this one. Does not read the checkpoint, which can be large. */
   public boolean hasTerm(Connection connection, Term term) throws SQLException {
-    return in(connection)
+    return tableIn(connection)
         .any("SELECT 1 FROM %s WHERE pipeline = ? AND term = ?", pipeline, term.number());
   }
 
@@ -149,12 +153,13 @@ public final class StateTable {
 
   private Optional<Stored> read(Connection connection, String clause, CheckpointReader reader)
       throws SQLException {
-    if (!in(connection).exists()) {
+    if (!tableIn(connection).exists()) {
       return Optional.empty();
     }
     String sql =
         "SELECT term, checkpoint, owner_instance, owner_address, format FROM %s WHERE pipeline = ? ";
-    try (PreparedStatement select = connection.prepareStatement(in(connection).sql(sql + clause))) {
+    try (PreparedStatement select =
+        connection.prepareStatement(tableIn(connection).sql(sql + clause))) {
       select.setString(1, pipeline);
       try (ResultSet row = select.executeQuery()) {
         return row.next() ? Optional.of(stored(row, reader)) : Optional.empty();
@@ -162,11 +167,14 @@ public final class StateTable {
     }
   }
 
-  /** Fails if a newer Millrace wrote the state. Its format version also covers the other tables. */
+  /**
+   * Fails if a newer release of Millrace wrote the state. The format version in this row applies to
+   * all of the pipeline's tables.
+   */
   public void requireKnownFormat(Connection connection) throws SQLException {
-    if (in(connection).exists()) {
+    if (tableIn(connection).exists()) {
       List<Integer> formats = new ArrayList<>();
-      in(connection)
+      tableIn(connection)
           .select(
               "SELECT format FROM %s WHERE pipeline = ?",
               row -> formats.add(row.getInt(1)), pipeline);
@@ -189,10 +197,10 @@ public final class StateTable {
 
   /**
    * Returns the stored layout, which shows whether the tables have columns for fields. Older
-   * pipelines have none, which means {@code DOCUMENTS}.
+   * releases stored no layout. That means {@code DOCUMENTS}: the tables hold only whole documents.
    */
   public Layout layout(Connection connection) throws SQLException {
-    if (!in(connection).exists() || !in(connection).hasColumn(COLUMNS)) {
+    if (!tableIn(connection).exists() || !tableIn(connection).hasColumn(LAYOUT_COLUMN)) {
       return Layout.DOCUMENTS;
     }
     List<String> words =
@@ -203,11 +211,17 @@ public final class StateTable {
     return Layout.of(words.isEmpty() ? null : words.getFirst());
   }
 
+  /**
+   * Stores the layout, and includes {@code ADDED_FOR_REST} in the format version only if the layout
+   * has {@code document: rest}.
+   */
   public void setLayout(Connection connection, Layout layout) throws SQLException {
-    in(connection).addMissingColumns(List.of(COLUMNS + " TEXT"));
-    in(connection)
+    tableIn(connection).addMissingColumns(List.of(LAYOUT_COLUMN + " TEXT"));
+    tableIn(connection)
         .update(
-            "UPDATE %s SET columns = ?, format = format - " + ADDED + " + ? WHERE pipeline = ?",
+            "UPDATE %s SET columns = ?, format = format - "
+                + REST_OFFSET_SQL
+                + " + ? WHERE pipeline = ?",
             layout.word(),
             layout.hasRest() ? ADDED_FOR_REST : 0,
             pipeline);
@@ -215,7 +229,7 @@ public final class StateTable {
 
   /** Stores this term without comparing it with the stored one. */
   public void setTerm(Connection connection, Term term) throws SQLException {
-    in(connection)
+    tableIn(connection)
         .update(
             """
             INSERT INTO %s AS held (pipeline, term, format) VALUES (?, ?, ?)
@@ -243,9 +257,12 @@ public final class StateTable {
   }
 
   boolean isFormatRaised(Connection connection) throws SQLException {
-    return in(connection)
+    return tableIn(connection)
         .any(
-            "SELECT 1 FROM %s WHERE pipeline = ? AND format = " + FORMAT_WITH_NOTES + " + " + ADDED,
+            "SELECT 1 FROM %s WHERE pipeline = ? AND format = "
+                + FORMAT_WITH_NOTES
+                + " + "
+                + REST_OFFSET_SQL,
             pipeline);
   }
 
@@ -253,14 +270,14 @@ public final class StateTable {
     Queries.enqueue(
         connection,
         "UPDATE %1$s SET format = %2$s WHERE pipeline = ? AND format <> %2$s AND %3$s"
-            .formatted(table(), format + " + " + ADDED, condition),
+            .formatted(table(), format + " + " + REST_OFFSET_SQL, condition),
         pipeline);
   }
 
   /** Records the instance that runs the pipeline. Does nothing if the stored term differs. */
   public void setOwner(Connection connection, Term term, Optional<Owner> owner)
       throws SQLException {
-    in(connection)
+    tableIn(connection)
         .update(
             "UPDATE %s SET owner_instance = ?, owner_address = ? WHERE pipeline = ? AND term = ?",
             owner.map(Owner::instance).orElse(null),
@@ -270,11 +287,12 @@ public final class StateTable {
   }
 
   /**
-   * Writes the link's checkpoint if the stored row has the same term and the previous batch's mark.
-   * A mark is a batch's unique id, and is stored in its checkpoint. So a different stored mark
-   * shows that the database has lost commits. If the link has no previous mark, only the term is
-   * checked.
+   * Stores a batch's checkpoint, but only if the stored row has the same term and the previous
+   * batch's mark. A <em>mark</em> is a batch's unique id, and is stored in its checkpoint. So a
+   * different stored mark shows that the database has lost commits.
    *
+   * @param link the new checkpoint, and the previous batch's mark. If that mark is empty, only the
+   *     term is checked
    * @param database the database's name, for messages
    * @throws MillraceException {@code Fenced} after a takeover; {@code Transient} if the database
    *     has lost commits
@@ -286,15 +304,16 @@ public final class StateTable {
     String sql =
         "UPDATE %s SET checkpoint = ? WHERE pipeline = ? AND term = ? AND COALESCE(checkpoint, '') LIKE ?"
             .formatted(table());
-    // The LIKE is exact: a mark is a random UUID and a number, so it contains no wildcard and
-    // equals no other string in the JSON.
+    // The LIKE cannot match by accident: a mark is a random UUID and a number, so it contains no
+    // wildcard and equals no other string in the JSON.
     String pattern = link.previousMark().isEmpty() ? "%" : "%\"" + link.previousMark() + "\"%";
+    // link.base() is an earlier checkpoint, whose stored parts need not be written again.
     String json = dialect.storable(parts.textOf(connection, link.base(), checkpoint));
     if (!StatementQueue.of(connection)
         .addUpdateOfRow(sql, json, pipeline, term.number(), pattern)) {
-      boolean isBehind =
+      boolean hasLostCommits =
           readHead(connection, false).filter(it -> it.term().compareTo(term) <= 0).isPresent();
-      throw isBehind ? Continuity.broken(database) : fencingError(term);
+      throw hasLostCommits ? Continuity.broken(database) : fencingError(term);
     }
     parts.write(connection, link.base(), checkpoint);
   }
@@ -305,6 +324,8 @@ public final class StateTable {
   }
 
   /**
+   * Returns the fencing error for a caller that knows the new leader's term.
+   *
    * @param by the newer term
    */
   public MillraceException fencingError(Term term, Term by) {

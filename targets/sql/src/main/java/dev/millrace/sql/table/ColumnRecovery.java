@@ -29,23 +29,34 @@ import java.util.stream.Stream;
 
 /**
  * Finds out again which column stores which field, after {@code millrace_columns}, which records
- * that, was emptied or lost. A column with values is matched at once, by comparing them with the
- * stored documents. A column without values is <i>unclaimed</i> until a field arrives whose column
- * would have that name.
- *
- * <p>Every method works inside the open transaction.
+ * that, was emptied or lost. A column with values is matched at once, by comparing its values with
+ * the JSON in the column {@code document}. A column without values is <i>unclaimed</i>: it belongs
+ * to no field. A field that arrives later <i>claims</i> that column if the settings give the
+ * field's column the same name.
  *
  * <p>An <i>original</i> column was created together with its table, and so is certainly Millrace's.
  * An <i>appended</i> one was added later, by Millrace or by a user.
+ *
+ * <p>A collection's table can have <i>child tables</i>, with a row for each element of an array,
+ * and a <i>history</i> table, with the earlier states of documents.
+ *
+ * <p>Every method works inside the open transaction.
  */
 final class ColumnRecovery {
   private final String database;
   private final Dialect dialect;
   private final Connection connection;
   private final ColumnWarnings warnings;
+
+  /** Reads and writes the records in {@code millrace_columns}. */
   private final ColumnCatalog catalog;
+
   private final UnclaimedColumns unclaimed;
+
+  /** Samples rows to find the fields whose values equal a column's values. */
   private final ColumnEvidence evidence;
+
+  /** Whether {@code document} stores only the values that no other column holds. */
   private final boolean storesRest;
 
   ColumnRecovery(
@@ -64,8 +75,9 @@ final class ColumnRecovery {
    * A column that Millrace may have written.
    *
    * @param types the column types that Millrace stores with this column's SQL type; none if a user
-   *     has altered it
-   * @param isOriginal whether it is certainly Millrace's: see {@link ColumnOrder#original}
+   *     has changed the column to an SQL type that Millrace does not use
+   * @param isOriginal whether the column was created with the table: see {@link
+   *     ColumnOrder#original}
    */
   private record Candidate(String name, List<ColumnType> types, boolean isOriginal) {
     /** Returns the wanted type if the column can have it, and otherwise the first possible one. */
@@ -130,9 +142,10 @@ final class ColumnRecovery {
    */
   boolean recover(TableColumns table, Map<String, String> sqlTypes) throws SQLException {
     List<Candidate> candidates = candidates(table.name(), sqlTypes);
-    if (lacksEvidence(table)) {
-      // Report no loss for a table that has neither rows nor original columns. A user has added its
-      // columns, so they never had records.
+    if (cannotMatchByValues(table)) {
+      // Warn that the records are lost, and request a snapshot to fill the columns again. Skip
+      // this for a table that has neither rows nor original columns: a user has added its columns,
+      // so they never had records.
       if (!candidates.isEmpty()
           && !unclaimed.of(table.name()).containsAll(names(candidates))
           && (candidates.stream().anyMatch(Candidate::isOriginal)
@@ -143,7 +156,8 @@ final class ColumnRecovery {
       return false;
     }
     Map<String, FieldColumn> byField = new LinkedHashMap<>();
-    Map<Candidate, Map<String, ColumnType>> unequal = new LinkedHashMap<>();
+    // The columns whose values match no field, each with the fields of the sampled documents.
+    Map<Candidate, Map<String, ColumnType>> unmatched = new LinkedHashMap<>();
     List<Candidate> empty = new ArrayList<>();
     for (Candidate candidate : candidates) {
       ColumnEvidence.Found found = evidence.of(table, candidate.name(), candidate.types());
@@ -154,12 +168,12 @@ final class ColumnRecovery {
       if (column.isPresent()) {
         byField.put(column.get().field(), column.get());
       } else if (found.hasValues()) {
-        unequal.put(candidate, found.fields());
+        unmatched.put(candidate, found.fields());
       } else {
         empty.add(candidate);
       }
     }
-    for (Map.Entry<Candidate, Map<String, ColumnType>> each : unequal.entrySet()) {
+    for (Map.Entry<Candidate, Map<String, ColumnType>> each : unmatched.entrySet()) {
       if (each.getKey().isOriginal()) {
         FieldColumn column = byName(table, each.getKey(), each.getValue(), byField.keySet());
         byField.put(column.field(), column);
@@ -168,7 +182,7 @@ final class ColumnRecovery {
     if (!byField.isEmpty() || candidates.stream().anyMatch(Candidate::isOriginal)) {
       unclaimed.add(table.name(), names(empty));
       warnings.unwritten(
-          table.name(), names(unequal.keySet().stream().filter(it -> !it.isOriginal()).toList()));
+          table.name(), names(unmatched.keySet().stream().filter(it -> !it.isOriginal()).toList()));
     }
     unclaimed.remove(
         table.name(), names(candidates.stream().filter(it -> !empty.contains(it)).toList()));
@@ -180,10 +194,14 @@ final class ColumnRecovery {
    * Whether columns cannot be matched by their values, because {@code document} omits the values
    * that columns hold (the setting {@code document: rest}).
    */
-  private boolean lacksEvidence(TableColumns table) {
+  private boolean cannotMatchByValues(TableColumns table) {
     return storesRest && !table.isChildTable() && !table.rules().history();
   }
 
+  /**
+   * Stores the columns in {@code millrace_columns}, and flags those that hold a map: an object that
+   * is stored whole because its keys are data, such as user ids.
+   */
   private void record(TableColumns table, Collection<FieldColumn> columns) throws SQLException {
     catalog.add(table.name(), List.copyOf(columns), 0);
     for (FieldColumn column : columns) {
@@ -197,9 +215,8 @@ final class ColumnRecovery {
   }
 
   /**
-   * Whether the column contains JSON objects. If the settings would give each key of the object its
-   * own column, this shows that Millrace had chosen to store it whole, as a map whose keys are
-   * data.
+   * Whether the column contains JSON objects. If it does although the settings ask for one column
+   * per key, Millrace must have treated the field as a map.
    */
   private boolean hasObjects(TableColumns table, FieldColumn column) throws SQLException {
     String key = table.isChildTable() ? ChildTables.PARENT : "id";
@@ -225,9 +242,11 @@ final class ColumnRecovery {
   }
 
   /**
-   * Orders the pairs of field and type that match a column's values, with the most likely first.
-   * Text comes first among the types, because it accepts all values that the others store in the
-   * same way.
+   * Orders the pairs of field and type that match a column's values, with the most likely first. It
+   * prefers, in this order: a field whose configured column has this name; a real field over {@code
+   * ID_AS_TEXT}, which stands for the {@code _id} converted to text; a type that agrees with the
+   * settings. Among the remaining types, text comes first, because it accepts all values of the
+   * other types that share its SQL type.
    */
   private Comparator<FieldColumn> mostLikelyFirst(TableColumns table) {
     return Comparator.comparing((FieldColumn it) -> !isNamedAfterField(table, it))
@@ -236,7 +255,12 @@ final class ColumnRecovery {
         .thenComparing(FieldColumn::type);
   }
 
-  /** Finds a column's field by name alone, because its values are outdated and match no field. */
+  /**
+   * Finds a column's field by name alone. This is for a column whose values are outdated, and so
+   * match no field.
+   *
+   * @param taken the fields that already have a column
+   */
   private FieldColumn byName(
       TableColumns table, Candidate column, Map<String, ColumnType> fields, Set<String> taken) {
     return fields.entrySet().stream()
@@ -264,7 +288,8 @@ final class ColumnRecovery {
   }
 
   /**
-   * Gives new fields the unclaimed columns of their names, and records and returns these.
+   * Assigns to each new field an unclaimed column whose name fits the field, if there is one.
+   * Records and returns the assigned columns.
    *
    * @param fields in the order in which a new table would get their columns
    */
@@ -288,33 +313,34 @@ final class ColumnRecovery {
                 .filter(it -> isNamedAfterField(table, new FieldColumn(field, it.name(), type)))
                 .toList()));
     List<String> order = new ArrayList<>(options.keySet());
-    // A field with one possible column chooses first, so that no other takes it.
+    // A field with only one possible column chooses first, so that no other field takes that
+    // column.
     order.sort(Comparator.comparing(it -> options.getOrDefault(it, List.of()).size() > 1));
     List<FieldColumn> claimed = new ArrayList<>();
     for (String field : order) {
       ColumnType type =
           table.rules().type(table.path(field), fields.getOrDefault(field, ColumnType.TEXT));
-      List<Candidate> own = new ArrayList<>(options.getOrDefault(field, List.of()));
-      own.retainAll(free);
-      List<Candidate> wantedByOthers = new ArrayList<>(own);
+      List<Candidate> choices = new ArrayList<>(options.getOrDefault(field, List.of()));
+      choices.retainAll(free);
+      List<Candidate> wantedByOthers = new ArrayList<>(choices);
       wantedByOthers.removeIf(
           it -> options.values().stream().filter(other -> other.contains(it)).count() == 1);
-      if (wantedByOthers.isEmpty() && own.stream().noneMatch(Candidate::isOriginal)) {
+      if (wantedByOthers.isEmpty() && choices.stream().noneMatch(Candidate::isOriginal)) {
         // Prefer the later column. If a user's column already had the field's name, Millrace added
         // its own after it, with a suffix.
-        own = own.reversed();
+        choices = choices.reversed();
       }
       Optional<Candidate> chosen =
-          own.stream().min(Comparator.comparing(it -> it.type(type) != type));
-      if (chosen.isPresent() && take(table, chosen.get(), field, type, claimed)) {
+          choices.stream().min(Comparator.comparing(it -> it.type(type) != type));
+      if (chosen.isPresent() && tryClaim(table, chosen.get(), field, type, claimed)) {
         free.remove(chosen.get());
-        if (own.stream().filter(it -> it.type(type) == chosen.get().type(type)).count() > 1
+        if (choices.stream().filter(it -> it.type(type) == chosen.get().type(type)).count() > 1
             && !field.equals(FieldRules.ID_AS_TEXT)) {
-          warnings.guessed(table, claimed.getLast(), names(own));
+          warnings.guessed(table, claimed.getLast(), names(choices));
         }
       }
     }
-    if (lacksEvidence(table) && !table.isEmpty() && !claimed.isEmpty()) {
+    if (cannotMatchByValues(table) && !table.isEmpty() && !claimed.isEmpty()) {
       // The rows that were written while these columns had no fields still have old values in them.
       warnings.unfilled(table, "millrace_columns had no record of some of its columns");
     }
@@ -322,9 +348,8 @@ final class ColumnRecovery {
   }
 
   /**
-   * Like {@link #claim}, for a history table, which keeps the earlier states of documents. Its
-   * columns have the types and names of the collection's table, with a number if that name was
-   * taken.
+   * Like {@link #claim}, for a history table. Its columns have the same types and names as those of
+   * the collection's table. If a name was already in use, it has a suffix such as {@code _2}.
    */
   List<FieldColumn> claimInHistory(TableColumns history, List<FieldColumn> wanted)
       throws SQLException {
@@ -340,14 +365,17 @@ final class ColumnRecovery {
                           && wanted.stream().noneMatch(other -> other.name().equals(it.name()))))
               .findFirst();
       if (last.isPresent()) {
-        take(history, last.get(), column.field(), column.type(), claimed);
+        tryClaim(history, last.get(), column.field(), column.type(), claimed);
       }
     }
     return register(history.name(), claimed);
   }
 
-  /** Adds the column to {@code claimed}, unless it has other values than those of the field. */
-  private boolean take(
+  /**
+   * Adds the column to {@code claimed} and returns true, unless it is an appended column whose
+   * values differ from the field's. Such a column may belong to a user.
+   */
+  private boolean tryClaim(
       TableColumns table,
       Candidate candidate,
       String field,
@@ -355,7 +383,7 @@ final class ColumnRecovery {
       List<FieldColumn> claimed)
       throws SQLException {
     FieldColumn column = new FieldColumn(field, candidate.name(), candidate.type(type));
-    if (!candidate.isOriginal() && !lacksEvidence(table)) {
+    if (!candidate.isOriginal() && !cannotMatchByValues(table)) {
       ColumnEvidence.Found found = evidence.of(table, column.name(), List.of(column.type()));
       if (found.hasValues() && !found.equal().contains(column)) {
         return false;
@@ -373,29 +401,33 @@ final class ColumnRecovery {
   }
 
   /**
-   * Call it when a snapshot is complete. Reports the columns that no field has claimed. The
-   * appended ones count as the user's from now on.
+   * Warns of the columns that no field has claimed, in this table and its related tables. Call it
+   * when a snapshot is complete, because all existing fields have arrived by then. An unclaimed
+   * column that was appended counts as a user's column from now on.
    */
   void swept(String table) throws SQLException {
     if (!unclaimed.exists()) {
       return;
     }
-    release(table);
+    releaseUnclaimed(table);
     for (RelatedTables.Related each : new RelatedTables(dialect, connection).all()) {
       if (!each.table().equals(table) || !dialect.metadata().exists(connection, each.name())) {
         continue;
       }
       if (each.path().equals(RelatedTables.HISTORY)) {
+        // A history column stays unclaimed only if the collection's table has an unclaimed column
+        // of the same name.
         List<String> left = new ArrayList<>(unclaimed.of(each.name()));
         left.removeAll(unclaimed.of(table));
         unclaimed.remove(each.name(), left);
       } else {
-        release(each.name());
+        releaseUnclaimed(each.name());
       }
     }
   }
 
-  private void release(String table) throws SQLException {
+  /** Warns of the unclaimed columns, and keeps only the original ones available to fields. */
+  private void releaseUnclaimed(String table) throws SQLException {
     List<Candidate> left = unclaimed(table);
     warnings.unwritten(table, names(left));
     unclaimed.remove(table, names(left.stream().filter(it -> !it.isOriginal()).toList()));

@@ -31,9 +31,10 @@ public final class DocumentParts {
    * The columns with their fields' paths, sorted by depth, so that an object is restored before the
    * fields inside it.
    */
-  private final List<Place> places = new ArrayList<>();
+  private final List<ColumnPath> columnPaths = new ArrayList<>();
 
-  private record Place(List<String> path, ColumnType type, int index) {}
+  /** A column's field path and type, and the index of its value in the array {@code stored}. */
+  private record ColumnPath(List<String> path, ColumnType type, int index) {}
 
   /**
    * @param columns all columns for fields that the table has
@@ -43,20 +44,23 @@ public final class DocumentParts {
     for (int i = 0; i < columns.size(); i++) {
       FieldColumn column = columns.get(i);
       if (!column.field().equals(FieldRules.ID_AS_TEXT)) {
-        places.add(new Place(FieldRules.steps(column.field()), column.type(), i));
+        columnPaths.add(new ColumnPath(FieldRules.steps(column.field()), column.type(), i));
       }
     }
-    places.sort(Comparator.comparingInt(it -> it.path().size()));
+    columnPaths.sort(Comparator.comparingInt(it -> it.path().size()));
   }
 
+  /** Adds a JSON value at a path, or removes it. Returns whether the document has changed. */
   @FunctionalInterface
   private interface Edit {
-    boolean changes(JsonObject document, List<String> path, String value);
+    boolean apply(JsonObject document, List<String> path, String value);
   }
 
   /**
    * Returns the whole document as plain JSON.
    *
+   * @param key the row's {@code id}, which supplies the {@code _id} if no other column does
+   * @param document the value of the column {@code document}
    * @param stored the values of the row's columns, as {@link StoredCells#row} reads them
    */
   public String whole(String key, String document, @Nullable Object[] stored) {
@@ -78,23 +82,25 @@ public final class DocumentParts {
       JsonObject document = new JsonObject(json);
       boolean isChanged = false;
       boolean hasIdInColumns = false;
-      for (Place place : places) {
-        Object value = stored[place.index()];
+      for (ColumnPath column : columnPaths) {
+        Object value = stored[column.index()];
         if (value != null) {
-          isChanged |= edit.changes(document, place.path(), json(place.type(), value));
-          hasIdInColumns |= place.path().getFirst().equals(FieldRules.ID);
+          isChanged |= edit.apply(document, column.path(), json(column.type(), value));
+          hasIdInColumns |= column.path().getFirst().equals(FieldRules.ID);
         }
       }
       if (!hasIdInColumns) {
-        isChanged |= edit.changes(document, ID, JsonObject.quoted(key));
+        isChanged |= edit.apply(document, ID, JsonObject.quoted(key));
       }
       return isChanged ? document.toString() : json;
     } catch (JsonParseException e) {
-      // Another program has written the row. It stays as it is, and verify reports it.
+      // The text is not valid JSON, so another program has written it. Leave it unchanged; the
+      // command "millrace verify" reports the row.
       return json;
     }
   }
 
+  /** Converts a column's value, as read from the database, to JSON text. */
   private String json(ColumnType type, Object stored) {
     Object value = values.original(type, values.comparable(stored));
     if (value instanceof byte[] bytes) {

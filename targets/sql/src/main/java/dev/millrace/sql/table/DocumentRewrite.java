@@ -21,12 +21,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the stored documents of a collection's table whole, or reduces them to their rest. A row
- * keeps its version and {@code changed_at}, because its content stays. Works inside the open
- * transaction.
+ * Converts the column {@code document} of a collection's table between its two forms: the
+ * <em>whole</em> document, and the <em>rest</em>, which has only the values that no other column
+ * holds (the setting {@code document: rest}).
  *
- * <p>With the setting {@code document: rest}, the column {@code document} stores only the
- * <em>rest</em>: the values that no other column holds.
+ * <p>The columns {@code version} and {@code changed_at} are not updated, because the row still
+ * represents the same document. Every method works inside the open transaction.
  */
 public final class DocumentRewrite {
   private static final int ROWS_AT_ONCE = 500;
@@ -99,11 +99,12 @@ public final class DocumentRewrite {
     return ids;
   }
 
+  /** Rewrites the rows with these ids, in groups that are limited in bytes. */
   public void rows(List<String> ids) throws SQLException {
     RowSizes sizes = new RowSizes(connection, dialect, ids);
     sizes.add(table, "id", DOCUMENT, columns);
-    for (List<String> some : RowBatches.of(table, sizes.bytes())) {
-      Map<String, String> documents = changedDocuments(some);
+    for (List<String> group : RowBatches.of(table, sizes.bytes())) {
+      Map<String, String> documents = changedDocuments(group);
       update(documents);
       // Check that no user's trigger has skipped an update. The caller may clear columns next,
       // which would lose the values that are not yet in the document.
@@ -113,6 +114,10 @@ public final class DocumentRewrite {
     }
   }
 
+  /**
+   * Reads these rows and returns their converted documents by id. Omits the rows that already have
+   * the wanted form.
+   */
   private Map<String, String> changedDocuments(Collection<String> ids) throws SQLException {
     Map<String, String> documents = new LinkedHashMap<>();
     // A row without changed_at belongs to another program.

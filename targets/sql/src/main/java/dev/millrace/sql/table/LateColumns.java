@@ -25,10 +25,11 @@ import java.util.stream.Stream;
  * example because it is locked. A postponed column is <i>waiting</i> until it is added. It is
  * <i>late</i> until it has also been filled for the rows that were written meanwhile.
  *
- * <p>A late column has its name and type in {@code millrace_columns} as soon as it is chosen. So if
- * a row is written meanwhile with a value of another type, it already lists that field in {@code
- * _mismatches}. All other values are known to have the column's type. That allows filling the
- * column from {@code document}, whose JSON does not show whether a string was a date or text.
+ * <p>A late column is filled from the JSON in the column {@code document}. That JSON does not show
+ * types: a string may have been a date or text. So the column's name and type are recorded in
+ * {@code millrace_columns} at once, even while it is waiting. If a row is written meanwhile with a
+ * value of another type, the row lists that field in its column {@code _mismatches}. Every value
+ * that is not listed there is known to have the column's type.
  *
  * <p>Every method works inside the transaction that is open.
  */
@@ -61,6 +62,7 @@ public final class LateColumns {
    */
   boolean add(String table, List<FieldColumn> columns, boolean mustWait) throws SQLException {
     List<String> statements = catalog.addSql(table, columns);
+    // The statements need an exclusive lock. If they cannot run, the Refusal has the reason.
     Optional<Refusal> refusal =
         mustWait ? Optional.of(UNDER_WAY) : postponed.exclusive().attempt(table, statements);
     catalog.append(table, columns);
@@ -75,11 +77,15 @@ public final class LateColumns {
     return false;
   }
 
-  /** Drops an empty table in order to create it with columns. Returns false if it has to stay. */
+  /**
+   * Drops an empty table, so that the caller can create it again with columns for fields. Returns
+   * false if the table is locked, or the database refuses the drop.
+   */
   boolean dropUnused(String table) throws SQLException {
     return postponed.exclusive().attempt(table, postponed.dropSql(table)).isEmpty();
   }
 
+  /** Records that these columns must still be added or filled, and why. */
   void markLate(String table, List<FieldColumn> columns, Refusal why) throws SQLException {
     for (FieldColumn column : columns) {
       catalog.setMissing(table, column.field(), true);
@@ -88,12 +94,18 @@ public final class LateColumns {
   }
 
   /**
-   * Records the rows that have values for columns which the table still lacks, to fill them later.
+   * Call it after writing rows. Records the ids of the rows that have values for waiting columns,
+   * so that those columns can be filled later.
    */
   void written(TableColumns table, Map<String, Row> rows) throws SQLException {
     written(table.name(), table.waiting(), rows, table::rowsOf);
   }
 
+  /**
+   * Like the other {@code written}, for a table that is given by its name and waiting columns.
+   *
+   * @param rowsOf returns the rows that one document has in this table, each as a list of cells
+   */
   void written(
       String table,
       List<FieldColumn> waiting,
@@ -124,7 +136,11 @@ public final class LateColumns {
     };
   }
 
-  /** Marks copied rows for filling, because they lack the columns that are late in either table. */
+  /**
+   * Call it after copying rows from one table to another. The copies lack the values of columns
+   * that are late in {@code from} or waiting in {@code to}. If there are such columns, this records
+   * all copied rows, so that they are filled later.
+   */
   void copied(TableColumns from, TableColumns to) throws SQLException {
     List<FieldColumn> unfilled =
         to.present().stream().filter(it -> from.isLate(it.field())).toList();

@@ -27,19 +27,32 @@ import java.util.Optional;
  *
  * <p>The related tables are child tables, which have a row for each element of an array, and the
  * history, which keeps the earlier states of documents.
+ *
+ * <p>A row's <em>version</em> is a text that sorts in the order of the changes in the source. If
+ * the table has the column {@code version}, a write never replaces a row with a newer version.
  */
 public final class Table implements AutoCloseable {
   private final Connection connection;
   private final Dialect dialect;
   private final TableShape shape;
+
+  /** Supplies the values of the column {@code changed_at}. */
   private final ChangeClock clock;
-  private final RowWriter rows;
-  private final SkippedWrites skipped;
+
+  private final RowWriter rowWriter;
+
+  /** Knows whether a user's trigger can silently skip writes to this table. */
+  private final SkippedWrites skippedWrites;
+
   private final Optional<Typed> typed;
   private final List<RelatedRows> related;
   private Optional<SnapshotComparison> comparison = Optional.empty();
 
-  /** The additional state of a table with columns for fields. */
+  /**
+   * The additional state of a table that stores document fields in typed columns.
+   *
+   * @param review reports the columns whose values can differ from the documents
+   */
   public record Typed(TableColumns columns, ColumnReview review) {}
 
   /**
@@ -52,19 +65,19 @@ public final class Table implements AutoCloseable {
       ChangeClock clock,
       Optional<Typed> typed,
       List<RelatedRows> related,
-      SkippedWrites skipped)
+      SkippedWrites skippedWrites)
       throws SQLException {
-    this.skipped = skipped;
+    this.skippedWrites = skippedWrites;
     this.related = related;
     this.connection = connection;
     this.dialect = dialect;
     this.shape = shape;
     this.clock = clock;
-    this.rows = dialect.dml().rowWriter(connection, shape, clock);
+    this.rowWriter = dialect.dml().rowWriter(connection, shape, clock);
     this.typed = typed;
   }
 
-  /** Returns the shape that the table had when it was opened. */
+  /** Returns the name, columns and settings that the table had when it was opened. */
   public TableShape shape() {
     return shape;
   }
@@ -79,14 +92,16 @@ public final class Table implements AutoCloseable {
   }
 
   /**
-   * Makes repeated snapshots skip unchanged rows, and list them in {@code notes} instead. Does
-   * nothing for a table without the column {@code version}.
+   * Makes snapshots compare each document with its stored row. An equal row is not written again,
+   * but listed in {@code unchanged}, so that the end of the snapshot does not delete it as
+   * outdated. Does nothing for a table without the column {@code version}.
    */
-  public void compareSnapshots(Namespace collection, UnchangedRows notes) {
+  public void compareSnapshots(Namespace collection, UnchangedRows unchanged) {
     if (isVersioned()) {
       comparison =
           Optional.of(
-              new SnapshotComparison(connection, dialect.quoted(shape.name()), collection, notes));
+              new SnapshotComparison(
+                  connection, dialect.quoted(shape.name()), collection, unchanged));
     }
   }
 
@@ -95,9 +110,9 @@ public final class Table implements AutoCloseable {
   }
 
   /** Lets the related tables add the columns that these rows need. */
-  public void prepare(Collection<Row> written) throws SQLException {
+  public void prepare(Collection<Row> rows) throws SQLException {
     for (RelatedRows each : related) {
-      each.prepare(written);
+      each.prepare(rows);
     }
   }
 
@@ -106,45 +121,51 @@ public final class Table implements AutoCloseable {
   }
 
   /**
-   * Writes the rows without updating child tables or the history. This is for a dry run, which
-   * collects statements for the server to try and undo, and so cannot return query results.
+   * Writes the rows without updating child tables or the history. This is for a dry run, which only
+   * collects statements for the server to try and undo. Updating the related tables can need query
+   * results, which a dry run cannot supply.
    */
-  public void writeWithoutRelatedRows(Map<String, Row> written) throws SQLException {
-    rows.write(written);
+  public void writeWithoutRelatedRows(Map<String, Row> rows) throws SQLException {
+    rowWriter.write(rows);
   }
 
-  public void write(Map<String, Row> written) throws SQLException {
-    write(written, Task::run);
+  public void write(Map<String, Row> rows) throws SQLException {
+    write(rows, Task::run);
   }
 
   /**
-   * @param runner runs the write of this table's own rows, perhaps in one statement with others
+   * Writes the rows, which are keyed by id, and updates the related tables.
+   *
+   * @param runner runs the write of this table's own rows. It may combine that write with other
+   *     writes in one statement
    */
-  public void write(Map<String, Row> written, StatementQueue.TaskFor<Task> runner)
+  public void write(Map<String, Row> rows, StatementQueue.TaskFor<Task> runner)
       throws SQLException {
     for (RelatedRows each : related) {
-      each.writing(written);
+      each.writing(rows);
     }
-    // Discard the counts of missing values (those that did not fit their columns) that an earlier,
-    // failed write has left.
-    rows.values().takeMissing();
+    // The writer counts the values that do not fit their columns. Discard any counts that are left
+    // from an earlier, failed write.
+    rowWriter.values().takeMissing();
     Map<String, Row> changed =
-        comparison.isPresent() ? comparison.get().withoutUnchanged(written, rows) : written;
-    if (skipped.mustCheck(shape.name())) {
-      WrittenRows check = new WrittenRows(connection, dialect, shape, rows);
+        comparison.isPresent() ? comparison.get().withoutUnchanged(rows, rowWriter) : rows;
+    if (skippedWrites.mustCheck(shape.name())) {
+      WrittenRows check = new WrittenRows(connection, dialect, shape, rowWriter);
       Map<String, WrittenRows.Stored> before = check.before(changed);
-      runner.run(() -> rows.write(changed));
+      runner.run(() -> rowWriter.write(changed));
       check.requireApplied(changed, before);
     } else {
-      runner.run(() -> rows.write(changed));
+      runner.run(() -> rowWriter.write(changed));
     }
     if (typed.isPresent()) {
-      typed.get().review().written(columns(), rows.values(), written);
-      typed.get().review().idsWritten(columns(), written.keySet());
-      typed.get().review().late().written(columns(), written);
+      // Report the values that did not fit, and the rows that a join on id would miss. Then record
+      // the rows that have values for "late" columns, which could not be added yet.
+      typed.get().review().written(columns(), rowWriter.values(), rows);
+      typed.get().review().idsWritten(columns(), rows.keySet());
+      typed.get().review().late().written(columns(), rows);
     }
     for (RelatedRows each : related) {
-      each.written(written);
+      each.written(rows);
     }
   }
 
@@ -161,7 +182,7 @@ public final class Table implements AutoCloseable {
    */
   public void outdate(Collection<String> ids) throws SQLException {
     if (isVersioned()) {
-      forEach(ids, "UPDATE %s SET version = '' WHERE id IN");
+      executeForIds(ids, "UPDATE %s SET version = '' WHERE id IN");
     }
   }
 
@@ -170,10 +191,10 @@ public final class Table implements AutoCloseable {
    * tables or the history.
    */
   public void remove(Collection<String> ids) throws SQLException {
-    forEach(ids, "DELETE FROM %s WHERE id IN");
+    executeForIds(ids, "DELETE FROM %s WHERE id IN");
   }
 
-  private void forEach(Collection<String> ids, String sql) throws SQLException {
+  private void executeForIds(Collection<String> ids, String sql) throws SQLException {
     if (!ids.isEmpty()) {
       ManyIds.update(connection, sql.formatted(dialect.quoted(shape.name())), ids);
     }
@@ -220,6 +241,6 @@ public final class Table implements AutoCloseable {
     for (RelatedRows each : related) {
       each.close();
     }
-    rows.close();
+    rowWriter.close();
   }
 }

@@ -122,7 +122,7 @@ final class SqliteRows implements RowWriter {
         ? "UPDATE %s AS held SET %s%s WHERE %s"
             .formatted(
                 table,
-                RowTimes.markAssignments(fields.isPresent(), "?2", "?3"),
+                RowTimes.softDeleteAssignments(fields.isPresent(), "?2", "?3"),
                 columns.versioned() ? ", version = ?4" : "",
                 row)
         : "DELETE FROM %s WHERE %s".formatted(table, row);
@@ -207,7 +207,7 @@ final class SqliteRows implements RowWriter {
         SqliteDialect.INSTANCE
             .dml()
             .areSame(RowTimes.compared("", all.keySet()), List.copyOf(all.values()));
-    FieldValues uncounted = values.uncounted();
+    FieldValues uncounted = values.withSeparateCounts();
     Set<String> unchanged = new HashSet<>();
     try (PreparedStatement select =
         upsert

@@ -32,16 +32,16 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 
 /**
- * Finds out what happened to a collection of a sharded cluster after the event that is being
- * delivered. It briefly opens a second change stream without the events of documents, and caches
- * the result. Thread-safe.
+ * Finds out whether a collection of a sharded cluster was created, dropped, renamed or resharded
+ * after the change event that the pipeline is processing. To look ahead, this class briefly opens a
+ * second change stream that reports only such events, and caches them. Thread-safe.
  */
 public final class CollectionLookahead implements AutoCloseable {
   private static final int WAIT_MILLIS = 200;
 
   private final MongoClient client;
   private final Supplier<MongoClient> cursorClients;
-  private final Consumer<Position> watch;
+  private final Consumer<Position> checkShards;
   private final Map<String, CachedEvents> byDatabase = new HashMap<>();
   private final Lock lock = new ReentrantLock();
   private volatile boolean closed;
@@ -59,14 +59,16 @@ public final class CollectionLookahead implements AutoCloseable {
   }
 
   /**
-   * @param client results cover at least the newest cluster time that this client has seen
-   * @param watch gets the position after each reply, and throws if a shard hangs
+   * @param client is asked for the current cluster time, up to which a search must read
+   * @param cursorClients creates a client for each second change stream; this class closes it
+   * @param checkShards is called with that stream's position after each reply, and throws if a
+   *     shard keeps the stream from advancing
    */
   public CollectionLookahead(
-      MongoClient client, Supplier<MongoClient> cursorClients, Consumer<Position> watch) {
+      MongoClient client, Supplier<MongoClient> cursorClients, Consumer<Position> checkShards) {
     this.client = client;
     this.cursorClients = cursorClients;
-    this.watch = watch;
+    this.checkShards = checkShards;
   }
 
   /** The first wanted event after a time; empty if there is none up to the present. */
@@ -82,7 +84,7 @@ public final class CollectionLookahead implements AutoCloseable {
 
   private Optional<CollectionEvent> search(
       String database, long after, Predicate<CollectionEvent> wanted) {
-    CachedEvents known =
+    CachedEvents cached =
         byDatabase.compute(
             database,
             (name, old) ->
@@ -93,24 +95,24 @@ public final class CollectionLookahead implements AutoCloseable {
                     : old);
     Supplier<Optional<CollectionEvent>> answer =
         () ->
-            known.events.stream()
+            cached.events.stream()
                 .filter(event -> ClusterTime.isAfter(event.time(), after))
                 .filter(wanted)
                 .findFirst();
     long present = ServerFacts.newest(client).getValue();
     BooleanSupplier isAnswered =
-        () -> ClusterTime.isAfter(known.until, present) || answer.get().isPresent();
+        () -> ClusterTime.isAfter(cached.until, present) || answer.get().isPresent();
     while (!isAnswered.getAsBoolean()) {
-      readFurtherEvents(database, known, isAnswered);
+      readFurtherEvents(database, cached, isAnswered);
     }
     return answer.get();
   }
 
-  private void readFurtherEvents(String name, CachedEvents known, BooleanSupplier isAnswered) {
-    try (MongoClient own = cursorClients.get();
-        ClientSession session = own.startSession(MongoClients.PLAIN_SESSION)) {
-      MongoDatabase database = own.getDatabase(name);
-      long cursor = RawReply.run(database, session, openCommand(known.until)).cursorId;
+  private void readFurtherEvents(String name, CachedEvents cached, BooleanSupplier isAnswered) {
+    try (MongoClient cursorClient = cursorClients.get();
+        ClientSession session = cursorClient.startSession(MongoClients.PLAIN_SESSION)) {
+      MongoDatabase database = cursorClient.getDatabase(name);
+      long cursor = RawReply.run(database, session, openCommand(cached.until)).cursorId;
       try {
         while (cursor != 0 && !isAnswered.getAsBoolean()) {
           if (closed) {
@@ -119,14 +121,14 @@ public final class CollectionLookahead implements AutoCloseable {
           RawReply reply =
               RawReply.run(database, session, StreamCommands.getMore(cursor, 0, WAIT_MILLIS));
           for (ReplyOffsets at = new ReplyOffsets(reply); at.hasNext(); ) {
-            known.events.add(CollectionEvent.of(new EventFields(reply.bytes, at.next())));
+            cached.events.add(CollectionEvent.of(new EventFields(reply.bytes, at.next())));
           }
           cursor = reply.cursorId;
           long reached = reply.position().clusterTime();
           // The server closes the cursor when the database is dropped. Add 1 to the time in that
           // case, so that the next cursor begins after the drop.
-          known.until = ClusterTime.later(known.until, cursor == 0 ? reached + 1 : reached);
-          watch.accept(reply.position());
+          cached.until = ClusterTime.later(cached.until, cursor == 0 ? reached + 1 : reached);
+          checkShards.accept(reply.position());
         }
       } finally {
         if (cursor != 0) {

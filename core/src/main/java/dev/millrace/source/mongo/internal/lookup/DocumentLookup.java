@@ -27,16 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up the documents that events lack, with one query for all queued events of a collection.
- * The queries run ahead of the delivery, for all collections at once. No document is older than its
- * event.
+ * Looks up the documents that change events lack, with one query for all queued events of a
+ * collection. The queries run for all collections at once, while the events still wait for their
+ * <em>delivery</em> to the target. A lookup returns the state of a document at the time of its
+ * event or later.
  *
  * <p>Only this lookup proves that an updated document no longer exists. The server's {@code
  * updateLookup} also finds nothing after a rename or a change of the shard key. On a sharded
- * cluster, deletes need this proof too.
+ * cluster, a delete needs a lookup too, because another shard may still have a document with that
+ * {@code _id}.
  *
- * <p>The reading thread calls {@link #wasRead}, and the delivering thread all other methods. Any
- * thread may close it.
+ * <p>The thread that reads the change stream calls {@link #wasRead}. Any thread may call {@code
+ * close}. The thread that delivers the events calls all other methods.
  *
  * <p>A <em>window</em> is a series of consecutive change events whose documents are looked up
  * together.
@@ -51,7 +53,10 @@ public final class DocumentLookup implements AutoCloseable {
   private final boolean omitsNull;
 
   private final LookupQueue windows;
+
+  /** Warns if documents on different shards have the same {@code _id}. */
   private final SharedIds sharedIds = new SharedIds();
+
   private final Set<Namespace> warnedOfLostUpdates = new HashSet<>();
 
   private long newest = ClusterTime.NONE;
@@ -88,13 +93,14 @@ public final class DocumentLookup implements AutoCloseable {
         || (options.subset().filtersAny() && options.rules().keepsUpdates())) {
       return false;
     }
+    // Send a trial query for a made-up collection, to see whether the server permits lookups.
     String database = options.scope().database();
-    Namespace none = new Namespace(database == null ? "admin" : database, "millrace_lookup");
+    Namespace probe = new Namespace(database == null ? "admin" : database, "millrace_lookup");
     try {
       new CollectionReader(client, options, null)
           .find(
-              new CollectionId(none, new UUID(0, 0)),
-              options.subset().of(none),
+              new CollectionId(probe, new UUID(0, 0)),
+              options.subset().of(probe),
               ClusterTime.NONE,
               List.of(new BsonInt32(0)),
               ClusterTime.NONE,
@@ -117,30 +123,44 @@ public final class DocumentLookup implements AutoCloseable {
     newest = ClusterTime.later(newest, time);
   }
 
-  /** No document that was looked up for the events so far is newer than this cluster time. */
+  /**
+   * Returns the latest cluster time at which a document was read for the events so far. No
+   * looked-up document is newer than that.
+   */
   public long newest() {
     return newest;
   }
 
   /**
-   * Whether the stream has already read the events up to {@code newest()}, and they are few enough
-   * to join the current batch.
+   * Whether {@code newest()} is the end of the current window. The events up to that time are then
+   * already read from the stream, and few enough to join the current batch for the target. After
+   * those events, no looked-up document is newer than the stream's position.
    */
   public boolean isNewestNear() {
     return newest == windowEnd && reader.past.arePossible();
   }
 
-  /** Limits the documents that are looked up ahead to a part of their usual memory. */
+  /**
+   * Limits the memory for documents that are looked up ahead.
+   *
+   * @param fraction supplies the part of the normal limit that applies now: above 0, at most 1
+   */
   public void limitMemory(DoubleSupplier fraction) {
     windows.limitMemory(fraction);
   }
 
-  /** Sets what to call before a document is read that alone exceeds that memory. */
+  /**
+   * Sets a callback that runs before the lookup of a document that alone exceeds the memory limit.
+   * The callback blocks until there is room for that document.
+   */
   public void beforeLargeDocument(Runnable awaitRoom) {
     windows.beforeLargeDocument(awaitRoom);
   }
 
-  /** Registers a reply, in stream order, so that its documents can be looked up ahead. */
+  /**
+   * Registers a reply of the change stream, in stream order, so that its documents can be looked up
+   * ahead.
+   */
   public void wasRead(RawReply reply) {
     windows.add(reply);
   }
@@ -172,7 +192,8 @@ public final class DocumentLookup implements AutoCloseable {
    * Returns other events unchanged.
    *
    * @return null if the update must be skipped. That happens when MongoDB no longer has the
-   *     document while the target keeps its row, so there is nothing to write into that row
+   *     document while the target is configured to keep the rows of deleted or dropped documents,
+   *     so there is nothing to write into that row
    */
   public @Nullable EventFields complete(EventFields event, Namespace namespace) {
     if (!rules.needsDocument(event)) {
@@ -190,12 +211,13 @@ public final class DocumentLookup implements AutoCloseable {
       if (lookup.survivesInTarget(id)) {
         return withLastState(event, lookup, id);
       }
-      boolean hasImage = event.fullType == BsonBytes.DOCUMENT;
-      return document == null && omitsNull && !hasImage ? event : event.with(document);
+      boolean hasPostImage = event.fullType == BsonBytes.DOCUMENT;
+      return document == null && omitsNull && !hasPostImage ? event : event.with(document);
     }
     // A survivor is a document that still has the deleted _id, for example on another shard.
     RawValue survivor = LookupRules.survivor(event, document, lookup::hasUniqueIds);
     if (survivor != null && rules.needsEarlierSurvivor()) {
+      // Later events build on the state that the survivor had at the time of the delete.
       survivor = lookup.asOf(event, id, survivor);
     }
     return survivor == null ? event : event.as(Operation.REPLACE).with(survivor);

@@ -14,10 +14,12 @@ import org.slf4j.LoggerFactory;
  * Decides whether the documents of update events are looked up as of a past cluster time, and how
  * early that time may be. Thread-safe.
  *
- * <p>Sometimes a lookup has to read the present, at a time T. The following lookups then read as of
- * T too, until the stream has passed T. With an earlier time, they could replace a document in the
- * target with an older state. If each read the present again, a busy stream would never catch up
- * with the documents, and the target would never be in a state that the source had.
+ * <p>Sometimes a lookup has to read the current state, for example because MongoDB no longer has
+ * the earlier state. Call the time of that read T. The following lookups then read as of T too,
+ * until the stream has passed T. With an earlier time, they could replace a document in the target
+ * with an older state. If every lookup read the current state instead, the documents would always
+ * be newer than the position of a busy stream, and the target would never be in a state that the
+ * source had.
  */
 final class PastReads {
   private static final Logger LOG = LoggerFactory.getLogger(PastReads.class);
@@ -27,6 +29,8 @@ final class PastReads {
 
   private final AtomicBoolean hasWarned = new AtomicBoolean();
   private volatile boolean isOn;
+
+  /** Whether the server forbids reads of the past, or does not support them. */
   private volatile boolean isRefused;
 
   /** Turns reads of the past on, for this time and later ones. */
@@ -40,22 +44,32 @@ final class PastReads {
   }
 
   /** The earliest time as of which a document may be delivered for an event of this time. */
-  long timeFor(long event) {
-    return ClusterTime.later(event, floor.get());
+  long timeFor(long eventTime) {
+    return ClusterTime.later(eventTime, floor.get());
   }
 
-  /** Whether a lookup for an event of this time tries to read as of exactly that time. */
-  boolean reach(long event) {
-    return arePossible() && timeFor(event) == event;
+  /**
+   * Whether reads of the past reach back to this time, so that a lookup for an event of this time
+   * tries to read as of exactly that time.
+   */
+  boolean canReadAsOf(long eventTime) {
+    return arePossible() && timeFor(eventTime) == eventTime;
   }
 
+  /**
+   * Records that a lookup read the current state at this time. No later lookup may read an earlier
+   * state.
+   */
   void presentWasRead(long time) {
     if (isOn) {
       allowFrom(time);
     }
   }
 
-  /** Records why the server could read only the present of a collection. */
+  /**
+   * Records that a read of the past failed with this error, and warns the first time. If the server
+   * forbids or does not support such reads, they are not tried again.
+   */
   void failed(Namespace name, MongoCommandException e) {
     if (MongoRefusals.isRefusal(e)) {
       isRefused = true;

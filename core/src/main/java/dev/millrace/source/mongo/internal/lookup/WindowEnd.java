@@ -24,6 +24,11 @@ final class WindowEnd {
 
   private final long previousTime;
   private final Set<@Nullable UUID> collections = new HashSet<>();
+
+  /**
+   * Whether the window has included the first event of a server's reply, at or before the window's
+   * first update. If false, the window began in the middle of a reply.
+   */
   private boolean beganWithReply;
 
   /**
@@ -36,10 +41,12 @@ final class WindowEnd {
   /**
    * Whether the window ends before this event. Call it for each event, in order.
    *
-   * @param time the time of the window's last update so far; {@link ClusterTime#NONE} without one
+   * @param beginsReply whether the event is the first in a reply of the change stream's cursor
+   * @param lastUpdateTime the time of the window's last update so far; {@link ClusterTime#NONE}
+   *     without one
    */
-  boolean isBefore(EventFields event, boolean beginsReply, long time) {
-    if (time == ClusterTime.NONE) {
+  boolean isBefore(EventFields event, boolean beginsReply, long lastUpdateTime) {
+    if (lastUpdateTime == ClusterTime.NONE) {
       beganWithReply |= beginsReply;
       return false;
     }
@@ -49,15 +56,18 @@ final class WindowEnd {
     if (beginsReply && !beganWithReply) {
       return true;
     }
-    // A split event is looked up alone, and an event about a whole collection ends the batch.
+    // An event that MongoDB has split into fragments (splitAt != 0) is looked up alone. An event
+    // about a whole collection, such as a drop, ends the batch.
     Operation operation = event.operation();
     if (event.splitAt != 0 || (operation != null && !operation.isOnDocument())) {
       return true;
     }
     collections.add(event.collection());
-    // If the previous window ended inside a transaction, this one has only the rest of it.
-    // Otherwise a series of such windows would leave the batch no place to end.
-    return event.clusterTime() != time
-        && (time == previousTime || collections.size() >= MAX_COLLECTIONS);
+    // The events of a source transaction share one cluster time, so end only where the time
+    // changes. If lastUpdateTime equals previousTime, the previous window ended inside a
+    // transaction, and this window ends with that transaction. A batch should end inside neither a
+    // window nor a transaction, which is impossible if every window ends inside a transaction.
+    return event.clusterTime() != lastUpdateTime
+        && (lastUpdateTime == previousTime || collections.size() >= MAX_COLLECTIONS);
   }
 }

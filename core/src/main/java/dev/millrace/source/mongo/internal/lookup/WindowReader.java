@@ -25,14 +25,17 @@ import org.jspecify.annotations.Nullable;
  * change events. It chooses where the window ends, and queries all its collections at once. Not
  * thread-safe.
  *
- * <p>No event shows how large its document is, and each reply could have 16 MB. So each query gets
- * a share of the memory, and MongoDB returns only the size of a document that exceeds it. A second
- * round reads as many of those as fit. The window ends before the first event whose document is
- * still unread.
+ * <p>No event shows how large its document is, and each reply could have 16 MB. So each document
+ * gets a <em>share</em> of the memory. If a document exceeds its share, the query returns only its
+ * size. A second round of queries reads as many of these large documents as fit into the remaining
+ * memory. The window ends before the first event whose document is still unread.
  *
- * <p>With {@link PastReads}, all documents are read as of the window's last update, and the window
- * must fit into a batch. If its documents turn out to be too large for that, a shorter window is
- * read instead.
+ * <p>If reads as of a past cluster time are on ({@link PastReads}), all documents are read as of
+ * the window's last update, and the window must fit into one batch for the target. If its documents
+ * turn out to be too large for that, a shorter window is read instead.
+ *
+ * <p>A <em>place</em> is a number that locates an event among the queued replies of the change
+ * stream. Later events have greater places.
  */
 final class WindowReader {
   /** The limit of ids in one query, so that the first event does not wait long. */
@@ -40,7 +43,7 @@ final class WindowReader {
 
   private static final int MAX_EVENTS = 20_000;
 
-  /** The memory allowed for a document, until some of its collection were read. */
+  /** The share of a document while the sizes of its collection's documents are unknown. */
   private static final int FIRST_SHARE_BYTES = 2 << 10;
 
   /** The estimated memory overhead for each looked-up {@code _id}. */
@@ -56,9 +59,14 @@ final class WindowReader {
 
   private final CollectionReader reader;
   private final ConcurrentRequests requests;
+
+  /** Detects the collections that store resume positions, which are not replicated. */
   private final PositionCollections positions;
+
   private final LookupRules rules;
   private final MongoSourceOptions options;
+
+  /** Caches whether the pipeline's configuration includes a collection. */
   private final Map<Namespace, Boolean> included = new HashMap<>();
 
   /**
@@ -66,30 +74,36 @@ final class WindowReader {
    */
   private final Map<Namespace, Long> shares = new HashMap<>();
 
+  /** The cluster time of the last event for which an earlier window looked up a document. */
   private long previousTime = ClusterTime.NONE;
 
   /** An event that needs a document. */
-  private record Wanted(long place, EventFields event, CollectionLookup lookup, String id) {}
+  private record WantedEvent(long place, EventFields event, CollectionLookup lookup, String id) {}
 
   /** The events of one window. */
   private static final class Plan {
     final Map<CollectionId, CollectionLookup> collections = new LinkedHashMap<>();
-    final List<Wanted> wanted = new ArrayList<>();
+    final List<WantedEvent> wanted = new ArrayList<>();
+
+    /** The cluster time of the last event in {@code wanted}. No query may read an earlier state. */
     long readAtOrAfter = ClusterTime.NONE;
+
+    /** The sum of the shares of all documents to look up. */
     long shareBytes;
+
+    /** The estimated memory for the ids of the documents to look up. */
     long keyBytes;
+
     int events;
 
     /** The estimated size of the events from the first wanted one on, with their documents. */
     long batchBytes;
 
-    /**
-     * The place after the last event. A place is a number that locates an event among the queued
-     * replies of the stream.
-     */
+    /** The place after the last event. */
     long until;
 
-    List<Wanted> answered() {
+    /** Returns the leading events of {@code wanted} whose lookups have a result or an error. */
+    List<WantedEvent> answered() {
       return wanted.stream().takeWhile(it -> it.lookup().hasOutcomeFor(it.id())).toList();
     }
 
@@ -112,6 +126,8 @@ final class WindowReader {
   }
 
   /**
+   * Chooses the next window from these events, and looks up its documents.
+   *
    * @param budget the bytes that the window may hold; its first document may be larger
    * @param limit the bytes that all windows may hold
    * @param awaitRoom called before a document is read that exceeds the limit
@@ -122,23 +138,27 @@ final class WindowReader {
     while (true) {
       Plan plan = plan(events.again(), end, budget, limit / 4);
       query(plan, budget, limit, awaitRoom);
-      List<Wanted> answered = plan.answered();
+      List<WantedEvent> answered = plan.answered();
       int fitting =
-          reader.past.reach(plan.readAtOrAfter) ? fitting(answered, limit / 2) : plan.wanted.size();
+          reader.past.canReadAsOf(plan.readAtOrAfter)
+              ? fitting(answered, limit / 2)
+              : plan.wanted.size();
       if (fitting >= plan.wanted.size()
           || plan.wanted.get(fitting - 1).event().clusterTime() == plan.readAtOrAfter) {
         return window(from, plan, answered, budget);
       }
+      // The documents were read as of an event that does not fit into the batch. Read a shorter
+      // window, which ends before the first event that does not fit.
       end = plan.wanted.get(fitting).place();
     }
   }
 
   /** Counts the first events whose documents together have at most this size; at least 1. */
-  private static int fitting(List<Wanted> events, long maxBytes) {
+  private static int fitting(List<WantedEvent> events, long maxBytes) {
     long bytes = 0;
     int count = 0;
-    for (Wanted each : events) {
-      RawValue document = found(each);
+    for (WantedEvent each : events) {
+      RawValue document = foundDocument(each);
       bytes += document == null ? 0 : document.length();
       if (bytes > maxBytes) {
         break;
@@ -169,7 +189,7 @@ final class WindowReader {
     plan.collections.values().forEach(this::noteSizes);
   }
 
-  private LookupWindow window(long from, Plan plan, List<Wanted> answered, long budget) {
+  private LookupWindow window(long from, Plan plan, List<WantedEvent> answered, long budget) {
     long until =
         answered.size() < plan.wanted.size()
             // End the window before the first event without a result, but include at least one
@@ -189,7 +209,8 @@ final class WindowReader {
    * Chooses the events of the next window.
    *
    * @param end the window ends at this place at the latest
-   * @param maxBatchBytes how much a window that is read as of its end may add to a batch
+   * @param maxBatchBytes the bytes that the window may add to a batch for the target; applies only
+   *     if reads as of a past time are on
    */
   private Plan plan(ReadAhead.Events events, long end, long budget, long maxBatchBytes) {
     WindowEnd windowEnd = reader.past.arePossible() ? new WindowEnd(previousTime) : null;
@@ -214,10 +235,18 @@ final class WindowReader {
     return plan;
   }
 
-  /** Returns null if the event needs no query. */
+  /**
+   * Adds to the plan what must be queried for this event: its document, or whether its collection
+   * stores resume positions. Returns the lookup of the event's collection, or null if the event
+   * needs no query.
+   */
   private @Nullable CollectionLookup add(Plan plan, EventFields event, long place) {
+    // The event's own fullDocument does not count if the server has removed parts of a too large
+    // event (slimmed), or if an earlier lookup may have delivered a newer state.
     boolean hasDocument =
         event.fullType == BsonBytes.DOCUMENT && !event.slimmed && !rules.hasOutdatedImage(event);
+    // Skip a fragment of a split event. Also skip an event whose own document can show whether the
+    // collection stores resume positions.
     if (event.splitAt != 0 || (hasDocument && positions.decidesByDocument())) {
       return null;
     }
@@ -245,7 +274,7 @@ final class WindowReader {
         plan.shareBytes += shareOf(lookup);
         plan.keyBytes += KEY_BYTES + 3L * value.length();
       }
-      plan.wanted.add(new Wanted(place, event, lookup, id));
+      plan.wanted.add(new WantedEvent(place, event, lookup, id));
       plan.readAtOrAfter = event.clusterTime();
       plan.batchBytes += shareOf(lookup);
     }
@@ -275,8 +304,9 @@ final class WindowReader {
   }
 
   /**
-   * Checks whether the collection stores resume positions. Such collections are not replicated. The
-   * form of a document that was already looked up usually rules that out without another query.
+   * Checks whether the collection stores resume positions. Such collections are not replicated.
+   * Usually no further query is needed, because a document that was already looked up does not look
+   * like a resume position.
    */
   private void checkForStoredPositions(CollectionLookup lookup) {
     Namespace namespace = lookup.collection.namespace();
@@ -287,16 +317,16 @@ final class WindowReader {
     }
   }
 
-  private static boolean isLargerThan(long bytes, Wanted wanted) {
+  private static boolean isLargerThan(long bytes, WantedEvent wanted) {
     return !wanted.lookup().hasOutcomeFor(wanted.id())
         && wanted.lookup().documents.sizeOf(wanted.id()).orElse(0) > bytes;
   }
 
   /** Reads the documents that were too large for their share, in the order of their events. */
   private void readLarge(Plan plan, long room) {
-    Map<CollectionLookup, Map<String, Wanted>> chosen = new LinkedHashMap<>();
+    Map<CollectionLookup, Map<String, WantedEvent>> chosen = new LinkedHashMap<>();
     long left = room;
-    for (Wanted each : plan.wanted) {
+    for (WantedEvent each : plan.wanted) {
       CollectionLookup lookup = each.lookup();
       if (lookup.hasOutcomeFor(each.id())
           || chosen.getOrDefault(lookup, Map.of()).containsKey(each.id())) {
@@ -325,22 +355,22 @@ final class WindowReader {
    *
    * @return the bytes of the documents that it read
    */
-  private long readEarlierStates(List<Wanted> events, long room) {
-    Map<CollectionLookup, List<Wanted>> doubtful = new LinkedHashMap<>();
+  private long readEarlierStates(List<WantedEvent> events, long room) {
+    Map<CollectionLookup, List<WantedEvent>> deletesOfExistingIds = new LinkedHashMap<>();
     List<Survivor> survivors = new ArrayList<>();
-    for (Wanted each : events) {
+    for (WantedEvent each : events) {
       if (each.event().operation() == Operation.UPDATE
           && each.lookup().survivesInTarget(each.id())) {
         survivors.add(new Survivor(each, null));
       } else if (rules.confirmsDeletes()
           && each.event().operation() == Operation.DELETE
           && !each.lookup().isRefused()
-          && found(each) != null) {
-        doubtful.computeIfAbsent(each.lookup(), any -> new ArrayList<>()).add(each);
+          && foundDocument(each) != null) {
+        deletesOfExistingIds.computeIfAbsent(each.lookup(), any -> new ArrayList<>()).add(each);
       }
     }
     List<List<Survivor>> ofDeletes =
-        requests.map(List.copyOf(doubtful.values()), WindowReader::survivors);
+        requests.map(List.copyOf(deletesOfExistingIds.values()), WindowReader::survivors);
     if (rules.needsEarlierSurvivor()) {
       ofDeletes.forEach(survivors::addAll);
     }
@@ -354,12 +384,13 @@ final class WindowReader {
   }
 
   /**
-   * An event whose document must be read as it was at the time of that event.
+   * An event whose document outlives a delete, on another shard or as a row in the target. The
+   * document must be read as it was at the time of that event.
    *
    * @param current the document that the lookup has found; null if it was deleted, but the target
    *     keeps its row
    */
-  private record Survivor(Wanted wanted, @Nullable RawValue current) {
+  private record Survivor(WantedEvent wanted, @Nullable RawValue current) {
     long readAsOf(int maxBytes) {
       try {
         return wanted.lookup().readAsOf(wanted.event(), wanted.id(), current, maxBytes);
@@ -371,11 +402,15 @@ final class WindowReader {
     }
   }
 
-  private static List<Survivor> survivors(List<Wanted> deletes) {
+  /**
+   * Returns the deletes after which another shard may still have had a document with the same
+   * {@code _id}. If it had, the target must keep the row.
+   */
+  private static List<Survivor> survivors(List<WantedEvent> deletes) {
     List<Survivor> survivors = new ArrayList<>();
-    for (Wanted each : deletes) {
+    for (WantedEvent each : deletes) {
       RawValue current =
-          LookupRules.survivor(each.event(), found(each), each.lookup()::hasUniqueIds);
+          LookupRules.survivor(each.event(), foundDocument(each), each.lookup()::hasUniqueIds);
       if (current != null) {
         survivors.add(new Survivor(each, current));
       }
@@ -383,7 +418,7 @@ final class WindowReader {
     return survivors;
   }
 
-  private static @Nullable RawValue found(Wanted wanted) {
+  private static @Nullable RawValue foundDocument(WantedEvent wanted) {
     return wanted.lookup().documents.document(wanted.id(), wanted.event().key());
   }
 }

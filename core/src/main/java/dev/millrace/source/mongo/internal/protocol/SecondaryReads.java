@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads documents from secondaries. Each read names a cluster time, and the member waits until it
  * has applied that time. So it does not matter which member answers, or how far it lags;
- * core/DESIGN.md has the argument.
+ * core/DESIGN.md explains why that is correct.
  */
 final class SecondaryReads implements DocumentReads {
   private static final Logger LOG = LoggerFactory.getLogger(SecondaryReads.class);
@@ -34,8 +34,8 @@ final class SecondaryReads implements DocumentReads {
   private static final int AHEAD_OF_CLOCK = 72;
 
   /**
-   * The time limit for a command that has none. It expires before the client's timeout, whose error
-   * would not show that the secondary is behind.
+   * The {@code maxTimeMS} for a command that does not set its own. It expires before the client's
+   * timeout, whose error would not show that the secondary is behind.
    */
   private static final long COMMAND_MILLIS = 25_000;
 
@@ -63,7 +63,7 @@ final class SecondaryReads implements DocumentReads {
 
   private final MongoClient client;
   private final SecondaryMembers members;
-  private final boolean ofStream;
+  private final boolean isForStream;
 
   /**
    * A read without {@code atClusterTime} must see the data of this cluster time or later. It is set
@@ -73,21 +73,23 @@ final class SecondaryReads implements DocumentReads {
   private final AtomicLong floor = new AtomicLong(ClusterTime.NONE);
 
   /**
-   * The newest time that a secondary is known to have applied. Reads up to it skip the separate
-   * wait; their read concern still protects them.
+   * The newest time that a secondary is known to have applied. For times up to this one, {@code
+   * awaitApplied} sends no request. If a slower secondary then gets the read, the read concern
+   * still makes that secondary wait.
    */
   private final AtomicLong applied = new AtomicLong(ClusterTime.NONE);
 
   private final AtomicLong warnedAt = new AtomicLong(System.nanoTime() - WARN_EVERY_NANOS);
 
   /**
-   * @param ofStream true if the reads look up documents for change events, false for snapshots. A
-   *     secondary has sent those events, so a read skips the separate wait for an event's time.
+   * @param isForStream true if the reads look up documents for change events, false for snapshots.
+   *     The events come from a secondary, which has therefore applied their times. So a lookup does
+   *     not call {@code awaitApplied} for the time of its event.
    */
-  SecondaryReads(MongoClient client, SecondaryMembers members, boolean ofStream) {
+  SecondaryReads(MongoClient client, SecondaryMembers members, boolean isForStream) {
     this.client = client;
     this.members = members;
-    this.ofStream = ofStream;
+    this.isForStream = isForStream;
   }
 
   @Override
@@ -103,7 +105,7 @@ final class SecondaryReads implements DocumentReads {
     BsonDocument concern = command.getDocument("readConcern");
     String level = concern.getString("level").getValue();
     if (concern.containsKey(AT)) {
-      await(namespace, session, time(concern, AT));
+      awaitApplied(namespace, session, time(concern, AT));
       return read(namespace, session, command);
     }
     boolean throughMongos = isThroughMongos();
@@ -114,19 +116,21 @@ final class SecondaryReads implements DocumentReads {
       notBefore(ServerFacts.newest(client).getValue());
     }
     long after = ClusterTime.later(floor.get(), time(concern, AFTER));
-    await(namespace, session, ofStream ? floor.get() : after);
-    if (throughMongos && !ofStream) {
+    awaitApplied(namespace, session, isForStream ? floor.get() : after);
+    if (throughMongos && !isForStream) {
       try {
-        // Prefer a snapshot read, because a shard's secondary deletes a moved chunk even while
-        // other reads are using it.
-        return read(namespace, session, with(command, ReadCommands.after("snapshot", after)));
+        // Prefer the read concern "snapshot". With another level, the read could miss documents,
+        // because a secondary deletes a chunk that has moved to another shard even while a query
+        // reads it. If the server cannot read as of that time, use the original level below.
+        return read(
+            namespace, session, withReadConcern(command, ReadCommands.after("snapshot", after)));
       } catch (MongoCommandException e) {
         if (!MongoFailures.isNotAtThatTime(e)) {
           throw e;
         }
       }
     }
-    return read(namespace, session, with(command, ReadCommands.after(level, after)));
+    return read(namespace, session, withReadConcern(command, ReadCommands.after(level, after)));
   }
 
   private boolean isThroughMongos() {
@@ -138,7 +142,7 @@ final class SecondaryReads implements DocumentReads {
     return concern.getTimestamp(name, new BsonTimestamp(ClusterTime.NONE)).getValue();
   }
 
-  private static BsonDocument with(BsonDocument command, BsonDocument concern) {
+  private static BsonDocument withReadConcern(BsonDocument command, BsonDocument concern) {
     return copy(command).append("readConcern", concern);
   }
 
@@ -174,7 +178,7 @@ final class SecondaryReads implements DocumentReads {
   /**
    * Sends a command. If the secondary rejects its cluster time as unknown, this fetches the
    * primary's time and retries once. That helps because the driver sends the newest cluster time
-   * that it has seen with each command.
+   * that it has seen with each command, and so the secondary learns of that time.
    */
   private RawReply send(String database, @Nullable ClientSession session, BsonDocument command) {
     try {
@@ -200,10 +204,11 @@ final class SecondaryReads implements DocumentReads {
   }
 
   /**
-   * Waits until the secondary has applied a time. The read itself would wait too, but silently, and
-   * within its time limit: with a constant lag above that limit, no read would ever succeed.
+   * Waits until the secondary has applied a time. The read itself would wait too, but it would log
+   * no warning, and the wait would count against its time limit. With a constant lag above that
+   * limit, no read would ever succeed.
    */
-  private void await(Namespace namespace, @Nullable ClientSession session, long time) {
+  private void awaitApplied(Namespace namespace, @Nullable ClientSession session, long time) {
     if (!ClusterTime.isAfter(time, applied.get())) {
       return;
     }
@@ -211,11 +216,11 @@ final class SecondaryReads implements DocumentReads {
   }
 
   private void awaitMember(Namespace namespace, @Nullable ClientSession session, long time) {
-    long each = isThroughMongos() ? WAIT_THROUGH_MONGOS_MILLIS : WAIT_MILLIS;
-    BsonDocument noDocument = ReadCommands.awaitMajorityOn(namespace, time, each);
-    for (long waited = each; ; waited += each) {
+    long millisPerWait = isThroughMongos() ? WAIT_THROUGH_MONGOS_MILLIS : WAIT_MILLIS;
+    BsonDocument waitCommand = ReadCommands.awaitMajorityOn(namespace, time, millisPerWait);
+    for (long waited = millisPerWait; ; waited += millisPerWait) {
       try {
-        long cursor = send(namespace.database(), session, noDocument).cursorId;
+        long cursor = send(namespace.database(), session, waitCommand).cursorId;
         if (cursor != 0) {
           close(namespace, session, cursor);
         }
@@ -257,7 +262,7 @@ final class SecondaryReads implements DocumentReads {
       Namespace namespace, BiFunction<MongoDatabase, ClientSession, T> read) {
     members.require(client);
     BsonTimestamp present = ServerFacts.newest(client);
-    await(namespace, null, present.getValue());
+    awaitApplied(namespace, null, present.getValue());
     try (ClientSession session = client.startSession(CAUSAL)) {
       session.advanceOperationTime(present);
       return read.apply(database(namespace.database()), session);
@@ -271,15 +276,17 @@ final class SecondaryReads implements DocumentReads {
   public BsonDocument ofPresent(Namespace namespace, BsonDocument command) {
     members.require(client);
     long present = ServerFacts.newest(client).getValue();
-    await(namespace, null, present);
-    return with(command, ReadCommands.after("majority", present));
+    awaitApplied(namespace, null, present);
+    return withReadConcern(command, ReadCommands.after("majority", present));
   }
 
+  /** Makes later calls of {@code run} see all that the primary had at this cluster time. */
   @Override
   public void notBefore(long time) {
     floor.accumulateAndGet(time, ClusterTime::later);
   }
 
+  /** Sends this {@code killSessions} command to a matching secondary, if the client knows one. */
   @Override
   public void kill(BsonDocument killSessions) {
     if (members.isKnown(client)) {

@@ -14,7 +14,11 @@ import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
-/** Translates the filter and the projection of a {@link Subset} for change streams and queries. */
+/**
+ * Translates the filter and the projection of a {@link Subset} for change streams and queries. A
+ * subset selects the documents and fields that are replicated. Its <em>rules</em> give some
+ * collections a filter and a projection of their own.
+ */
 public final class SubsetStages {
   /** A temporary field that marks an event whose document does not match the filter. */
   private static final String FILTERED_OUT = "millraceOut";
@@ -32,8 +36,8 @@ public final class SubsetStages {
   private static final String FULL = "fullDocument";
   private static final String BEFORE = "fullDocumentBeforeChange";
 
-  /** The fields of an event (6.0 to 8.0) that an inclusion projection must keep. */
-  private static final List<String> EVENT =
+  /** The fields of a change event (MongoDB 6.0 to 8.0) that an inclusion projection must keep. */
+  private static final List<String> EVENT_FIELDS =
       List.of(
           "_id",
           "operationType",
@@ -51,9 +55,11 @@ public final class SubsetStages {
   private SubsetStages() {}
 
   /**
-   * The stages after the {@code $match} of a change stream. They turn an event into a delete if its
-   * document does not match the filter. Events without a document pass the filter. Then they apply
-   * the projection.
+   * Returns the stages that follow the {@code $match} of a change stream. They turn an event into a
+   * delete if its document does not match the filter, because the target may have a row from when
+   * it did match. Events without a document pass the filter. The last stages apply the projection.
+   *
+   * @param queries translates a query filter into an aggregation expression
    */
   static List<BsonDocument> ofStream(Subset subset, QueryExpression queries) {
     List<BsonDocument> stages = new ArrayList<>();
@@ -86,8 +92,9 @@ public final class SubsetStages {
   }
 
   /**
-   * Builds an expression whose result depends on the event's collection: it is {@code value} of the
-   * subset (filter and projection) that is configured for that collection.
+   * Builds an expression whose result depends on the event's collection: it is what the function
+   * {@code value} returns for the subset (filter and projection) that is configured for that
+   * collection.
    */
   private static BsonValue byCollection(Subset subset, Function<Subset, BsonValue> value) {
     if (subset.rules().isEmpty()) {
@@ -96,14 +103,14 @@ public final class SubsetStages {
     BsonArray branches = new BsonArray();
     for (Subset.Rule rule : subset.rules()) {
       branches.add(
-          new BsonDocument("case", isIn(rule.collections()))
+          new BsonDocument("case", namespaceMatches(rule.collections()))
               .append("then", value.apply(rule.subset())));
     }
     return new BsonDocument(
         "$switch", new BsonDocument("branches", branches).append("default", value.apply(subset)));
   }
 
-  private static BsonValue isIn(String collections) {
+  private static BsonValue namespaceMatches(String collections) {
     return NamePattern.isPattern(collections)
         ? new BsonDocument(
             "$regexMatch",
@@ -114,8 +121,9 @@ public final class SubsetStages {
 
   /**
    * Applies each collection's own projection. A projection stage cannot depend on the event, so
-   * each projection works on its own temporary fields. An event's documents are moved into the
-   * fields for their collection, and back afterwards.
+   * each projection works on its own temporary fields. For example, if projection 1 applies to an
+   * event, its {@code fullDocument} is copied to {@code millraceProjection1fullDocument}, projected
+   * there, and copied back. The pre-image is treated in the same way.
    */
   private static List<BsonDocument> projectionsByCollection(Subset subset) {
     List<BsonDocument> projections =
@@ -126,13 +134,13 @@ public final class SubsetStages {
             .toList();
     BsonValue number =
         byCollection(subset, it -> new BsonInt32(projections.indexOf(it.projection())));
-    BsonDocument aside = new BsonDocument();
-    BsonDocument back =
+    BsonDocument toTemporary = new BsonDocument();
+    BsonDocument fromTemporary =
         new BsonDocument(
             "updateDescription",
             operator("$cond", hasProjection(-1), new BsonString("$updateDescription"), REMOVE));
     BsonDocument kept = new BsonDocument();
-    Stream.concat(EVENT.stream(), Stream.of(FULL, BEFORE, "updateDescription", PROJECTION))
+    Stream.concat(EVENT_FIELDS.stream(), Stream.of(FULL, BEFORE, "updateDescription", PROJECTION))
         .forEach(field -> kept.append(field, BsonBoolean.TRUE));
     List<String> removed = new ArrayList<>();
     for (String document : List.of(FULL, BEFORE)) {
@@ -140,7 +148,7 @@ public final class SubsetStages {
       BsonArray candidates = new BsonArray();
       for (int i = 0; i < projections.size(); i++) {
         String field = PROJECTION + i + document;
-        aside.append(field, operator("$cond", hasProjection(i), whole, REMOVE));
+        toTemporary.append(field, operator("$cond", hasProjection(i), whole, REMOVE));
         candidates.add(new BsonString("$" + field));
         Stream<String> paths = projections.get(i).keySet().stream().map(path -> field + "." + path);
         if (new Subset(new BsonDocument(), projections.get(i)).isExcluding()) {
@@ -152,21 +160,22 @@ public final class SubsetStages {
         }
       }
       candidates.add(whole);
-      back.append(document, new BsonDocument("$ifNull", candidates));
+      fromTemporary.append(document, new BsonDocument("$ifNull", candidates));
     }
     List<BsonDocument> stages =
         new ArrayList<>(
             List.of(
                 set(new BsonDocument(PROJECTION, number)),
-                set(aside),
+                set(toTemporary),
                 new BsonDocument("$project", kept)));
     if (!removed.isEmpty()) {
       stages.add(unset(removed.toArray(String[]::new)));
     }
-    stages.add(set(back));
+    stages.add(set(fromTemporary));
     stages.add(
         unset(
-            Stream.concat(Stream.of(PROJECTION), aside.keySet().stream()).toArray(String[]::new)));
+            Stream.concat(Stream.of(PROJECTION), toTemporary.keySet().stream())
+                .toArray(String[]::new)));
     return stages;
   }
 
@@ -188,9 +197,9 @@ public final class SubsetStages {
     return Expressions.when(hasDocument, operator("$not", new BsonDocument("$let", ofDocument)));
   }
 
-  private static BsonDocument ifFilteredOut(BsonValue then, String otherwise) {
+  private static BsonDocument ifFilteredOut(BsonValue then, String elseField) {
     return operator(
-        "$cond", new BsonString("$" + FILTERED_OUT), then, new BsonString("$" + otherwise));
+        "$cond", new BsonString("$" + FILTERED_OUT), then, new BsonString("$" + elseField));
   }
 
   /**
@@ -208,7 +217,7 @@ public final class SubsetStages {
 
   private static BsonDocument inclusionStage(Subset subset) {
     BsonDocument fields = new BsonDocument();
-    EVENT.forEach(field -> fields.append(field, new BsonInt32(1)));
+    EVENT_FIELDS.forEach(field -> fields.append(field, new BsonInt32(1)));
     for (String document : List.of(FULL, BEFORE)) {
       fields.append(document + "._id", new BsonInt32(1));
       subset.projection().keySet().stream()

@@ -45,13 +45,19 @@ final class CollectionPages {
     return IdOrder.rank(type) >= 0;
   }
 
-  /** Fills the page, and returns whether the collection has no further documents. */
+  /**
+   * Fills the page, and returns whether the collection has no further documents.
+   *
+   * @param after the page begins after this id; null for the first page
+   * @param rows the maximum number of documents
+   */
   boolean read(@Nullable BsonValue after, int rows, Page page) {
     if (after == null) {
       return find(new BsonDocument(), rows, page);
     }
-    // $gt matches only ids of the same type. The next types follow in the same page, or a
-    // trickle of inserts would keep the scan at this type.
+    // $gt matches only ids of the same BSON type, so a second query reads the types that sort
+    // later. It fills the same page. If it waited until $gt finds nothing, steady inserts of the
+    // current type could keep the scan from ever reaching the later types.
     if (!find(new BsonDocument("_id", above(after)), rows, page)) {
       return false;
     }
@@ -62,8 +68,8 @@ final class CollectionPages {
   }
 
   /**
-   * Returns the greatest {@code _id} of the collection. This ignores the pipeline's filter, with
-   * which the server might search the whole collection.
+   * Returns the greatest {@code _id} of the collection. This ignores the pipeline's filter, because
+   * a filtered query might have to search the whole collection.
    */
   Optional<BsonValue> greatestId() {
     return Optional.ofNullable(
@@ -71,8 +77,8 @@ final class CollectionPages {
         .map(ExactBson::id);
   }
 
-  boolean hasAny(BsonDocument ids) {
-    return collection.find(ExactBson.encode(ids)).projection(BY_ID).first() != null;
+  boolean hasAny(BsonDocument idQuery) {
+    return collection.find(ExactBson.encode(idQuery)).projection(BY_ID).first() != null;
   }
 
   private static BsonDocument above(BsonValue id) {
@@ -98,10 +104,14 @@ final class CollectionPages {
     return types;
   }
 
-  private boolean find(BsonDocument ids, int rows, Page page) {
+  /**
+   * Adds up to {@code rows} documents to the page that match both the query and the pipeline's
+   * filter. Returns true if it is certain that no further documents match.
+   */
+  private boolean find(BsonDocument idQuery, int rows, Page page) {
     try (MongoCursor<RawBsonDocument> cursor =
         collection
-            .find(ExactBson.encode(SubsetStages.requiringBoth(subset.filter(), ids)))
+            .find(ExactBson.encode(SubsetStages.requiringBoth(subset.filter(), idQuery)))
             .projection(subset.isProjecting() ? SubsetStages.fields(subset) : null)
             .sort(BY_ID)
             .hint(BY_ID)

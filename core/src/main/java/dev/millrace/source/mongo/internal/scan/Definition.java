@@ -25,8 +25,9 @@ record Definition(Namespace name, BsonDocument info) {
   private static final Set<String> REFERENCES = Set.of("viewOn", "from", "coll", "$unionWith");
 
   /**
-   * Lists a database. Unlike a listing of authorized collections, this fails if the user lacks the
-   * privilege, so a name that is missing from the result certainly does not exist.
+   * Lists the collections, views and time series of a database, by name. Unlike a listing with
+   * {@code authorizedCollections}, this fails if the user lacks the privilege, so a name that is
+   * missing from the result certainly does not exist.
    */
   static Map<String, Definition> list(MongoClient client, String database, BsonDocument filter) {
     Map<String, Definition> found = new TreeMap<>();
@@ -61,8 +62,9 @@ record Definition(Namespace name, BsonDocument info) {
   }
 
   /**
-   * The server's UUID of a collection. A view or a time series has none, so it gets a hash that
-   * changes if it, or something that it reads, is replaced.
+   * The server's UUID of a collection. A view or a time series has none, so this returns a hash
+   * instead. The hash changes if the definition changes, or if an underlying collection or view is
+   * replaced.
    *
    * @param database all definitions of the database; not needed for a collection
    */
@@ -85,7 +87,10 @@ record Definition(Namespace name, BsonDocument info) {
     return UUID.nameUUIDFromBytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** Its own name, and the names of all that it reads, also through other views. */
+  /**
+   * Returns this definition's name, and the names of all collections and views that it reads,
+   * directly or through other views.
+   */
   Set<String> inputs(Map<String, Definition> database) {
     Set<String> names = new TreeSet<>();
     addInput(name.collection(), database, names);

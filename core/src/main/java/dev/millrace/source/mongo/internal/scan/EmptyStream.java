@@ -13,7 +13,9 @@ import org.bson.BsonTimestamp;
 
 /**
  * The stream of a pipeline that scans. It has no changes and no connection, but its position
- * advances with a {@link ScanClock}, so that the engine can deliver snapshots as usual.
+ * advances with a {@link ScanClock}, which generates substitutes for cluster times. The position
+ * must advance because the engine delivers the rows of a snapshot only when the stream has reached
+ * the time at which they were read.
  *
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
  * change stream.
@@ -25,16 +27,21 @@ public final class EmptyStream implements Source {
   private final String scope;
   private final Duration scanEvery;
   private final boolean skipsChanges;
-  private long reached;
+  private long lastTick;
   private volatile boolean closed;
 
-  /** An empty batch that advances the position to the time {@code frontier}. */
+  /**
+   * An empty batch that only advances the stream's position.
+   *
+   * @param frontier the cluster time that the stream has reached with this batch
+   */
   private record Tick(long frontier) implements Batch {
     @Override
     public Iterator<Change.Streamed> changes() {
       return Collections.emptyIterator();
     }
 
+    /** The resume position after this batch. */
     @Override
     public Position through() {
       return Position.ofScan(frontier);
@@ -52,20 +59,24 @@ public final class EmptyStream implements Source {
   }
 
   /**
+   * @param deployment the id of the scanned server
+   * @param scope a fingerprint of the settings that select the collections, documents and fields
+   * @param scanEvery the pause between two scans
    * @param skipsChanges true to report that changes since the stored position were missed, so that
    *     the engine scans all collections again; false to continue an interrupted scan
    */
   public EmptyStream(
       ScanClock clock, String deployment, String scope, Duration scanEvery, boolean skipsChanges) {
     this.clock = clock;
-    this.reached = clock.tick();
-    this.opened = Position.ofScan(reached);
+    this.lastTick = clock.tick();
+    this.opened = Position.ofScan(lastTick);
     this.deployment = deployment;
     this.scope = scope;
     this.scanEvery = scanEvery;
     this.skipsChanges = skipsChanges;
   }
 
+  /** The position at which this stream began. */
   @Override
   public Position opened() {
     return opened;
@@ -94,7 +105,7 @@ public final class EmptyStream implements Source {
   @Override
   public Batch poll(long waitMillis) {
     try {
-      reached = clock.awaitTick(reached, waitMillis);
+      lastTick = clock.awaitTick(lastTick, waitMillis);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       closed = true;
@@ -102,7 +113,7 @@ public final class EmptyStream implements Source {
     if (closed) {
       throw MongoFailures.closed("scanning", null);
     }
-    return new Tick(reached);
+    return new Tick(lastTick);
   }
 
   @Override

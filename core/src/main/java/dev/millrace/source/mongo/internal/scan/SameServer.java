@@ -19,8 +19,9 @@ import org.bson.BsonInt32;
 import org.bson.RawBsonDocument;
 
 /**
- * Guards against another server at the same address. A scan removes the rows that the server lacks,
- * which is right only if they came from it. Thread-safe.
+ * Checks that the source's address still leads to the same MongoDB server. A scan deletes the
+ * target's rows whose documents the server lacks. If another server took over the address, the scan
+ * would delete valid rows. Thread-safe.
  *
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
  * change stream.
@@ -46,22 +47,29 @@ public final class SameServer {
     this.options = options;
   }
 
-  /** Throws if the checkpoint's rows may be from another server. */
+  /**
+   * Throws if the target's rows may come from another server than this one. The server is accepted
+   * if it has the id that the checkpoint stores, or a collection with a stored UUID. If the server
+   * ids cannot be compared, a collection with a stored name is enough. Any server is accepted if
+   * snapshots are on and the checkpoint lists no replicated collection.
+   */
   public void refuseOther(MongoClient client, Checkpoint stored) {
     Identity identity = server.comparedWith(stored.deployment(), client);
-    Map<Namespace, CollectionCopy> copied = new HashMap<>(stored.copy().collections());
-    copied.values().removeIf(it -> !it.isPending() && it.status() != CollectionCopy.Status.DONE);
-    if (identity == Identity.SAME || (copied.isEmpty() && stored.copy().active())) {
+    Map<Namespace, CollectionCopy> replicated = new HashMap<>(stored.copy().collections());
+    replicated
+        .values()
+        .removeIf(it -> !it.isPending() && it.status() != CollectionCopy.Status.DONE);
+    if (identity == Identity.SAME || (replicated.isEmpty() && stored.copy().active())) {
       return;
     }
     Map<Namespace, UUID> existing = new ScanCatalog(client, options, false).existing();
-    boolean hasName = copied.keySet().stream().anyMatch(existing::containsKey);
+    boolean hasStoredName = replicated.keySet().stream().anyMatch(existing::containsKey);
     Set<UUID> uuids = new HashSet<>(existing.values());
-    boolean hasUuid =
-        copied.values().stream()
+    boolean hasStoredUuid =
+        replicated.values().stream()
             .map(CollectionCopy::uuid)
             .anyMatch(uuid -> uuid != null && DeploymentIds.isUnique(uuid) && uuids.contains(uuid));
-    if (!hasUuid && (identity == Identity.OTHER || !hasName)) {
+    if (!hasStoredUuid && (identity == Identity.OTHER || !hasStoredName)) {
       throw Failure.fatal(
           "MR-POSITION-FOREIGN",
           identity == Identity.OTHER
@@ -71,8 +79,9 @@ public final class SameServer {
   }
 
   /**
-   * Whether the id has changed since the start or, without a unique one, all data has vanished. A
-   * new start then decides whether the pipeline may continue.
+   * Whether the server's id has changed since the pipeline started. For a server without a unique
+   * id, this is also true if all its data has vanished. The caller then restarts the pipeline, and
+   * {@code refuseOther} decides whether it may continue.
    */
   public boolean mayHaveChanged(MongoClient client, ScannedServer now) {
     return !now.id().equals(server.id())
@@ -81,8 +90,8 @@ public final class SameServer {
 
   /**
    * Whether the server had data at one check, and none at the next. The result then stays true,
-   * even if new documents arrive. Another thread may be about to remove rows, and its check must
-   * fail too.
+   * even if new documents arrive. The reason is that another thread may be about to remove rows,
+   * and its check must fail too.
    */
   private synchronized boolean hasLostData(MongoClient client) {
     Map<Namespace, UUID> existing = new ScanCatalog(client, options, false).existing();

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 public final class ScanClock {
   /**
    * The distance between two generated times. The engine derives other times by subtracting 1 or 2,
-   * and those must still be after the previous generated time.
+   * to order something just before a generated time. The derived times must still be after the
+   * previous generated time.
    */
   private static final long STEP = 4;
 
@@ -23,15 +24,18 @@ public final class ScanClock {
   private long serverSeconds;
   private long serverReadAtNanos = System.nanoTime();
 
-  /** Follows the server's clock from here on. */
+  /**
+   * Sets this clock to the server's time, given as a cluster time. Later ticks add the time that
+   * has elapsed locally since this call.
+   */
   public synchronized void follow(long serverTime) {
     serverSeconds = ClusterTime.seconds(serverTime);
     serverReadAtNanos = System.nanoTime();
   }
 
   /**
-   * Moves past a stored time. It skips the rest of that second, because the target can have rows
-   * that are a little newer than its stored position.
+   * Makes all further times later than the time of a stored resume position. This skips the rest of
+   * that second, because the target can have rows that are a little newer than its stored position.
    */
   public synchronized void skipPast(long stored) {
     last = ClusterTime.later(last, ClusterTime.firstOfScan(ClusterTime.seconds(stored) + 1));
@@ -45,7 +49,13 @@ public final class ScanClock {
     return last;
   }
 
-  /** As {@link #tick}, but first waits for up to {@code millis} if {@code seen} is the newest. */
+  /**
+   * Waits up to {@code millis} for another thread to call {@link #tick}, and then returns a new
+   * time.
+   *
+   * @param seen the last time that the caller got; if a later time was already generated, this
+   *     method does not wait
+   */
   @SuppressWarnings("WaitNotInLoop") // An early tick does no harm.
   synchronized long awaitTick(long seen, long millis) throws InterruptedException {
     if (last == seen && millis > 0) {

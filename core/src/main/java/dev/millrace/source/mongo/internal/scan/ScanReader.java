@@ -38,10 +38,11 @@ import org.bson.RawBsonDocument;
 
 /**
  * Reads the documents of scans from the primary, as they are at present. It names no cluster time
- * and no UUID in a command, because only recent replica sets accept those.
+ * and no collection UUID in a command, because only recent replica sets accept those.
  *
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream.
+ * change stream. A <em>chunk</em> is a request for the next page of a collection. The times in the
+ * results come from {@code ScanClock}, which generates substitutes for cluster times.
  */
 public final class ScanReader implements CopySource {
   /**
@@ -83,16 +84,19 @@ public final class ScanReader implements CopySource {
     return clock.tick();
   }
 
+  /** Whether the pipeline replicates the collection with this name. */
   @Override
   public boolean follows(Namespace namespace) {
     return catalog.follows(namespace);
   }
 
+  /** Whether a filter leaves out some documents of this collection. */
   @Override
   public boolean filters(Namespace namespace) {
     return options.subset().of(namespace).isFiltering();
   }
 
+  /** Lists the replicated collections as they are now, so {@code after} is not needed. */
   @Override
   public Listing list(long after) {
     return call(
@@ -105,6 +109,7 @@ public final class ScanReader implements CopySource {
         });
   }
 
+  /** Lists the collections that exist, including those that are not replicated. */
   @Override
   public Set<Namespace> existing() {
     return call("listing the collections", () -> catalog.existing().keySet());
@@ -132,7 +137,8 @@ public final class ScanReader implements CopySource {
             return gone(name);
           }
           Outcome read = unlessRefused(name, before.get(), () -> rows(chunk, before.get()));
-          // A query names the collection, so it may have read another one that took the name.
+          // A query addresses the collection only by name. If the collection was replaced
+          // meanwhile, the documents may come from its replacement, so discard them.
           return before.equals(catalog.current(name)) ? read : gone(name);
         });
   }
@@ -147,20 +153,24 @@ public final class ScanReader implements CopySource {
       return Optional.of(CollectionEnd.NEVER);
     }
     Predicate<BsonDocument> hasAny =
-        ids -> askAbout(chunk, () -> Optional.of(pages(name).hasAny(ids))).orElse(false);
-    return askAbout(chunk, pages(name)::greatestId)
+        ids -> queryCollection(chunk, () -> Optional.of(pages(name).hasAny(ids))).orElse(false);
+    return queryCollection(chunk, pages(name)::greatestId)
         .map(greatest ->
             new CollectionEnd(clock.tick(), id -> IdOrder.isAtOrAfter(id, greatest, hasAny)));
   }
 
-  /** Returns nothing if the server refuses, or if the answer may be about another collection. */
-  private <T> Optional<T> askAbout(Chunk chunk, Supplier<Optional<T>> question) {
+  /**
+   * Runs a query on the chunk's collection. Returns empty if the server refuses the query. Also
+   * returns empty if the collection was dropped or replaced, because the result may then come from
+   * another collection.
+   */
+  private <T> Optional<T> queryCollection(Chunk chunk, Supplier<Optional<T>> query) {
     Namespace name = chunk.namespace();
     return call(
         "reading " + name,
         () -> {
           try {
-            return question
+            return query
                 .get()
                 .filter(any ->
                     catalog.current(name).map(Current::uuid).equals(Optional.of(chunk.uuid())));
@@ -176,6 +186,7 @@ public final class ScanReader implements CopySource {
     return new CollectionPages(documents(name), options.subset().of(name), isSharded);
   }
 
+  /** Reports that the collection or view was dropped or replaced, and closes its idle cursor. */
   private Outcome gone(Namespace name) {
     Optional.ofNullable(idleCursors.remove(name)).ifPresent(ViewCursor::close);
     return new Outcome.Gone(clock.tick());
@@ -217,6 +228,10 @@ public final class ScanReader implements CopySource {
     }
   }
 
+  /**
+   * Reads the current documents with the wanted ids. A request to read as of an exact cluster time
+   * gets {@code NotAtThatTime}, because a scan cannot read the past.
+   */
   @Override
   public Outcome find(Wanted wanted) {
     if (wanted.exact()) {
@@ -256,6 +271,13 @@ public final class ScanReader implements CopySource {
     }
   }
 
+  /**
+   * Runs the read, and turns a permanent error of the server into {@code Refused}. A view is
+   * refused without a read if it is based on a collection with private fields, which are the fields
+   * that the configuration hides from the target.
+   *
+   * @param it the collection or view that had this name before the read
+   */
   private Outcome unlessRefused(Namespace name, Current it, Supplier<Outcome> read) {
     if (it.privateInput().isPresent()) {
       return new Outcome.Refused(
@@ -276,6 +298,7 @@ public final class ScanReader implements CopySource {
     }
   }
 
+  /** Creates a page that hides the private fields of each document that is added. */
   private Page newPage(Namespace name) {
     BiFunction<Namespace, RawValue, RawValue> hiding = options.hiding();
     return new Page(document -> hiding.apply(name, document));

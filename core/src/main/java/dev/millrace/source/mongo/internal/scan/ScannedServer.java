@@ -25,15 +25,17 @@ import org.bson.BsonString;
  * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
  * change stream.
  *
- * @param otherProduct the name of a product that only speaks MongoDB's protocol; empty for MongoDB
- * @param id tells this server from others; empty if nothing does. It is that of the replica set or
- *     cluster, if the user may read one.
- * @param time the later of the server's clock and its cluster time
+ * @param otherProduct the name of another product that implements MongoDB's protocol; empty for
+ *     MongoDB
+ * @param id identifies the server. It is the id of the replica set or cluster, if the user may read
+ *     that id. Otherwise it is built from the UUID of a system collection, the id of the user's
+ *     account, or the name of the replica set. It is empty if none of these is available.
+ * @param time the later of the server's clock and its cluster time, in the form of a cluster time
  */
 public record ScannedServer(
     ServerFacts facts, Optional<String> otherProduct, String id, long time) {
 
-  /** What an id that was stored earlier shows about this server. */
+  /** Whether this is the server whose id a checkpoint has stored. */
   public enum Identity {
     SAME,
     OTHER,
@@ -62,12 +64,13 @@ public record ScannedServer(
 
   private static String idOf(MongoClient client, ServerFacts facts) {
     if (facts.standalone()) {
-      return ownId(client);
+      return standaloneId(client);
     }
     if (DeploymentIds.isUnique(facts.deployment())) {
       return facts.deployment();
     }
-    // A replica set that has lost its data comes back with the same name, but with new users.
+    // Only the name of the replica set is known, and a set that was rebuilt without its data has
+    // the same name. Add the random id of the user's account, which differs after a rebuild.
     String user = userId(client);
     return user.isEmpty() ? facts.deployment() : facts.deployment() + "/" + user;
   }
@@ -110,20 +113,23 @@ public record ScannedServer(
 
   /** Compares by the id of a user or a collection, which stands in for an id of the server. */
   private static Identity comparedWithSubstitute(String stored, MongoClient client) {
-    String own = stored.startsWith(BY_USER) ? userId(client) : ownId(client);
-    if (own.equals(stored)) {
+    String current = stored.startsWith(BY_USER) ? userId(client) : standaloneId(client);
+    if (current.equals(stored)) {
       return Identity.SAME;
     }
-    boolean isOfSameKind = own.startsWith(stored.substring(0, stored.lastIndexOf(':') + 1));
+    // The text up to the last colon tells which collection or user an id comes from. Different ids
+    // prove another server only if that text is the same.
+    boolean isOfSameKind = current.startsWith(stored.substring(0, stored.lastIndexOf(':') + 1));
     return isOfSameKind ? Identity.OTHER : Identity.UNKNOWN;
   }
 
   /**
-   * A standalone has no id. The UUID of {@code admin.system.version} serves as one: MongoDB creates
-   * that collection at its first start. If the user may not list that collection, the random id of
-   * the user's own account is used instead.
+   * Returns a substitute id for a standalone server, which has no id of its own. The substitute is
+   * the UUID of {@code admin.system.version}: MongoDB creates that collection at its first start.
+   * If the user may not list that collection, the random id of the user's own account is used
+   * instead.
    */
-  private static String ownId(MongoClient client) {
+  private static String standaloneId(MongoClient client) {
     // The request is optional: "preferred" returns empty if the server refuses it.
     return MongoRefusals.preferred(
             "listCollections in admin",
@@ -144,11 +150,11 @@ public record ScannedServer(
     return MongoRefusals.preferred(
             "usersInfo",
             "it cannot notice that the URI leads to another server",
-            () -> ownUser(client))
+            () -> queryUserId(client))
         .orElse("");
   }
 
-  private static String ownUser(MongoClient client) {
+  private static String queryUserId(MongoClient client) {
     BsonArray logins =
         run(client, "admin", new BsonDocument("connectionStatus", new BsonInt32(1)))
             .getDocument("authInfo")

@@ -19,8 +19,9 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a view or a time series in the order of its ids. Neither has an index of them, so a query
- * for each page would sort all documents each time. Not thread-safe.
+ * Reads a view or a time series in the order of its ids. One cursor stays open for all pages: views
+ * and time series have no index on {@code _id}, so a new query for each page would sort all
+ * documents again. Not thread-safe.
  */
 final class ViewCursor implements AutoCloseable {
   private final MongoCursor<RawBsonDocument> cursor;
@@ -31,10 +32,13 @@ final class ViewCursor implements AutoCloseable {
    */
   private @Nullable Row next;
 
-  /** The id of the last row in a page; null before the first. */
-  private @Nullable BsonValue reached;
+  /** The id of the last row of the latest page; null before the first page. */
+  private @Nullable BsonValue lastId;
 
-  /** The documents do not have the distinct ids that rows need. */
+  /**
+   * Thrown if an {@code _id} is missing, repeated or of an invalid type, so that it cannot be the
+   * key of a row in the target.
+   */
   static final class UnusableIds extends Exception {
     private static final long serialVersionUID = 1;
 
@@ -46,17 +50,19 @@ final class ViewCursor implements AutoCloseable {
   }
 
   /**
+   * @param subset the filter and the projection to apply
    * @param after the exclusive lower bound of the ids; null for none
+   * @param rows the batch size of the cursor
    */
   ViewCursor(
       MongoCollection<RawBsonDocument> view, Subset subset, @Nullable BsonValue after, int rows) {
     List<BsonDocument> stages = new ArrayList<>();
     stages.add(new BsonDocument("$match", subset.filter()));
     if (after != null) {
-      BsonArray both =
+      BsonArray pair =
           new BsonArray(List.of(new BsonString("$_id"), new BsonDocument("$literal", after)));
       stages.add(
-          new BsonDocument("$match", new BsonDocument("$expr", new BsonDocument("$gt", both))));
+          new BsonDocument("$match", new BsonDocument("$expr", new BsonDocument("$gt", pair))));
     }
     if (subset.isProjecting()) {
       stages.add(new BsonDocument("$project", SubsetStages.fields(subset)));
@@ -72,8 +78,8 @@ final class ViewCursor implements AutoCloseable {
   /** Whether the next page begins after this id. */
   boolean isAt(@Nullable BsonValue after) {
     return after != null
-        && reached != null
-        && CanonicalKey.of(after).equals(CanonicalKey.of(reached));
+        && lastId != null
+        && CanonicalKey.of(after).equals(CanonicalKey.of(lastId));
   }
 
   /** Fills the page, and returns whether there are no further documents. */
@@ -88,7 +94,7 @@ final class ViewCursor implements AutoCloseable {
       row = following;
     }
     next = row;
-    reached = page.last();
+    lastId = page.last();
     return row == null;
   }
 

@@ -19,14 +19,15 @@ import org.jspecify.annotations.Nullable;
  * Interprets create, drop and rename events, which can be misleading:
  *
  * <ul>
- *   <li>{@code cloneCollectionAsCapped} reports {@code create}, and none of the documents.
+ *   <li>{@code cloneCollectionAsCapped} reports {@code create}, but no inserts for the documents.
  *   <li>{@code convertToCapped} does the same under a temporary name, then reports a rename.
  *   <li>{@code movePrimary} reports {@code create} for each collection that it moves, and before
- *       8.0 then the {@code drop} of the old shard's copy (SERVER-69933). 8.3 reports neither.
+ *       MongoDB 8.0 also a {@code drop} of the old shard's copy (SERVER-69933). MongoDB 8.3 reports
+ *       neither event.
  *   <li>On 6.0, each shard reports the rename of a sharded collection.
  * </ul>
  *
- * <p>Each stream has one instance, which the delivering thread calls with the events in order.
+ * <p>Each stream has one instance, which one thread calls with the events in stream order.
  */
 public final class CollectionChanges {
 
@@ -40,7 +41,8 @@ public final class CollectionChanges {
   private final Map<Namespace, UUID> renamed = new HashMap<>();
 
   /**
-   * @param lookahead null unless the source is a sharded cluster
+   * @param lookahead finds create, drop and rename events that come later in the stream; null
+   *     unless the source is a sharded cluster
    */
   CollectionChanges(MongoClient client, @Nullable CollectionLookahead lookahead) {
     this.client = client;
@@ -53,7 +55,10 @@ public final class CollectionChanges {
     return uuid != null && uuid.equals(renamed.get(event.renamedTo()));
   }
 
-  /** Records an event. Call it for every event of a collection, even one that is not delivered. */
+  /**
+   * Records which UUID a name has after this event. Call it for every create, drop, rename and
+   * reshard event, even if the event is not passed to the target.
+   */
   void note(CollectionEvent event) {
     UUID uuid = event.uuid();
     if (lookahead == null || uuid == null) {
@@ -78,6 +83,10 @@ public final class CollectionChanges {
     }
   }
 
+  /**
+   * Tells whether a collection is empty after its {@code create} event, or may already have
+   * documents for which the stream reports no inserts.
+   */
   Contents contentsAfter(CollectionEvent create) {
     BsonDocument options = create.description();
     if (options.containsKey("viewOn") || options.containsKey("timeseries")) {
@@ -91,7 +100,10 @@ public final class CollectionChanges {
     return options.containsKey("capped") ? Contents.UNREPORTED : Contents.EMPTY;
   }
 
-  /** Whether a collection may have documents after this event that no event reports. */
+  /**
+   * Whether, after this event, the collection may have documents whose inserts the stream does not
+   * report.
+   */
   boolean hidesDocuments(CollectionEvent event) {
     return switch (event.type()) {
       case CollectionEvent.CREATE ->
@@ -107,8 +119,9 @@ public final class CollectionChanges {
     if (lookahead == null || drop.uuid() == null) {
       return false;
     }
-    // A collection with this name and another UUID was created before the drop. It is the copy that
-    // movePrimary makes on the new shard, or on 8.3 on the old one.
+    // If a collection with this name and another UUID was created before the drop, it is a copy
+    // that movePrimary has made: on the new shard, or with MongoDB 8.3 on the old shard. That copy
+    // has survived the drop if it exists now, or if a later event refers to its UUID.
     UUID other = created.get(name);
     if (other != null
         && (new CollectionId(name, other).isListed(client)

@@ -15,15 +15,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Joins the fragments into which a server's {@code $changeStreamSplitLargeEvent} cuts an event that
  * exceeds 16 MB. Each fragment is a document of its own with some of the event's top-level fields,
- * a token of its own, and {@code splitEvent: {fragment: n, of: m}}; fragments of one event come in
- * order and with nothing between them. The joined event carries the last fragment's token: to
- * resume at any other would begin in the middle.
+ * a resume token of its own, and {@code splitEvent: {fragment: n, of: m}}; fragments of one event
+ * come in order and with nothing between them. The joined event carries the last fragment's token,
+ * because a stream that resumed after an earlier fragment would begin in the middle of the event.
  */
 final class FragmentJoiner {
   /** The event's fields so far, by their names; null between events. */
   private @Nullable Map<String, Field> joined;
 
-  private int seen;
+  private int lastFragmentNumber;
 
   /** The bytes of one field in a reply, from its type to the end of its value. */
   @SuppressWarnings("ArrayRecordComponent") // a view of shared bytes, like RawValue
@@ -34,8 +34,9 @@ final class FragmentJoiner {
   }
 
   /**
-   * Returns the prefix that the tokens of all fragments of an event share. The rest, from the
-   * fragment number on, takes two bytes for the first fragment, and three for the others.
+   * Removes the end of a fragment's resume token, from the fragment number on. The result is the
+   * same for all fragments of an event. The removed end has two bytes in the first fragment, and
+   * three in later fragments. The token is hexadecimal, so each byte takes two characters.
    */
   static String withoutNumber(String token, BsonDocument splitEvent) {
     int bytes = splitEvent.getNumber("fragment").intValue() == 1 ? 2 : 3;
@@ -51,27 +52,27 @@ final class FragmentJoiner {
   byte @Nullable [] add(RawValue fragment, RawValue splitEvent) {
     BsonDocument split = splitEvent.toDocument();
     int number = split.getNumber("fragment").intValue();
-    int of = split.getNumber("of").intValue();
+    int fragmentCount = split.getNumber("of").intValue();
     if (number == 1) {
       joined = new LinkedHashMap<>();
-      seen = 0;
+      lastFragmentNumber = 0;
     }
     Map<String, Field> event = joined;
-    if (event == null || number != seen + 1) {
+    if (event == null || number != lastFragmentNumber + 1) {
       throw Failure.transientFailure(
           "MR-SOURCE-FRAGMENT",
           "MongoDB sent fragment %d of %d of a large change event after fragment %d"
-              .formatted(number, of, seen),
+              .formatted(number, fragmentCount, lastFragmentNumber),
           null);
     }
-    seen = number;
+    lastFragmentNumber = number;
     collect(fragment, event);
-    if (number < of) {
+    if (number < fragmentCount) {
       return null;
     }
     joined = null;
     event.remove("splitEvent");
-    return whole(event.values());
+    return joinFields(event.values());
   }
 
   private static void collect(RawValue fragment, Map<String, Field> into) {
@@ -89,7 +90,7 @@ final class FragmentJoiner {
    * Joins the fields into one event. It copies raw bytes, because a decoded event would need ten
    * times the memory.
    */
-  private static byte[] whole(Collection<Field> fields) {
+  private static byte[] joinFields(Collection<Field> fields) {
     int length = 4 + fields.stream().mapToInt(Field::length).sum() + 1;
     ByteBuffer event = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN).putInt(length);
     fields.forEach(field -> event.put(field.bytes(), field.from(), field.length()));

@@ -33,21 +33,23 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds a {@link Landmark} in MongoDB's history, and checks at a later start that it still exists.
+ * Detects that the source was restored from a backup. A {@link Landmark} is a change event or oplog
+ * entry at or after every write that the target reflects. This class finds a landmark, and checks
+ * at a later start that MongoDB's history still has it. If not, the source was restored.
  *
  * <p>Nothing else shows a restore. The replica set keeps its id, and its election counter grows as
- * after any restart. MongoDB resumes without any check from a token that names only a time. If the
- * token names an event that is missing, MongoDB reports that only when a later one arrives, with
- * the same error as after a change of the filter.
+ * after any restart. MongoDB does not check a resume token that names only a time. If the token
+ * names an event that is missing, MongoDB reports that only when a later event arrives, and with
+ * the same error as after a change of the stream's filter.
  *
- * <p>All reads are of majority-committed data, which an election cannot change. The streams have no
- * filter, so they do not depend on the pipeline's settings.
- *
- * <p>A <em>landmark</em> is an event or oplog entry at or after every write that the target
- * reflects. If it vanishes from the source's history, the source was restored from a backup.
+ * <p>All reads are of majority-committed data, which an election cannot change. The change streams
+ * that this class opens have no filter, so they do not depend on the pipeline's settings.
  */
 public final class Landmarks {
-  /** A search that takes longer would delay the start too much, and returns what it has. */
+  /**
+   * The time limit of a search for a landmark, which delays the pipeline's start. At the limit, the
+   * search returns the newest event that it has found so far.
+   */
   private static final Duration SEARCH_LIMIT = Duration.ofSeconds(2);
 
   /**
@@ -56,11 +58,16 @@ public final class Landmarks {
    */
   private static final Duration FIRST_SEARCH_LIMIT = Duration.ofSeconds(10);
 
-  /** How long a check waits until a majority, or every shard, has passed the landmark. */
+  /**
+   * How long the check of a stored landmark waits for a majority of the replica set, or for every
+   * shard, to reach the landmark's time.
+   */
   private static final Duration CHECK_LIMIT = Duration.ofSeconds(30);
 
   private static final int EVENTS_AT_ONCE = 200;
   private static final long POLL_MILLIS = 50;
+
+  /** One second in cluster time, whose upper 32 bits are the seconds. */
   private static final long SECOND = 1L << 32;
 
   private final MongoSource.Context context;
@@ -74,9 +81,9 @@ public final class Landmarks {
   }
 
   /**
-   * The first events of a stream.
+   * The first events of a short-lived change stream.
    *
-   * @param isComplete whether there are no others up to the requested time
+   * @param isComplete whether {@code events} has all events up to the requested end time
    */
   private record Probe(List<Landmark> events, boolean isComplete) {}
 
@@ -110,7 +117,7 @@ public final class Landmarks {
     Duration limit = floor == ClusterTime.NONE ? FIRST_SEARCH_LIMIT : SEARCH_LIMIT;
     long deadline = System.nanoTime() + limit.toNanos();
     Landmark newest = Landmark.NOT_FOUND;
-    // The times from low to before high remain to be searched.
+    // The times from low (inclusive) to high (exclusive) remain to be searched.
     long low = ClusterTime.later(floor, SECOND);
     long high = until + 1;
     long step = EVENTS_AT_ONCE / 2;
@@ -123,7 +130,9 @@ public final class Landmarks {
               "it may not notice a restored backup",
               () -> Optional.of(probe(database, from, until, EVENTS_AT_ONCE, deadline)));
       if (probe.isEmpty()) {
-        // Each probe scans to the end of the oplog, so do not look for its exact beginning.
+        // The probe has failed, usually because it started before the oldest oplog entry. Skip
+        // well ahead: finding the exact start of the oplog would take many probes, and each may
+        // scan to the oplog's end.
         low = from + Math.max(SECOND, (until - from) / 16);
         bisects = true;
       } else if (probe.get().events().isEmpty()) {
@@ -185,7 +194,9 @@ public final class Landmarks {
     if (timeOf(oplogEntry(from, 1, ClusterTime.NONE).orElseThrow(() -> notReached(time))) == time) {
       return false;
     }
-    // Read the oldest entry last, because the oplog may roll over between the two reads.
+    // The entry is absent. That proves a restore only if the entry has not expired: the oplog must
+    // have an older entry, or still begin with the creation of the replica set. The oldest entry
+    // is read second, because the oplog may roll over between the two reads.
     return oplogEntry(new BsonDocument(), 1, ClusterTime.NONE)
         .filter(oldest -> ClusterTime.isAfter(time, timeOf(oldest)) || beginsReplicaSet(oldest))
         .isPresent();
@@ -196,6 +207,7 @@ public final class Landmarks {
         .equals(entry.getDocument("o", new BsonDocument()).get("msg"));
   }
 
+  /** Whether an event of this time may be missing only because its shard was removed since. */
   private boolean mayBeOfRemovedShard(long time) {
     return isSharded && RemovedShards.areAnyAfter(time, client);
   }
@@ -212,6 +224,8 @@ public final class Landmarks {
    * Returns the first matching entry of the oplog.
    *
    * @param direction -1 to begin with the newest
+   * @param after the cluster time that the server must reach before it reads; {@code
+   *     ClusterTime.NONE} for no such wait
    */
   private Optional<BsonDocument> oplogEntry(BsonDocument filter, int direction, long after) {
     Duration limit = after == ClusterTime.NONE ? CHECK_LIMIT : SEARCH_LIMIT;
@@ -244,18 +258,19 @@ public final class Landmarks {
                     new BsonDocument("$changeStream", stage),
                     BsonDocument.parse("{$project: {clusterTime: 1, 'ns.db': 1}}"))));
     if (limit > 1) {
-      // A replica set limits the time for scanning its oplog only in the first request.
+      // Ask for events in the aggregate command itself. A replica set stops scanning its oplog at
+      // maxTimeMS only there, not in a getMore.
       long millis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime()));
       aggregate
           .append("cursor", new BsonDocument("batchSize", new BsonInt32(limit)))
           .append("readConcern", ReadCommands.after("majority", until))
           .append("maxTimeMS", new BsonInt64(millis));
     }
-    MongoDatabase where = client.getDatabase(database == null ? "admin" : database);
+    MongoDatabase streamDatabase = client.getDatabase(database == null ? "admin" : database);
     try (CursorSession cursor =
         new CursorSession(
             client,
-            where,
+            streamDatabase,
             client.startSession(MongoClients.PLAIN_SESSION),
             context.facts().sessionTimeout(),
             MongoSource.getMore(context))) {
@@ -294,14 +309,18 @@ public final class Landmarks {
   }
 
   /**
-   * Returns empty if MongoDB denies the read, lacks that part of its history, or takes too long.
+   * Runs the read. Returns empty if MongoDB denies it, lacks that part of its history, or takes too
+   * long.
+   *
+   * @param request names the read in the message that reports a denial
+   * @param consequence what a denial means for Millrace, for the same message
    */
   private static <T> Optional<T> ifAvailable(
-      String request, String cost, Supplier<Optional<T>> read) {
+      String request, String consequence, Supplier<Optional<T>> read) {
     try {
       return read.get();
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
-      MongoRefusals.doWithout(e, request, cost);
+      MongoRefusals.doWithout(e, request, consequence);
       return Optional.empty();
     }
   }

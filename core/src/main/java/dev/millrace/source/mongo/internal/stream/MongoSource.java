@@ -36,9 +36,10 @@ import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * MongoDB's change stream as the source of a pipeline. It puts together what reads, decodes and
- * completes the events, and owns their connections. {@link ResumingCursor} does the reading. On a
- * sharded cluster, this class holds batches back until their transactions are complete.
+ * MongoDB's change stream as the source of a pipeline. This class creates the objects that read
+ * events, decode them and look up their documents, and it owns their connections. {@link
+ * ResumingCursor} does the reading. On a sharded cluster, this class holds batches back until their
+ * transactions are complete.
  */
 public final class MongoSource implements TimedSource {
 
@@ -49,11 +50,14 @@ public final class MongoSource implements TimedSource {
   private final StreamCursors cursors;
   private final ResumingCursor cursor;
   private final DocumentLookup lookup;
+
+  /** Reports as of which cluster times documents were looked up; empty if that is unknown. */
   private final Optional<DocumentTimes> documentTimes;
 
-  /** Null unless the source is a sharded cluster, as is the next field. */
+  /** Finds later creates, drops and renames of collections; null unless the source is sharded. */
   private final @Nullable CollectionLookahead lookahead;
 
+  /** Holds batches until their transactions are complete; null unless the source is sharded. */
   private final @Nullable ShardTransactions transactions;
 
   private final MongoSourceOptions options;
@@ -104,14 +108,14 @@ public final class MongoSource implements TimedSource {
             new ConcurrentRequests(client, options.uri()),
             positions,
             options);
-    MongoSourceOptions ofServer =
+    MongoSourceOptions serverOptions =
         DocumentLookup.canReplaceServerLookup(client, options) ? options.withoutLookup() : options;
     QueryExpression queries =
         new QueryExpression(
             facts.nullMatchesUndefined(),
             options.subset().filtersAny()
                 && facts.nullMatchesInArrays(client.getDatabase(databaseName)));
-    StreamCommands commands = new StreamCommands(ofServer, facts.splitsLargeEvents(), queries);
+    StreamCommands commands = new StreamCommands(serverOptions, facts.splitsLargeEvents(), queries);
     ChangeDecoder decoder =
         new ChangeDecoder(
             scope,
@@ -129,20 +133,24 @@ public final class MongoSource implements TimedSource {
             new CursorSession(
                 cursorClient, database, context.session, facts.sessionTimeout(), getMore(context)),
             commands,
-            allowsSecondCursor(ofServer, facts) ? new Backlog() : StreamCursors.Planner.ONE_CURSOR);
+            allowsSecondCursor(serverOptions, facts)
+                ? new Backlog()
+                : StreamCursors.Planner.ONE_CURSOR);
     this.cursor =
         new ResumingCursor(
             context,
             new ResumingCursor.Readers(databaseName, cursors, commands, decoder, lookup, secondary),
             from,
             skipThrough);
-    // A stream that was opened by time can begin before the delivered position.
+    // A stream that starts at a cluster time, rather than a resume token, can begin before
+    // skipThrough. The events up to there are skipped, so report skipThrough as the start.
     this.opened = skipThrough != null ? skipThrough : cursor.at();
-    // A commit can be marked exact only if the time of each document is known. On shards, the
-    // events of one transaction have different times, so a read at an event's time may see a part
-    // of the transaction. And if the server looks documents up itself, it does not report when.
+    // The engine needs the time of each looked-up document to know whether a commit leaves the
+    // target in a state that MongoDB really had. Two cases prevent that. On shards, the events of
+    // one transaction have different times, so a read at an event's time may see a part of the
+    // transaction. And if the server looks documents up itself, it does not report when.
     this.documentTimes =
-        facts.isSharded() || ofServer.fullDocument() == FullDocument.LOOKUP
+        facts.isSharded() || serverOptions.fullDocument() == FullDocument.LOOKUP
             ? Optional.empty()
             : Optional.of(new LookupTimes(context, lookup, cursor::reopenWithImages));
   }
@@ -150,7 +158,10 @@ public final class MongoSource implements TimedSource {
   /**
    * The connections and settings of a stream.
    *
-   * @param cursorClient the owner of the session; may be the same as {@code client}
+   * @param cursorClient the client that reads the change stream, and to which {@code session}
+   *     belongs; may be the same as {@code client}
+   * @param watch detects a stream that is silent because MongoDB cannot report changes
+   * @param times measures how long requests take, and derives time limits from that
    */
   public record Context(
       MongoClient client,
@@ -161,8 +172,8 @@ public final class MongoSource implements TimedSource {
       StreamWatch watch,
       RequestTimes times) {
     /**
-     * Returns a context that keeps this stored deployment id if the user may no longer read the id
-     * from the server.
+     * Returns a context that falls back to this deployment id, stored by an earlier run, if the
+     * user may no longer read the id from the server.
      */
     public Context remembering(String deployment) {
       return new Context(
@@ -196,10 +207,11 @@ public final class MongoSource implements TimedSource {
   }
 
   /**
-   * Whether a second cursor may read from further ahead in the stream, to catch up faster. It is
-   * not used on mongos, where it opens one on every shard, with fewer than three connections in the
-   * pool, or with a configured batch size. It is also not used if the server looks up documents,
-   * because it could give a later event an older document.
+   * Whether a second cursor may read from further ahead in the stream, to catch up faster. That
+   * needs at least three connections in the pool, and no configured batch size. It is not allowed
+   * on mongos, which would open another cursor on every shard. Nor is it allowed if the server
+   * looks up documents: the second cursor reads later events sooner, so they could get an older
+   * version of a document than the events before them.
    */
   private static boolean allowsSecondCursor(MongoSourceOptions options, ServerFacts facts) {
     Integer connections = ConnectionStrings.parse(options.uri()).getMaxConnectionPoolSize();
@@ -209,6 +221,7 @@ public final class MongoSource implements TimedSource {
         && options.batchSize() == 0;
   }
 
+  /** The start position. {@code poll} returns the changes after it. */
   @Override
   public Position opened() {
     return opened;
@@ -245,17 +258,20 @@ public final class MongoSource implements TimedSource {
     return facts.deployment();
   }
 
+  /** A fingerprint of the settings that select the stream's collections, documents and fields. */
   @Override
   public String scope() {
     return fingerprint;
   }
 
+  /** Limits buffers to the supplied fraction of their full size, which is 1 if memory suffices. */
   @Override
   public void limitMemory(DoubleSupplier fraction) {
     cursor.limitMemory(fraction);
     lookup.limitMemory(fraction);
   }
 
+  /** Sets a callback that waits for free memory before an oversized document is looked up. */
   @Override
   public void beforeLargeDocument(Runnable awaitRoom) {
     lookup.beforeLargeDocument(awaitRoom);
@@ -268,12 +284,12 @@ public final class MongoSource implements TimedSource {
         : nextAfterTransactionsEnd(transactions, waitMillis);
   }
 
-  private Batch nextAfterTransactionsEnd(ShardTransactions held, long waitMillis) {
-    if (failure == null && !held.isReady()) {
+  private Batch nextAfterTransactionsEnd(ShardTransactions heldBatches, long waitMillis) {
+    if (failure == null && !heldBatches.isReady()) {
       try {
         Batch read = cursor.next(waitMillis);
-        held.add(read, cursor.at().clusterTime());
-        if (!held.isReady()) {
+        heldBatches.add(read, cursor.at().clusterTime());
+        if (!heldBatches.isReady()) {
           return new EmptyBatch(null, ClusterTime.NONE, read.sourceTime());
         }
       } catch (MillraceException e) {
@@ -284,10 +300,10 @@ public final class MongoSource implements TimedSource {
         failure = e;
       }
     }
-    if (failure != null && held.isEmpty()) {
+    if (failure != null && heldBatches.isEmpty()) {
       throw failure;
     }
-    return held.take();
+    return heldBatches.take();
   }
 
   @Override

@@ -25,9 +25,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Waits for a {@code getMore} as long as the server works on it. A replica set answers only when it
- * has a batch of events or has reached the end of its oplog, whatever {@code maxTimeMS} is. After
- * many writes to other databases that takes minutes, and a new cursor would scan them all again.
+ * Runs a {@code getMore} without the usual timeout, and waits as long as the server works on it. A
+ * replica set answers only when it has a batch of events or has reached the end of its oplog,
+ * whatever {@code maxTimeMS} is. After many writes to other databases, that scan takes minutes. A
+ * timeout would not help, because the next cursor would scan the same oplog entries again.
  */
 final class OplogScanWait implements CursorSession.Request {
   private static final Logger LOG = LoggerFactory.getLogger(OplogScanWait.class);
@@ -47,7 +48,8 @@ final class OplogScanWait implements CursorSession.Request {
   public RawReply run(MongoDatabase database, ClientSession session, BsonDocument getMore) {
     MongoDatabase unlimited = database.withTimeout(0, TimeUnit.MILLISECONDS);
     FutureTask<RawReply> reply = new FutureTask<>(() -> RawReply.run(unlimited, session, getMore));
-    // Only in a virtual thread does an interrupt end the read from a socket.
+    // Use a virtual thread, so that cancel(true) below ends a blocked read from the socket. A
+    // platform thread would ignore the interrupt during that read.
     Thread.ofVirtual().name("millrace-get-more").start(reply);
     try {
       return await(reply, () -> isRunning(database, getMore.getInt64("getMore")));

@@ -60,15 +60,19 @@ final class ResumingCursor {
   private final ChangeDecoder decoder;
   private final String databaseName;
   private final StreamCommands commands;
+
+  /** Detects a stream that is silent because MongoDB cannot report changes. */
   private final StreamWatch watch;
+
   private final int batchSize;
 
   /** Null if the stream is read from the primary. */
   private final @Nullable SecondaryStream secondary;
 
   /**
-   * Events up to this position were already delivered. They come again if the stream was opened by
-   * time, or an event is split into more fragments. Null once the stream has passed it.
+   * Events up to this position were already delivered, and are skipped. MongoDB sends them again if
+   * the stream was opened at a cluster time instead of a resume token, or if it now splits a large
+   * event into more fragments than before. Null once the stream has passed this position.
    */
   private @Nullable Position skipThrough;
 
@@ -78,13 +82,15 @@ final class ResumingCursor {
   private From openedFrom = new From.Opening();
   private Stream stream;
   private final ReplySizes replySizes = new ReplySizes();
+
+  /** The fraction of its full size that a reply may have; below 1 while memory is short. */
   private DoubleSupplier memoryFraction = () -> 1;
 
   /**
    * If the last event belongs to a transaction of which more events may follow, its cluster time;
    * otherwise {@link ClusterTime#NONE}.
    */
-  private long insideTransaction = ClusterTime.NONE;
+  private long openTransactionTime = ClusterTime.NONE;
 
   /** The state of the cursor, with the position from which reading continues. */
   private sealed interface Stream {
@@ -93,8 +99,8 @@ final class ResumingCursor {
     /** A cursor is open, and has returned {@code answers} replies. */
     record Open(long cursor, Position at, boolean slim, long answers) implements Stream {
       /**
-       * Whether the cursor has not replied yet. A start position outside the oplog causes an error
-       * only with the first reply.
+       * Whether no {@code getMore} has been answered yet. If the start position is no longer in the
+       * oplog, MongoDB reports that at the first {@code getMore}, not when it opens the cursor.
        */
       boolean fresh() {
         return answers == 0;
@@ -196,11 +202,12 @@ final class ResumingCursor {
     }
   }
 
+  /** Returns the error to throw: {@code e}, or a clearer one if the secondary is its cause. */
   private RuntimeException explained(MongoCommandException e, From from) {
     return secondary == null ? e : secondary.explained(e, databaseName, commands, from);
   }
 
-  /** Makes the next poll reopen the stream, and ask for the post-images that exist. */
+  /** Makes the next poll reopen the stream with {@code fullDocument: "whenAvailable"}. */
   void reopenWithImages() {
     commands.preferImages();
     cursors.kill();
@@ -230,20 +237,20 @@ final class ResumingCursor {
     try {
       reply = more(open, Math.min(waitMillis, longestWaitMillis()));
     } catch (MongoCommandException e) {
-      return afterRefusal(open, e);
+      return recoverOrThrow(open, e);
     }
     Position at = reply.position();
     BsonTimestamp sourceTime =
         secondary == null ? reply.newestTime() : secondary.sourceTime(reply, at);
     noteTransaction(reply, at);
-    boolean pastTheLargeOne = open.slim() && hasSlimmedEvent(reply);
+    boolean hasPassedLargeEvent = open.slim() && hasSlimmedEvent(reply);
     if (reply.cursorId == 0) {
       LOG.info(
           "MongoDB closed the change stream because a database was dropped; opening it again after that change");
       Position last =
           reply.hasDocuments() ? ChangeDecoder.position(reply.bytes, lastOffset(reply)) : at;
-      stream = new Stream.ToOpen(last, open.slim() && !pastTheLargeOne);
-    } else if (pastTheLargeOne) {
+      stream = new Stream.ToOpen(last, open.slim() && !hasPassedLargeEvent);
+    } else if (hasPassedLargeEvent) {
       cursors.kill();
       stream = new Stream.ToOpen(at, false);
     } else {
@@ -269,11 +276,14 @@ final class ResumingCursor {
     if (fraction >= 1) {
       return cursors.more(open.cursor(), nextBatchSize(open), waitMillis);
     }
+    // Memory is short: do not read ahead with a second cursor, and ask for fewer events.
     cursors.postponeSecond();
-    int fitting = replySizes.next(fraction);
+    int eventsThatFit = replySizes.next(fraction);
     RawReply reply =
         cursors.more(
-            open.cursor(), batchSize == 0 ? fitting : Math.min(fitting, batchSize), waitMillis);
+            open.cursor(),
+            batchSize == 0 ? eventsThatFit : Math.min(eventsThatFit, batchSize),
+            waitMillis);
     replySizes.wasRead(reply);
     return reply;
   }
@@ -296,36 +306,37 @@ final class ResumingCursor {
    * longer poll would delay it.
    */
   private long longestWaitMillis() {
-    return insideTransaction == ClusterTime.NONE || facts.isSharded() ? Long.MAX_VALUE : 1;
+    return openTransactionTime == ClusterTime.NONE || facts.isSharded() ? Long.MAX_VALUE : 1;
   }
 
   private void noteTransaction(RawReply reply, Position at) {
     if (reply.hasDocuments()) {
       EventFields last = new EventFields(reply.bytes, lastOffset(reply));
-      insideTransaction = last.inTransaction ? last.token().clusterTime() : ClusterTime.NONE;
-    } else if (ClusterTime.isAfter(frontier(at, reply.cursorId != 0), insideTransaction)) {
-      insideTransaction = ClusterTime.NONE;
+      openTransactionTime = last.inTransaction ? last.token().clusterTime() : ClusterTime.NONE;
+    } else if (ClusterTime.isAfter(frontier(at, reply.cursorId != 0), openTransactionTime)) {
+      openTransactionTime = ClusterTime.NONE;
     }
   }
 
   /**
-   * Returns the cluster time before which all events have arrived. For a position with time t, that
-   * is normally t, because more events of t may follow.
+   * Returns, for a reply without events, the cluster time before which all events have arrived. For
+   * a position with time t, that is normally t, because more events of t may follow.
    *
-   * <p>It is t + 1 if an empty {@code getMore} reply has the token of an event, rather than a
-   * high-water token, which names only a time. Such a reply shows that t is complete (measured on
-   * 6.0.5), with two exceptions. On a sharded cluster, events may be waiting for other shards. And
-   * a secondary may repeat the token with which the cursor was opened before it has replicated t.
-   *
-   * @param waited whether the reply was empty and the cursor is still open
+   * <p>It is t + 1 if the cursor is still open and the reply has the resume token of an event,
+   * rather than a high-water token, which names only a time. Such a reply shows that all events of
+   * t have arrived (measured on MongoDB 6.0.5), with two exceptions. On a sharded cluster, events
+   * may be waiting for other shards. And a secondary that has not yet replicated t may merely
+   * repeat the token with which the cursor was opened.
    */
-  private long frontier(Position at, boolean waited) {
+  private long frontier(Position at, boolean isCursorOpen) {
     long time = at.clusterTime();
-    boolean isEchoed = secondary != null && at.equals(resumedAfter);
-    return waited && !at.isHighWater() && !facts.isSharded() && !isEchoed ? time + 1 : time;
+    boolean repeatsStartToken = secondary != null && at.equals(resumedAfter);
+    return isCursorOpen && !at.isHighWater() && !facts.isSharded() && !repeatsStartToken
+        ? time + 1
+        : time;
   }
 
-  private Batch afterRefusal(Stream.Open open, MongoCommandException e) {
+  private Batch recoverOrThrow(Stream.Open open, MongoCommandException e) {
     int code = e.getErrorCode();
     if (code == MongoFailures.SHARD_ADDED) {
       LOG.info("a shard was added to the cluster; opening the change stream again");

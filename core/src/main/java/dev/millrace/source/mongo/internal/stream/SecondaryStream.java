@@ -23,11 +23,12 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a change stream on a secondary must ask the primary, because the secondary cannot know it:
- * the present time, and whether history is really lost. The reading thread uses it.
+ * Supports a change stream that is read from a secondary. It asks the primary for two things that
+ * the secondary cannot know: the newest cluster time, and whether history that the secondary's
+ * oplog lacks is really lost. Only the thread that reads the stream uses this class.
  */
 final class SecondaryStream {
-  private static final long ASK_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
+  private static final long ASK_PRIMARY_EVERY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /**
    * A stream that has not advanced for this long counts as stuck. Even the stream of an idle
@@ -42,7 +43,10 @@ final class SecondaryStream {
   private final LongSupplier nanoClock;
 
   private long primaryTime = ClusterTime.NONE;
+
+  /** When {@code primaryTime} was last requested from the primary, by {@code nanoClock}. */
   private long askedAt;
+
   private @Nullable Position lastPosition;
   private long lastProgressNanos;
 
@@ -55,7 +59,7 @@ final class SecondaryStream {
     this.cursorClient = cursorClient;
     this.members = new SecondaryMembers(options.secondaries(), options.uri());
     this.nanoClock = nanoClock;
-    this.askedAt = nanoClock.getAsLong() - ASK_EVERY_NANOS;
+    this.askedAt = nanoClock.getAsLong() - ASK_PRIMARY_EVERY_NANOS;
   }
 
   /** The database, with the read preference of the stream. */
@@ -76,10 +80,12 @@ final class SecondaryStream {
   }
 
   /**
-   * The time that lag is measured against. By its own time, a secondary never lags.
+   * Returns the cluster time against which the pipeline's lag is measured. It is at least the
+   * primary's last known time, because the secondary's time would hide its own replication lag.
    *
-   * @throws dev.millrace.model.MillraceException if the stream stands still. Through mongos, a
-   *     cursor would otherwise stay on a member that no longer replicates.
+   * @throws dev.millrace.model.MillraceException if the stream has not advanced for {@code
+   *     STANDSTILL_NANOS}. Without this error, a cursor that was opened through mongos would stay
+   *     on a member that no longer replicates.
    */
   BsonTimestamp sourceTime(RawReply reply, Position at) {
     long now = nanoClock.getAsLong();
@@ -89,7 +95,7 @@ final class SecondaryStream {
     } else if (now - lastProgressNanos >= STANDSTILL_NANOS) {
       throw members.behind(null);
     }
-    if (now - askedAt >= ASK_EVERY_NANOS) {
+    if (now - askedAt >= ASK_PRIMARY_EVERY_NANOS) {
       askedAt = now;
       primaryTime = ServerFacts.newest(client).getValue();
     }
@@ -97,14 +103,16 @@ final class SecondaryStream {
   }
 
   /**
-   * Replaces an error that is only about the secondary. Each member has an oplog of its own, which
-   * is short after an initial sync. So history is lost only if the primary has lost it too.
+   * Returns the error to throw for {@code e}. "History lost" becomes a transient error if the
+   * primary still has that history. That can happen because each member has an oplog of its own,
+   * which is short after an initial sync.
    *
    * @param from where the stream was opened
    */
   RuntimeException explained(
       MongoCommandException e, String database, StreamCommands commands, From from) {
-    return e.getErrorCode() == MongoFailures.HISTORY_LOST && primaryHas(database, commands, from)
+    return e.getErrorCode() == MongoFailures.HISTORY_LOST
+            && primaryHasHistory(database, commands, from)
         ? Failure.transientFailure(
             "MR-SOURCE-SECONDARY-OPLOG",
             "the oplog of the %s no longer reaches back to the resume position, but the primary's does: set `secondary_reads: snapshots` until the pipeline has caught up"
@@ -113,7 +121,7 @@ final class SecondaryStream {
         : members.explained(e);
   }
 
-  private boolean primaryHas(String name, StreamCommands commands, From from) {
+  private boolean primaryHasHistory(String name, StreamCommands commands, From from) {
     MongoDatabase primary = cursorClient.getDatabase(name);
     try (ClientSession session = cursorClient.startSession(MongoClients.PLAIN_SESSION)) {
       long cursor = RawReply.run(primary, session, commands.open(from, true)).cursorId;

@@ -19,27 +19,31 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds where transactions over several shards end. Each shard gives its part a cluster time of its
- * own, and no event shows that a part is the last. So a batch with a transaction is held back until
- * the stream is at least a second further. The transaction then counts as complete. Only the
- * reading thread uses this class.
+ * Finds the cluster times at which transactions that span several shards end. Each shard gives its
+ * part of a transaction a cluster time of its own, and no event shows that a part is the last. So a
+ * batch with events of a transaction is held back until the stream's cluster time is at least a
+ * second past those events. The transaction then counts as complete. Only the thread that reads the
+ * stream uses this class.
  */
 final class ShardTransactions {
-  /** Cluster times have whole seconds, so a difference of two is more than one second. */
+  /**
+   * Cluster times count whole seconds, so only a difference of two guarantees that a full second
+   * has passed.
+   */
   private static final int WAIT_SECONDS = 2;
 
   /** A batch is released early once this many bytes were read after it. */
   private static final long MAX_BYTES = 16 << 20;
 
-  private final Deque<Held> held = new ArrayDeque<>();
+  private final Deque<HeldBatch> heldBatches = new ArrayDeque<>();
 
   /** The time of the newest part of each transaction that is in a held batch. */
   private final Map<String, Long> ends = new HashMap<>();
 
   private long heldBytes;
-  private long reached = ClusterTime.NONE;
+  private long streamTime = ClusterTime.NONE;
 
-  /** The events that one shard has of a transaction. */
+  /** One shard's part of a transaction: the transaction's id, and the time of the events there. */
   private record Part(String transaction, long time) {}
 
   /**
@@ -47,9 +51,11 @@ final class ShardTransactions {
    *
    * @param begins a cluster time at or before its first event
    */
-  private record Held(Batch batch, long begins, SequencedSet<Part> parts) {}
+  private record HeldBatch(Batch batch, long begins, SequencedSet<Part> parts) {}
 
   /**
+   * Queues the next batch of the stream, and records which transactions it has events of.
+   *
    * @param through the cluster time of the stream's position after the batch
    */
   void add(Batch batch, long through) {
@@ -66,28 +72,28 @@ final class ShardTransactions {
       }
     }
     parts.forEach(part -> ends.put(part.transaction(), part.time()));
-    held.add(new Held(batch, begins, parts));
+    heldBatches.add(new HeldBatch(batch, begins, parts));
     heldBytes += batch.bytes();
-    reached = through;
+    streamTime = through;
   }
 
   boolean isEmpty() {
-    return held.isEmpty();
+    return heldBatches.isEmpty();
   }
 
   /** Whether there is a batch that need not wait any longer. */
   boolean isReady() {
-    Held first = held.peek();
+    HeldBatch first = heldBatches.peek();
     return first != null
         && (first.parts().isEmpty()
-            || ClusterTime.seconds(reached) - ClusterTime.seconds(first.parts().getLast().time())
+            || ClusterTime.seconds(streamTime) - ClusterTime.seconds(first.parts().getLast().time())
                 >= WAIT_SECONDS
             || heldBytes - first.batch().bytes() >= MAX_BYTES);
   }
 
-  /** The oldest batch, ready or not. */
+  /** Removes and returns the oldest batch, even if its transactions may be incomplete. */
   Batch take() {
-    Held first = held.remove();
+    HeldBatch first = heldBatches.remove();
     heldBytes -= first.batch().bytes();
     if (first.parts().isEmpty()) {
       return first.batch();
@@ -99,12 +105,15 @@ final class ShardTransactions {
       ends.remove(part.transaction(), part.time());
     }
     return new WithEnds(
-        first.batch(), endsByTime, held.isEmpty() ? ClusterTime.NONE : held.element().begins());
+        first.batch(),
+        endsByTime,
+        heldBatches.isEmpty() ? ClusterTime.NONE : heldBatches.element().begins());
   }
 
   /**
    * A batch with the end times of its transactions.
    *
+   * @param endsByTime maps the cluster time of an event to the time of its transaction's last part
    * @param nextBegins a cluster time at or before the first event of the next batch
    */
   private record WithEnds(Batch batch, Map<Long, Long> endsByTime, long nextBegins)
@@ -120,8 +129,10 @@ final class ShardTransactions {
      */
     @Override
     public long frontier() {
-      long own = batch.frontier();
-      return own != ClusterTime.NONE && ClusterTime.isAfter(nextBegins, own) ? own + 1 : own;
+      long batchFrontier = batch.frontier();
+      return batchFrontier != ClusterTime.NONE && ClusterTime.isAfter(nextBegins, batchFrontier)
+          ? batchFrontier + 1
+          : batchFrontier;
     }
 
     @Override
@@ -129,6 +140,7 @@ final class ShardTransactions {
       return batch.changes();
     }
 
+    /** The resume position after this batch. */
     @Override
     public @Nullable Position through() {
       return batch.through();

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 public final class StreamCursors implements AutoCloseable {
   /**
    * If this many bytes are read without waiting for the target, the target is fast enough for a
-   * second cursor. Buffering alone cannot explain that: the amount exceeds the default size of the
-   * event queue plus one reply.
+   * second cursor. The amount exceeds the default size of the event queue plus one reply, so
+   * buffers cannot have absorbed it all: the target must have taken events meanwhile.
    */
   private static final long BYTES_THAT_SHOW_A_FAST_TARGET = 64 << 20;
 
@@ -32,7 +32,10 @@ public final class StreamCursors implements AutoCloseable {
   private volatile CursorSession session;
   private volatile @Nullable SecondCursor second;
 
-  /** Whether the cursor was opened to get past a large event; it is closed after that. */
+  /**
+   * Whether the cursor was opened to get past an event over 16 MB. It is closed as soon as it has
+   * passed that event, so it gets no second cursor.
+   */
   private boolean isSlim;
 
   /** The bytes to read without waiting for the target, before a second cursor may start. */
@@ -43,8 +46,11 @@ public final class StreamCursors implements AutoCloseable {
    */
   private @Nullable Share planned;
 
-  /** The second cursor's reply, which is returned next after a handover. */
-  private @Nullable RawReply next;
+  /**
+   * The first reply of the second cursor, which {@code more} must still return after that cursor
+   * has replaced the first one (the <em>handover</em>). Null if there is none.
+   */
+  private @Nullable RawReply pendingReply;
 
   /** Decides after each reply whether to start a second cursor. */
   @FunctionalInterface
@@ -61,10 +67,16 @@ public final class StreamCursors implements AutoCloseable {
     this.commands = commands;
   }
 
+  /**
+   * Opens the first cursor, and discards any second one.
+   *
+   * @param slim whether the server must remove large parts, such as the pre-image, from an event
+   *     that exceeds 16 MB
+   */
   public RawReply open(From from, boolean slim) {
     discardSecond();
     planned = null;
-    next = null;
+    pendingReply = null;
     isSlim = slim;
     return session.open(commands.open(from, slim));
   }
@@ -76,8 +88,8 @@ public final class StreamCursors implements AutoCloseable {
    * @param batchSize the maximum number of events; 0 for no limit
    */
   public RawReply more(long cursor, int batchSize, long waitMillis) {
-    RawReply reply = next;
-    next = null;
+    RawReply reply = pendingReply;
+    pendingReply = null;
     if (reply == null) {
       if (planned != null && second == null && bytesToReadAlone <= 0) {
         second = new SecondCursor(session.another(), commands, planned);
@@ -93,6 +105,10 @@ public final class StreamCursors implements AutoCloseable {
     return reply;
   }
 
+  /**
+   * Reads the next reply of the first cursor, and tries the handover if that reply reaches the
+   * start time of the second cursor, {@code ahead}.
+   */
   private RawReply stepTowards(SecondCursor ahead, long cursor, long waitMillis) {
     HandoverSteps handoverSteps = ahead.handoverSteps();
     RawReply reply = session.more(cursor, handoverSteps.step(), waitMillis);
@@ -100,14 +116,14 @@ public final class StreamCursors implements AutoCloseable {
       discardSecond();
       return reply;
     }
-    int before = 0;
+    int previousOffset = 0;
     for (ReplyOffsets events = new ReplyOffsets(reply); events.hasNext(); ) {
       int at = events.next();
       EventFields event = new EventFields(reply.bytes, at);
       if (handoverSteps.advanceTo(event.clusterTime())) {
-        return handOver(ahead, event.token(), reply, before);
+        return handOver(ahead, event.token(), reply, previousOffset);
       }
-      before = at;
+      previousOffset = at;
     }
     if (handoverSteps.shouldGiveUp()) {
       discardSecond();
@@ -116,25 +132,29 @@ public final class StreamCursors implements AutoCloseable {
   }
 
   /**
-   * Switches to the second cursor if its reply begins with {@code met}; otherwise discards it.
+   * Switches to the second cursor if its reply begins with {@code handoverEvent}; otherwise
+   * discards that cursor.
    *
-   * @param met the first event of {@code reply} at or after the second cursor's start time
-   * @param before the byte offset in {@code reply} of the event before {@code met}; 0 if there is
-   *     none
+   * @param handoverEvent the first event of {@code reply} at or after the second cursor's start
+   *     time
+   * @param previousOffset the byte offset in {@code reply} of the event before {@code
+   *     handoverEvent}; 0 if there is none
    */
-  private RawReply handOver(SecondCursor ahead, Position met, RawReply reply, int before) {
-    RawReply rest = ahead.replyFrom(met).orElse(null);
-    if (rest == null) {
+  private RawReply handOver(
+      SecondCursor ahead, Position handoverEvent, RawReply reply, int previousOffset) {
+    RawReply secondReply = ahead.replyFrom(handoverEvent).orElse(null);
+    if (secondReply == null) {
       discardSecond();
       return reply;
     }
     session = ahead.replace(session);
     second = null;
-    if (before == 0) {
-      return rest;
+    if (previousOffset == 0) {
+      return secondReply;
     }
-    next = rest;
-    reply.endWith(before, rest.cursorId);
+    // Cut the first cursor's reply off where the second's begins, so that no event comes twice.
+    pendingReply = secondReply;
+    reply.endWith(previousOffset, secondReply.cursorId);
     return reply;
   }
 

@@ -15,12 +15,15 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
- * Finds the ids of the root documents whose rows some changed documents affect, by following the
- * view's joins backwards. It searches depth first, and holds only one page of documents for each
- * join. So its memory is limited even if one change affects millions of rows.
+ * Finds out which rows of a view must be computed again after some documents have changed. It
+ * follows the view's joins backwards to the <em>root</em>, the collection on which the view is
+ * defined, and returns ids of root documents. For example, if a view on orders joins customers, a
+ * changed customer leads to the ids of that customer's orders.
  *
- * <p>The <em>root</em> is the collection on which a view is defined. An <em>input</em> is one place
- * at which a view reads a collection.
+ * <p>The search is depth first, and holds only one page of documents for each join. So its memory
+ * is limited even if one change affects millions of rows.
+ *
+ * <p>An <em>input</em> is one place at which a view reads a collection: the root, or a join.
  */
 final class AffectedRows {
   /**
@@ -32,14 +35,19 @@ final class AffectedRows {
   private final KeyReads reads;
   private final long after;
   private final ViewRules rules;
-  private final Deque<Trail> trails = new ArrayDeque<>();
-  private final Set<String> found = new HashSet<>();
-
-  /** Documents of an input that have changed, or are joined to some that have. */
-  private record Trail(Input input, Iterator<BsonDocument> documents) {}
+  private final Deque<PendingDocuments> stack = new ArrayDeque<>();
+  private final Set<String> returnedIds = new HashSet<>();
 
   /**
-   * @param after the time of the last event
+   * Documents of one input that must still be followed back to the root. Either they have changed
+   * themselves, or the view joins a changed document to them.
+   */
+  private record PendingDocuments(Input input, Iterator<BsonDocument> documents) {}
+
+  /**
+   * @param changed for each changed document, the former or present values of the fields by which
+   *     the view joins it
+   * @param after the cluster time of the last change event; all queries read at or after it
    */
   AffectedRows(List<KeyChanges.Key> changed, KeyReads reads, long after, ViewRules rules) {
     this.rules = rules;
@@ -48,40 +56,44 @@ final class AffectedRows {
     Map<Input, List<BsonDocument>> byInput = new LinkedHashMap<>();
     changed.forEach(
         it -> byInput.computeIfAbsent(it.input(), any -> new ArrayList<>()).add(it.fields()));
-    byInput.forEach((input, keys) -> trails.add(new Trail(input, keys.iterator())));
+    byInput.forEach((input, keys) -> stack.add(new PendingDocuments(input, keys.iterator())));
   }
 
   boolean isDone() {
-    return trails.isEmpty();
+    return stack.isEmpty();
   }
 
   /**
-   * Returns the next distinct ids.
+   * Returns up to {@code count} further ids of affected root documents.
    *
-   * @throws LostTrailException if they cannot be found
+   * @throws AffectedRowsUnknownException if no query can follow a join backwards, so that the
+   *     caller must read the whole view
    */
   List<BsonValue> next(int count) {
     List<BsonValue> ids = new ArrayList<>();
-    if (found.size() >= MAX_REMEMBERED) {
-      found.clear();
+    if (returnedIds.size() >= MAX_REMEMBERED) {
+      returnedIds.clear();
     }
-    while (ids.size() < count && !trails.isEmpty()) {
-      Trail trail = trails.getFirst();
-      Input.Link link = trail.input().link;
-      if (!trail.documents().hasNext()) {
-        trails.removeFirst();
+    while (ids.size() < count && !stack.isEmpty()) {
+      PendingDocuments pending = stack.getFirst();
+      Input.Link link = pending.input().link;
+      if (!pending.documents().hasNext()) {
+        stack.removeFirst();
       } else if (link == null) {
-        BsonValue id = Objects.requireNonNull(trail.documents().next().get("_id"));
-        if (found.add(CanonicalKey.of(id))) {
+        // The input has no link to a parent, so it is the root.
+        BsonValue id = Objects.requireNonNull(pending.documents().next().get("_id"));
+        if (returnedIds.add(CanonicalKey.of(id))) {
           ids.add(id);
         }
       } else {
-        ParentQuery query = new ParentQuery(trail.input(), link, rules);
-        while (!query.isFull() && trail.documents().hasNext()) {
-          query.add(trail.documents().next());
+        // Go back one join: find the parents, the documents to which $lookup adds these.
+        ParentQuery query = new ParentQuery(pending.input(), link, rules);
+        while (!query.isFull() && pending.documents().hasNext()) {
+          query.add(pending.documents().next());
         }
-        trails.addFirst(
-            new Trail(link.parent(), reads.present(link.parent(), query.filter(), after)));
+        stack.addFirst(
+            new PendingDocuments(
+                link.parent(), reads.present(link.parent(), query.filter(), after)));
       }
     }
     return ids;

@@ -22,12 +22,15 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 
-/** The definitions and indexes of a database, read when they are first needed. Not thread-safe. */
+/**
+ * Caches what {@code listCollections} and {@code listIndexes} report about the collections and
+ * views of one database. Entries are read when they are first needed. Not thread-safe.
+ */
 final class Catalog {
   private static final BsonDocument ABSENT = new BsonDocument();
 
   private final MongoDatabase database;
-  private final Map<String, BsonDocument> listed = new HashMap<>();
+  private final Map<String, BsonDocument> infoByName = new HashMap<>();
   private final Map<String, List<BsonDocument>> indexes = new HashMap<>();
   private final Set<String> asked = new TreeSet<>();
 
@@ -40,25 +43,25 @@ final class Catalog {
   }
 
   private void list(Collection<String> names) {
-    names.forEach(name -> listed.put(name, ABSENT));
+    names.forEach(name -> infoByName.put(name, ABSENT));
     for (RawBsonDocument info :
         database
             .listCollections(RawBsonDocument.class)
             .filter(Filters.in("name", names))
             .into(new ArrayList<>())) {
-      listed.put(info.getString("name").getValue(), ExactBson.document(RawValue.of(info)));
+      infoByName.put(info.getString("name").getValue(), ExactBson.document(RawValue.of(info)));
     }
   }
 
   private BsonDocument info(String name) {
     asked.add(name);
-    if (!listed.containsKey(name)) {
+    if (!infoByName.containsKey(name)) {
       list(List.of(name));
     }
-    return listed.getOrDefault(name, ABSENT);
+    return infoByName.getOrDefault(name, ABSENT);
   }
 
-  /** All names that were looked up, also those that do not exist. */
+  /** The names of all collections and views that callers have looked up, even nonexistent ones. */
   Set<String> asked() {
     return asked;
   }
@@ -89,7 +92,10 @@ final class Catalog {
     return PositionCollections.storesImages(info(collection));
   }
 
-  /** Whether no two documents have the same values in all these fields. */
+  /**
+   * Whether {@code _id} or a unique index guarantees that no two documents have the same values in
+   * all these fields.
+   */
   boolean isUnique(String collection, List<FieldPath> fields) {
     Set<String> names = fields.stream().map(FieldPath::toString).collect(Collectors.toSet());
     return names.contains("_id")

@@ -51,7 +51,7 @@ final class DirectWork implements ViewWork {
           answer.parts().stream().map(DirectWork::change).toList(),
           ClusterTime.NONE,
           Snapshot.NONE);
-    } catch (LostTrailException e) {
+    } catch (AffectedRowsUnknownException e) {
       return needingSnapshot(e.reason());
     }
   }

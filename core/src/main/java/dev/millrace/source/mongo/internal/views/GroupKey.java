@@ -18,15 +18,19 @@ import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /**
- * How the key of a view's {@code $group} depends on the stored fields of its root collection.
+ * Describes how the key of a view's {@code $group} depends on the fields stored in the collection
+ * on which the view is defined. Millrace uses it to find the groups of a changed document, and then
+ * the other documents of those groups.
  *
- * <p>The <em>root</em> is the collection on which a view is defined.
+ * <p>For example, if sales are grouped by {@code shop} and by the day of {@code soldAt}, then
+ * {@code copies} has {@code shop}, {@code dates} has {@code soldAt}, and {@code storedFields} has
+ * both.
  *
- * @param storedFields the top-level fields that decide the keys of a document
+ * @param storedFields the top-level fields that decide to which groups a document belongs
  * @param stages a pipeline that takes documents with these fields, and returns one result for each
- *     of their groups. A result has the group's key as {@code _id}. Its field {@link #DATES} has
- *     the values that one document of the group has for {@code dates}.
- * @param copies the parts of the key that are stored fields, by their path in the key
+ *     of their groups. A result has the group's key as {@code _id}. Its array {@link #DATES} has a
+ *     sample value for each entry of {@code dates}, taken from one document of the group.
+ * @param copies the parts of the key that are copied from stored fields, by their path in the key
  * @param dates the stored date fields from which the key takes a period, such as the day or the
  *     month
  */
@@ -38,6 +42,8 @@ record GroupKey(
   static final String DATES = "__millrace_dates";
 
   /**
+   * A stored date field by whose period, such as the day, the view groups.
+   *
    * @param period how far apart the dates of one group can be
    */
   record Dated(FieldPath field, Duration period) {}
@@ -45,12 +51,16 @@ record GroupKey(
   private record ZonedDate(FieldPath field, BsonValue zone) {}
 
   /**
-   * @param steps the view's stages up to and including the {@code $group}
+   * Analyzes the key of the {@code $group} that is the last of {@code steps}.
+   *
+   * @param flow the view's stages, reduced to what they do with fields
+   * @param steps the view's stages up to and including the {@code $group}. Each has its original
+   *     BSON as {@code written()}, and its index in {@code flow} as {@code from()}.
    * @return empty if no query can find the documents of one group
    */
   static Optional<GroupKey> of(Flow flow, List<Step> steps) {
     BsonValue key = Stages.keyOfGroup(steps.getLast().written());
-    Parts parts = new Parts();
+    SearchableParts parts = new SearchableParts();
     parts.add(FieldPath.WHOLE, key, flow.between(0, steps.getLast().from()));
     List<Dated> dates = new ArrayList<>();
     parts.periods.forEach(
@@ -79,11 +89,13 @@ record GroupKey(
   }
 
   /**
-   * Adds to the front of {@code stages} as much of this stage as affects the needed fields. Filters
-   * are left out, so that the former values of the fields that they test need not be known. That
-   * can yield the key of an unaffected group, which only costs a query.
+   * Adds to the front of {@code stages} the part of this stage that affects the needed fields.
+   * Filters are left out, because they would also need the values that the filtered fields had
+   * before a change. So a document that the view filters out still yields a group key, which only
+   * costs a needless query.
    *
-   * @return the fields that are needed before it; all if the key cannot be computed without a join
+   * @return the fields that are needed before this stage; {@code Fields.ALL} if the key depends on
+   *     a stage that this method cannot reproduce, such as a join
    */
   private static Fields addIfNeeded(
       Step step, Stage stage, Fields needed, Deque<BsonDocument> stages) {
@@ -106,8 +118,9 @@ record GroupKey(
         stages.addFirst(Bson.of(step.name(), fields.append(DATES, Bson.reference(DATES))));
         Fields kept = needed;
         for (Map.Entry<FieldPath, BsonValue> each : it.fields().entrySet()) {
-          boolean isSelf = References.field(each.getValue()).equals(Optional.of(each.getKey()));
-          kept = each.getKey().isTopLevel() && !isSelf ? kept.without(each.getKey()) : kept;
+          boolean keepsOwnValue =
+              References.field(each.getValue()).equals(Optional.of(each.getKey()));
+          kept = each.getKey().isTopLevel() && !keepsOwnValue ? kept.without(each.getKey()) : kept;
         }
         return kept.and(read);
       }
@@ -129,47 +142,61 @@ record GroupKey(
         .toList();
   }
 
-  /** Finds the parts of a key by which documents can be searched. It ignores the others. */
-  private static final class Parts {
+  /**
+   * Collects the parts of a group key that a query on stored fields can search for: copied fields,
+   * and periods of dates. It ignores all other parts of the key.
+   */
+  private static final class SearchableParts {
     final Map<FieldPath, Copied> copies = new LinkedHashMap<>();
     final Map<ZonedDate, Periods> periods = new LinkedHashMap<>();
 
-    void add(FieldPath inKey, BsonValue expression, Flow before) {
+    /**
+     * Examines the expression that computes one part of the key.
+     *
+     * @param before the stages that run before the expression
+     */
+    void add(FieldPath pathInKey, BsonValue expression, Flow before) {
       Optional<Copied> stored = stored(expression, before);
-      Optional<BsonDocument> ofDate = Periods.argumentsOf(expression);
+      Optional<BsonDocument> dateArguments = Periods.argumentsOf(expression);
       if (Bson.isObject(expression)) {
         expression
             .asDocument()
-            .forEach((name, it) -> add(inKey.then(FieldPath.of(name)), it, before));
+            .forEach((name, it) -> add(pathInKey.then(FieldPath.of(name)), it, before));
       } else if (stored.isPresent()) {
-        copies.put(inKey, stored.get());
-      } else if (ofDate.isPresent()) {
-        BsonValue zone = ofDate.get().get("timezone", BsonNull.VALUE);
-        stored(ofDate.get().get("date", BsonNull.VALUE), before)
+        copies.put(pathInKey, stored.get());
+      } else if (dateArguments.isPresent()) {
+        BsonValue zone = dateArguments.get().get("timezone", BsonNull.VALUE);
+        stored(dateArguments.get().get("date", BsonNull.VALUE), before)
             .filter(it -> it.equals(Copied.plain(it.field())) && !it.field().equals(FieldPath.ID))
             .filter(it -> !isUnwound(it.field(), before))
             .map(it ->
                 periods.computeIfAbsent(new ZonedDate(it.field(), zone), any -> new Periods()))
-            .ifPresent(it -> it.add(Bson.operator(expression), ofDate.get()));
+            .ifPresent(it -> it.add(Bson.operator(expression), dateArguments.get()));
       } else {
-        References.field(expression).ifPresent(field -> addComputed(inKey, field, before));
+        References.field(expression).ifPresent(field -> addComputed(pathInKey, field, before));
       }
     }
 
-    /** Continues with the expression from which an earlier stage has computed the field. */
-    private void addComputed(FieldPath inKey, FieldPath field, Flow before) {
+    /**
+     * If an earlier stage has computed this field, passes that stage's expression to {@code add}.
+     */
+    private void addComputed(FieldPath pathInKey, FieldPath field, Flow before) {
       for (int i = before.stages().size() - 1; i >= 0 && field.isTopLevel(); i--) {
         Stage stage = before.stages().get(i);
         boolean isUnwound = stage instanceof Stage.Unwind it && it.array().overlaps(field);
         if (isUnwound || !Flow.before(stage, field).equals(Optional.of(Copied.plain(field)))) {
           if (stage instanceof Stage.Assignment it && it.fields().containsKey(field)) {
-            add(inKey, Objects.requireNonNull(it.fields().get(field)), before.between(0, i));
+            add(pathInKey, Objects.requireNonNull(it.fields().get(field)), before.between(0, i));
           }
           return;
         }
       }
     }
 
+    /**
+     * Returns the stored field whose value the expression copies; empty if the value is computed,
+     * or comes from a joined collection.
+     */
     private static Optional<Copied> stored(BsonValue expression, Flow before) {
       return Copied.by(expression, FieldPath.WHOLE)
           .flatMap(before::origin)

@@ -53,7 +53,7 @@ final class GroupParts implements Parts {
   public Answer step(long after) {
     if (roundNanos > wholeNanos.getAsLong()) {
       // So many groups have changed that one read of all is cheaper.
-      throw new LostTrailException("");
+      throw new AffectedRowsUnknownException("");
     }
     Answer answer;
     long began = rules.nanoTime();

@@ -22,8 +22,12 @@ import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /**
- * Lets MongoDB compute single groups of a view. A {@code $match} after the {@code $group} would
- * usually read all documents, so this finds those of a group by their stored fields first.
+ * Makes MongoDB compute only selected groups of a view with a {@code $group}. With only a {@code
+ * $match} after the {@code $group}, MongoDB would usually read the whole collection. So these
+ * queries begin with a filter on the stored fields from which the group key comes.
+ *
+ * <p>A {@code AffectedRowsUnknownException} tells the caller that this is impossible for some
+ * group, and that it must read the whole view instead.
  */
 final class GroupQueries {
   private static final long DOCUMENT_BYTES_PER_QUERY = 1 << 20;
@@ -33,10 +37,10 @@ final class GroupQueries {
           "first last firstN lastN push mergeObjects concatArrays top topN bottom bottomN");
 
   /**
-   * Stages that sort documents into their stored order. The view itself reads documents in the
-   * order in which they are stored, but an index returns them in its own. {@code $first} would then
-   * choose another one. MongoDB supplies the record id only to a {@code $project} that directly
-   * follows the filter.
+   * Stages that sort documents into their stored order. A query of the whole view reads them in
+   * that order, but the filter for a group may use an index, which has another order. Without the
+   * sort, {@code $first} could then choose a different document than the view does. These stages
+   * must directly follow the filter, because MongoDB supplies the record id only there.
    */
   private static final List<BsonDocument> IN_STORED_ORDER =
       Bson.stages(
@@ -47,7 +51,7 @@ final class GroupQueries {
    * Matches ObjectIds and timestamps. MongoDB's date operators accept them as dates, but a query
    * for a range of dates does not find them.
    */
-  private static final BsonDocument OTHER_DATES =
+  private static final BsonDocument DATE_LIKE_TYPES =
       BsonDocument.parse("{$type: ['objectId', 'timestamp']}");
 
   private final View view;
@@ -56,6 +60,8 @@ final class GroupQueries {
   private final ViewRules rules;
 
   /**
+   * A group to compute, whose {@code id} is its group key.
+   *
    * @param filters queries that together find all documents of the group, and possibly some of
    *     other groups
    */
@@ -77,19 +83,21 @@ final class GroupQueries {
   }
 
   /**
+   * Asks MongoDB to which groups these documents belong.
+   *
    * @param documents the changed documents, each with at least the {@link GroupKey#storedFields}
-   * @throws LostTrailException if the documents of one of their groups cannot be found
+   * @throws AffectedRowsUnknownException if the documents of one of their groups cannot be found
    */
   Collection<Group> groupsOf(List<BsonDocument> documents) {
     Map<String, Group> groups = new LinkedHashMap<>();
     for (Iterator<BsonDocument> all = documents.iterator(); all.hasNext(); ) {
-      BsonArray some = new BsonArray();
+      BsonArray batch = new BsonArray();
       for (long bytes = 0; all.hasNext() && bytes < DOCUMENT_BYTES_PER_QUERY; ) {
-        some.add(all.next());
-        bytes += RawValue.of(some.getLast()).length();
+        batch.add(all.next());
+        bytes += RawValue.of(batch.getLast()).length();
       }
       List<RawValue> found = new ArrayList<>();
-      orThrowLostTrail(() -> aggregations.onDocuments(some, key.stages(), found::add));
+      orThrowLostTrail(() -> aggregations.onDocuments(batch, key.stages(), found::add));
       found.stream()
           .map(it -> group(ExactBson.document(it)))
           .forEach(it -> groups.put(CanonicalKey.of(it.id()), it));
@@ -97,9 +105,14 @@ final class GroupQueries {
     return groups.values();
   }
 
+  /**
+   * Builds the filters for one group. {@code found} has the group's key as {@code _id}, and the
+   * dates of one of its documents.
+   */
   private Group group(BsonDocument found) {
     BsonValue id = found.get("_id", BsonNull.VALUE);
     List<BsonValue> conditions = new ArrayList<>();
+    // Add a condition for each part of the key that is copied from a stored field.
     key.copies()
         .forEach((inKey, stored) -> {
           KeyCondition condition = new KeyCondition(stored, Copied.Conversion.NONE, rules);
@@ -109,26 +122,26 @@ final class GroupQueries {
     List<BsonDocument> dates =
         key.dates().isEmpty()
             ? List.of()
-            : around(key.dates().getFirst(), found.getArray(GroupKey.DATES).getFirst());
+            : samePeriodFilters(key.dates().getFirst(), found.getArray(GroupKey.DATES).getFirst());
     if ((conditions.isEmpty() && dates.isEmpty())
         || hasEmptyField(id, Stages.keyOfGroup(key.stages().getLast()))) {
-      throw new LostTrailException(
+      throw new AffectedRowsUnknownException(
           "no query finds the group of a document of %s, whose key is missing or of an unusual type"
               .formatted(view.root().collection()));
     }
-    BsonDocument ofFields =
+    BsonDocument fieldFilter =
         conditions.isEmpty() ? new BsonDocument() : Bson.of("$and", new BsonArray(conditions));
     return new Group(
         id,
         dates.isEmpty()
-            ? List.of(ofFields)
-            : dates.stream().map(it -> Bson.of("$and", Bson.array(ofFields, it))).toList());
+            ? List.of(fieldFilter)
+            : dates.stream().map(it -> Bson.of("$and", Bson.array(fieldFilter, it))).toList());
   }
 
   /**
    * Whether a field of this group key is null or missing. In a key with several fields, a missing
-   * one differs from null. But an index stores both as null, so such a document's group depends on
-   * how MongoDB runs the query.
+   * field and a null field give different groups. But an index stores both as null, so the group of
+   * a document that lacks the field depends on whether MongoDB uses an index.
    */
   private static boolean hasEmptyField(BsonValue id, BsonValue expression) {
     return Bson.isObject(expression)
@@ -142,21 +155,28 @@ final class GroupQueries {
             });
   }
 
-  /** The conditions for all values that can be in the same period as this one. */
-  private List<BsonDocument> around(GroupKey.Dated dated, BsonValue value) {
+  /**
+   * Returns filters that together find all documents whose date can be in the same period, such as
+   * the same day, as {@code value}. The list is empty if the value is neither a date nor null.
+   */
+  private List<BsonDocument> samePeriodFilters(GroupKey.Dated dated, BsonValue value) {
     String field = dated.field().toString();
     if (!(value instanceof BsonDateTime date)) {
       return value.isNull() ? rules.emptyKeys(field) : List.of();
     }
-    long reach = rules.reach(dated.period()).toMillis();
+    long maxDistanceMillis = rules.maxDistanceInGroup(dated.period()).toMillis();
     BsonDocument range =
-        Bson.of("$gte", new BsonDateTime(date.getValue() - reach))
-            .append("$lte", new BsonDateTime(date.getValue() + reach));
-    return List.of(Bson.of(field, range), Bson.of(field, OTHER_DATES));
+        Bson.of("$gte", new BsonDateTime(date.getValue() - maxDistanceMillis))
+            .append("$lte", new BsonDateTime(date.getValue() + maxDistanceMillis));
+    return List.of(Bson.of(field, range), Bson.of(field, DATE_LIKE_TYPES));
   }
 
   /**
-   * @throws LostTrailException if MongoDB cannot compute them
+   * Computes the view's rows for these groups. The answer has one {@code Part} for each group, even
+   * if the group no longer has rows.
+   *
+   * @param after the cluster time at or after which to read
+   * @throws AffectedRowsUnknownException if MongoDB cannot compute the rows
    */
   Parts.Answer rows(List<Group> groups, long after) {
     Map<String, Parts.Part> parts = new LinkedHashMap<>();
@@ -196,6 +216,7 @@ final class GroupQueries {
     for (BsonDocument stage : view.query().pipeline()) {
       pipeline.add(stage);
       if (stage.containsKey("$group")) {
+        // Drop all other groups, because the filter may have found only some of their documents.
         pipeline.addAll(rules.keepingOnly(groups.stream().map(Group::id).toList()));
         if (aggregations.topology() == Topology.REPLICA_SET
             && Bson.mentions(stage, DEPENDS_ON_ORDER)) {
@@ -207,8 +228,9 @@ final class GroupQueries {
   }
 
   /**
-   * Runs a query, and turns a permanent error into a {@link LostTrailException}, after which the
-   * whole view is read. Only that read shows whether the view itself fails, or just this query.
+   * Runs a query, and turns a permanent error into a {@link AffectedRowsUnknownException}, after
+   * which the whole view is read. Only that read shows whether the view itself fails, or just this
+   * query.
    */
   private static <T> T orThrowLostTrail(Supplier<T> query) {
     try {
@@ -217,10 +239,10 @@ final class GroupQueries {
       if (e.getCode() != Aggregations.PLAN_KILLED) {
         MongoFailures.throwIfWorthRetrying(e);
       }
-      throw new LostTrailException(
+      throw new AffectedRowsUnknownException(
           "MongoDB cannot compute a changed group alone (code %d)".formatted(e.getCode()));
     } catch (BsonMaximumSizeExceededException e) {
-      throw new LostTrailException("the keys of the changed groups exceed 16 MB");
+      throw new AffectedRowsUnknownException("the keys of the changed groups exceed 16 MB");
     }
   }
 }

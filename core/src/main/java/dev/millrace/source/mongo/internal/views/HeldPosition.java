@@ -7,31 +7,40 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * Holds back the resume position of a pipeline of views. The stream is read further, but the
- * position stays before the oldest event whose affected rows are not delivered yet. A restart then
- * repeats all unfinished work, so that work need not be stored.
+ * Holds back the resume position of a pipeline that replicates MongoDB views. A change event makes
+ * the pipeline compute the affected rows of a view again, which can take a while. The change stream
+ * is read further meanwhile, but the resume position stays before the oldest event whose rows are
+ * not delivered yet. A restart then repeats all unfinished work, so that work need not be stored.
  */
 final class HeldPosition {
   /**
    * The limit of remembered positions. At the limit, each new one replaces the newest, so the
    * resume position later advances in a larger step.
    */
-  private static final int MAX_MARKS = 10_000;
+  private static final int MAX_CANDIDATES = 10_000;
 
-  /** The position after a reply, and the time of the newest event before it. */
-  private record Mark(Position through, long lastEvent) {}
+  /**
+   * A position that can become the resume position once the rows of all events up to it are
+   * delivered.
+   *
+   * @param through the position after a reply of the change stream
+   * @param lastEvent the cluster time of the newest event up to that position
+   */
+  private record Candidate(Position through, long lastEvent) {}
 
-  private final Deque<Mark> marks = new ArrayDeque<>();
-  private Position released;
+  private final Deque<Candidate> candidates = new ArrayDeque<>();
+  private Position resumePosition;
   private long lastEvent;
   private long frontier = ClusterTime.NONE;
 
   HeldPosition(Position opened) {
-    released = opened;
+    resumePosition = opened;
     lastEvent = opened.clusterTime();
   }
 
   /**
+   * Records that this reply was read from the change stream.
+   *
    * @param eventTime the cluster time of the reply's last event; 0 if it has none
    */
   void read(Batch reply, long eventTime) {
@@ -39,11 +48,12 @@ final class HeldPosition {
     frontier = ClusterTime.later(frontier, reply.frontier());
     Position through = reply.through();
     if (through != null) {
-      if (!marks.isEmpty()
-          && (marks.getLast().lastEvent() == lastEvent || marks.size() == MAX_MARKS)) {
-        marks.removeLast();
+      if (!candidates.isEmpty()
+          && (candidates.getLast().lastEvent() == lastEvent
+              || candidates.size() == MAX_CANDIDATES)) {
+        candidates.removeLast();
       }
-      marks.add(new Mark(through, lastEvent));
+      candidates.add(new Candidate(through, lastEvent));
     }
   }
 
@@ -58,13 +68,16 @@ final class HeldPosition {
   }
 
   /**
-   * Advances to the newest position before all events of {@code openSince}, the time of the oldest
-   * event whose rows are not delivered yet. Returns that position.
+   * Advances the resume position as far as is safe, and returns it.
+   *
+   * @param openSince the cluster time of the oldest event whose rows are not delivered yet. The
+   *     position stays before all events with that time.
    */
   Position before(long openSince) {
-    while (!marks.isEmpty() && ClusterTime.isAfter(openSince, marks.getFirst().lastEvent())) {
-      released = marks.removeFirst().through();
+    while (!candidates.isEmpty()
+        && ClusterTime.isAfter(openSince, candidates.getFirst().lastEvent())) {
+      resumePosition = candidates.removeFirst().through();
     }
-    return released;
+    return resumePosition;
   }
 }

@@ -13,13 +13,16 @@ import org.jspecify.annotations.Nullable;
  * joined document are the documents to which a {@code $lookup} adds it.
  */
 final class Input {
-  /** Empty if the documents come from no collection of the view's database. */
+  /** The collection's name; empty if the documents are not from one in the view's database. */
   final String collection;
 
   /** How to find the parents of a document. Null for the root, and if no query can find them. */
   @Nullable Link link;
 
-  /** How MongoDB finds the documents of one parent; null unless they depend on the parent. */
+  /**
+   * The values that MongoDB compares to find the documents to join to one parent. Null if this
+   * input is no join, or if the joined documents do not depend on the parent.
+   */
   @Nullable List<JoinKey> joinedBy;
 
   /** False for a time series, whose changes MongoDB does not report. */
@@ -28,7 +31,7 @@ final class Input {
   /** Whether Millrace has added a stage that orders the joined documents. */
   boolean isSorted;
 
-  /** The fields on which rows depend. */
+  /** The fields of this input's documents that can influence the view's rows. */
   Fields used = Fields.NONE;
 
   /**
@@ -37,10 +40,19 @@ final class Input {
    */
   List<FieldPath> keys = List.of(FieldPath.ID);
 
-  /** A document is joined to those documents of the parent for which all the equalities hold. */
+  /**
+   * The condition of a join. A document of this input is joined to each document of the input
+   * {@code parent} for which all the equalities hold.
+   */
   record Link(Input parent, List<Equality> equalities) {}
 
-  /** Two stored fields that a join compares. */
+  /**
+   * Two stored fields that a join requires to be equal. A {@code Copied} is a field together with
+   * any conversion that the view applies to it, such as {@code $toString}.
+   *
+   * @param own the field of this input's documents, like {@code foreignField}
+   * @param ofParent the field of the parent, like {@code localField}
+   */
   record Equality(Copied own, Copied ofParent) {}
 
   Input(String collection) {
@@ -58,7 +70,10 @@ final class Input {
         .reduce(Fields.NONE, Fields::and);
   }
 
-  /** Keeps only the keys, so that documents with the same keys are equal. */
+  /**
+   * Returns a copy of the document with only the top-level fields that contain its {@code keys}.
+   * Documents that agree in those fields give equal copies, so duplicates can be dropped.
+   */
   BsonDocument keysOf(BsonDocument document) {
     BsonDocument kept = new BsonDocument();
     for (FieldPath key : keys) {

@@ -18,8 +18,9 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The events of one input in one reply of the stream, reduced to the keys through which they affect
- * rows. If an event can change a document's key, both the former and the new one count.
+ * Collects the keys of the documents that have changed in one input of a view, from one reply of
+ * the change stream. If an event can change a document's key, both the former and the new key are
+ * collected: an order that moves to another customer affects the rows of both customers.
  *
  * <p>An <em>input</em> is one place at which a view reads a collection. The <em>keys</em> of a
  * document are the fields by which the view joins or groups it. They show which rows it affects.
@@ -29,18 +30,19 @@ final class InputChanges {
   private final ViewRules rules;
 
   /** The keys that the events themselves contain, so that no query is needed for them. */
-  private final List<BsonDocument> known = new ArrayList<>();
+  private final List<BsonDocument> keysFromEvents = new ArrayList<>();
 
   /** The ids of the updated documents whose present keys must be queried. */
   private final Set<BsonValue> presentIds = new LinkedHashSet<>();
 
-  private final List<Past> pasts = new ArrayList<>();
+  private final List<FormerKeyQuery> formerKeyQueries = new ArrayList<>();
 
   /**
-   * The ids of the documents whose key was set or changed after the time of the last {@link Past}.
-   * A read as of that time would miss their newer key.
+   * The ids of the documents whose key was set or changed after the time as of which the last
+   * {@code FormerKeyQuery} reads. If such a key changes again, that query cannot supply the former
+   * key, because it would return an even older one.
    */
-  private final Set<String> rekeyed = new HashSet<>();
+  private final Set<String> rekeyedSinceQuery = new HashSet<>();
 
   /**
    * The ids of the documents whose key was set or changed at exactly {@link #time}. Events with the
@@ -48,25 +50,29 @@ final class InputChanges {
    */
   private final Set<String> rekeyedNow = new HashSet<>();
 
+  /** The cluster time of the latest event that has set or changed a key. */
   private long time = ClusterTime.NONE;
 
   /**
-   * The time of the first event that changes a key. Usually one query reads the former keys of many
-   * documents, as of the moment before the first of their events. That is unsafe for this first
-   * event: its transaction may have begun in the previous reply of the change stream, and may have
-   * changed other documents there. So events with a later time get a query of their own.
+   * The cluster time of the reply's first event that sets or changes a key. Events with a later
+   * time must not share the query that reads as of just before this time. The first event may
+   * belong to a transaction that began in the previous reply, and changed keys there that this
+   * object has not seen. For those documents, the query would return a key that is too old.
    */
   private long firstTime = ClusterTime.NONE;
 
-  /** Documents whose former keys one query reads, as of this time. */
-  private record Past(long at, List<BsonValue> ids) {}
+  /** A planned query for the keys that the documents {@code ids} had at cluster time {@code at}. */
+  private record FormerKeyQuery(long at, List<BsonValue> ids) {}
 
   InputChanges(Input input, ViewRules rules) {
     this.rules = rules;
     this.input = input;
   }
 
-  /** Call it with the collection's events in order. Returns whether the event can affect rows. */
+  /**
+   * Records an event of the document {@code id}, and returns whether it can affect the view's rows.
+   * Call it with the collection's events in order.
+   */
   boolean add(Change.Streamed change, RawValue id) {
     RawValue raw = change.event().raw();
     BsonDocument event = new RawBsonDocument(raw.bytes(), raw.offset(), raw.length());
@@ -77,7 +83,7 @@ final class InputChanges {
       return false;
     }
     if (input.hasKeyInId()) {
-      known.add(new BsonDocument("_id", ExactBson.value(id)));
+      keysFromEvents.add(new BsonDocument("_id", ExactBson.value(id)));
       return true;
     }
     Fields key = rules.keyFields(input);
@@ -94,6 +100,7 @@ final class InputChanges {
     return true;
   }
 
+  /** The paths that an update has written; the whole document if they are unknown or ambiguous. */
   private static List<FieldPath> updated(BsonDocument event) {
     if (!(event.get("updateDescription") instanceof BsonDocument update)
         || !update.getDocument("disambiguatedPaths", new BsonDocument()).isEmpty()) {
@@ -108,14 +115,14 @@ final class InputChanges {
   }
 
   /**
-   * Records the key of an event's pre-image or full document, and returns false if the event has
-   * none. The other fields are dropped, because a reply can have 16 MB of documents.
+   * Records the key of an event's pre-image or full document. Returns false if {@code image} is
+   * absent. Only the key fields are kept, because a reply can have 16 MB of documents.
    */
   private boolean addKeyOf(@Nullable BsonValue image) {
     if (!(image instanceof BsonDocument document)) {
       return false;
     }
-    known.add(input.keysOf(ExactBson.document(RawValue.of(document))));
+    keysFromEvents.add(input.keysOf(ExactBson.document(RawValue.of(document))));
     return true;
   }
 
@@ -126,7 +133,7 @@ final class InputChanges {
    */
   private void noteNewKey(RawValue id, long at, boolean needsFormer) {
     if (at != time) {
-      rekeyed.addAll(rekeyedNow);
+      rekeyedSinceQuery.addAll(rekeyedNow);
       rekeyedNow.clear();
       firstTime = time == ClusterTime.NONE ? at : firstTime;
       time = at;
@@ -136,14 +143,14 @@ final class InputChanges {
       return;
     }
     long before = ClusterTime.before(at);
-    if (pasts.isEmpty()
-        || !rules.sharesRead(rekeyed.contains(document))
-        || pasts.getLast().ids().size() == ViewQueries.MAX_IDS
-        || (at != firstTime && pasts.getLast().at() == ClusterTime.before(firstTime))) {
-      pasts.add(new Past(before, new ArrayList<>()));
-      rekeyed.clear();
+    if (formerKeyQueries.isEmpty()
+        || !rules.sharesRead(rekeyedSinceQuery.contains(document))
+        || formerKeyQueries.getLast().ids().size() == ViewQueries.MAX_IDS
+        || (at != firstTime && formerKeyQueries.getLast().at() == ClusterTime.before(firstTime))) {
+      formerKeyQueries.add(new FormerKeyQuery(before, new ArrayList<>()));
+      rekeyedSinceQuery.clear();
     }
-    pasts.getLast().ids().add(ExactBson.value(id));
+    formerKeyQueries.getLast().ids().add(ExactBson.value(id));
   }
 
   /**
@@ -151,17 +158,17 @@ final class InputChanges {
    * key fields.
    *
    * @param after the time of the reply's last event
-   * @throws LostTrailException if a former key can no longer be read
+   * @throws AffectedRowsUnknownException if a former key can no longer be read
    */
   List<BsonDocument> keys(KeyReads reads, long after) {
-    List<BsonDocument> keys = new ArrayList<>(known);
-    for (Past past : pasts) {
-      keys.addAll(reads.past(input, ViewQueries.withIds(past.ids()), past.at()));
+    List<BsonDocument> keys = new ArrayList<>(keysFromEvents);
+    for (FormerKeyQuery query : formerKeyQueries) {
+      keys.addAll(reads.past(input, ViewQueries.withIds(query.ids()), query.at()));
     }
     List<BsonValue> ids = List.copyOf(presentIds);
     for (int from = 0; from < ids.size(); from += ViewQueries.MAX_IDS) {
-      List<BsonValue> some = ids.subList(from, Math.min(ids.size(), from + ViewQueries.MAX_IDS));
-      reads.present(input, ViewQueries.withIds(some), after).forEachRemaining(keys::add);
+      List<BsonValue> batch = ids.subList(from, Math.min(ids.size(), from + ViewQueries.MAX_IDS));
+      reads.present(input, ViewQueries.withIds(batch), after).forEachRemaining(keys::add);
     }
     return keys;
   }

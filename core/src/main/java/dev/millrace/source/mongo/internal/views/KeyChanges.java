@@ -77,7 +77,7 @@ final class KeyChanges {
         if (affectsAllBecause == null) {
           changes.keys(reads, until).forEach(it -> keys.add(new Key(input, input.keysOf(it))));
         }
-      } catch (LostTrailException e) {
+      } catch (AffectedRowsUnknownException e) {
         affectAll(e.reason());
       }
     }

@@ -23,13 +23,15 @@ import org.bson.BsonInt32;
 import org.bson.BsonString;
 
 /**
- * Reads the {@linkplain Input#keys keys} of documents. Not thread-safe.
+ * Reads the {@linkplain Input#keys keys} of documents, as they are now or as they were before a
+ * change. Not thread-safe.
  *
- * <p>The <em>keys</em> of a document are the fields by which the view joins or groups it. They show
- * which rows it affects.
+ * <p>The <em>keys</em> of a document are the fields by which a view joins or groups it. They show
+ * which of the view's rows the document affects. An {@code Input} names a collection that the view
+ * reads, and its key fields.
  */
 final class KeyReads implements AutoCloseable {
-  private static final int PAGE = 2_000;
+  private static final int PAGE_SIZE = 2_000;
 
   private final MongoClient client;
   private final MongoDatabase database;
@@ -44,23 +46,25 @@ final class KeyReads implements AutoCloseable {
   }
 
   /**
-   * Reads the documents as they are at this time or later, page by page while they are iterated. A
-   * document that changes meanwhile may be missed, but then it has an event of its own.
+   * Reads the keys of the matching documents as of cluster time {@code after} or later. The
+   * iterator fetches them page by page. It may miss a document that changes meanwhile. That is
+   * harmless, because the change stream reports that change, which is then handled separately.
    */
   Iterator<BsonDocument> present(Input input, BsonDocument filter, long after) {
     return new Cursor(presentSession, input, filter, ReadCommands.concern(after, false));
   }
 
   /**
-   * Reads the documents as they were at this time.
+   * Reads the keys that the matching documents had at exactly the cluster time {@code at}.
    *
-   * @throws LostTrailException if MongoDB cannot read at that time
+   * @throws AffectedRowsUnknownException if MongoDB cannot read at that time. The affected rows are
+   *     then unknown, and the whole view must be read.
    */
   List<BsonDocument> past(Input input, BsonDocument filter, long at) {
     // Do not try this on a sharded cluster. A transaction can be visible there before the time of
     // its events, so a read just before an event could already return the new key.
     if (!isSharded) {
-      // The driver allows a session only one exact time.
+      // Use a new session, because the driver allows only one atClusterTime for each session.
       try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION)) {
         Cursor cursor = new Cursor(session, input, filter, ReadCommands.concern(at, true));
         if (cursor.reply.atClusterTime == at) {
@@ -74,11 +78,12 @@ final class KeyReads implements AutoCloseable {
         }
       }
     }
-    throw new LostTrailException(
+    throw new AffectedRowsUnknownException(
         "MongoDB cannot tell the former %s of a document in %s. A replica set keeps that for five minutes. To keep it longer, and on shards, run %s"
             .formatted(input.keys.getFirst(), input.collection, enablingImages(input)));
   }
 
+  /** Returns the mongosh command that enables pre- and post-images for the input's collection. */
   static String enablingImages(Input input) {
     return "db.runCommand({collMod: %s, changeStreamPreAndPostImages: {enabled: true}})"
         .formatted(Mongosh.quoted(input.collection));
@@ -96,7 +101,7 @@ final class KeyReads implements AutoCloseable {
         new BsonDocument("find", new BsonString(input.collection))
             .append("filter", filter)
             .append("projection", projection)
-            .append("batchSize", new BsonInt32(PAGE))
+            .append("batchSize", new BsonInt32(PAGE_SIZE))
             .append("readConcern", concern));
   }
 
@@ -117,7 +122,8 @@ final class KeyReads implements AutoCloseable {
     public boolean hasNext() {
       while (!offsets.hasNext() && reply.cursorId != 0) {
         reply =
-            RawReply.run(database, session, ReadCommands.more(collection, reply.cursorId, PAGE));
+            RawReply.run(
+                database, session, ReadCommands.more(collection, reply.cursorId, PAGE_SIZE));
         offsets = new ReplyOffsets(reply);
       }
       return offsets.hasNext();

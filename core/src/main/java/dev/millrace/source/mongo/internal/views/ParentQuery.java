@@ -9,21 +9,27 @@ import org.bson.BsonNull;
 import org.bson.BsonValue;
 
 /**
- * Builds the query for the documents to which some changed documents are joined.
+ * Builds a query that follows a view's {@code $lookup} backwards, from joined documents to their
+ * <em>parents</em>: the documents to which the {@code $lookup} adds them. For example, if a view on
+ * orders joins customers, the query finds the orders of some changed customers.
  *
- * <p>The <em>parents</em> of a joined document are the documents to which a {@code $lookup} adds
- * it. The <em>keys</em> of a document are the fields by which the view joins or groups it. They
- * show which rows it affects.
+ * <p>A <em>key</em> is the value of a field that the join compares.
  */
 final class ParentQuery {
-  private static final int FULL_KEYS = 1_000;
-  private static final long FULL_BYTES = 1 << 20;
+  private static final int MAX_KEYS = 1_000;
+  private static final long MAX_KEY_BYTES = 1 << 20;
 
   /** Limits the branches of the query, because MongoDB plans each branch of an $or by itself. */
-  private static final int FULL_BRANCHES = 100;
+  private static final int MAX_BRANCHES = 100;
 
   private final Input joined;
+
+  /**
+   * The pairs of fields that the join compares. In each, {@code own} is the field of the joined
+   * document, and {@code ofParent} the field of its parent.
+   */
   private final List<Input.Equality> equalities;
+
   private final ViewRules rules;
 
   /**
@@ -40,12 +46,13 @@ final class ParentQuery {
     this.equalities = link.equalities();
   }
 
+  /** Extends the query so that it also finds the parents of this joined document. */
   void add(BsonDocument document) {
-    List<BsonValue> shared =
+    List<BsonValue> branchValues =
         equalities.subList(0, equalities.size() - 1).stream()
             .map(it -> document.get(it.own().field().first(), BsonNull.VALUE))
             .toList();
-    List<KeyCondition> branch = branches.computeIfAbsent(shared, any -> newBranch());
+    List<KeyCondition> branch = branches.computeIfAbsent(branchValues, any -> newBranch());
     for (int i = 0; i < branch.size(); i++) {
       branch.get(i).add(document, equalities.get(i).own().field());
     }
@@ -57,22 +64,26 @@ final class ParentQuery {
         .toList();
   }
 
+  /** Whether the query has reached a size limit, so that further documents need another query. */
   boolean isFull() {
     List<KeyCondition> all = branches.values().stream().flatMap(List::stream).toList();
-    return branches.size() >= FULL_BRANCHES
-        || all.stream().mapToInt(KeyCondition::size).sum() >= FULL_KEYS
-        || all.stream().mapToLong(KeyCondition::bytes).sum() >= FULL_BYTES;
+    return branches.size() >= MAX_BRANCHES
+        || all.stream().mapToInt(KeyCondition::size).sum() >= MAX_KEYS
+        || all.stream().mapToLong(KeyCondition::bytes).sum() >= MAX_KEY_BYTES;
   }
 
   /**
-   * @throws LostTrailException if no query can find the parents of a document
+   * Returns the filter that finds the parents of all added documents.
+   *
+   * @throws AffectedRowsUnknownException if no query can find the parents of a document, so that
+   *     the whole view must be read
    */
   BsonDocument filter() {
     BsonArray choices = new BsonArray();
     for (List<KeyCondition> branch : branches.values()) {
       List<BsonDocument> conditions = branch.stream().flatMap(it -> it.filter().stream()).toList();
       if (conditions.isEmpty()) {
-        throw new LostTrailException(
+        throw new AffectedRowsUnknownException(
             "no query finds the rows that join a document of %s by its kind of %s"
                 .formatted(joined.collection, joined.keys.getFirst()));
       }

@@ -7,17 +7,18 @@ import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
 /**
- * A hidden field that carries the {@code _id} of a root document or a group through stages that
- * remove or replace it. Each row then shows which part of the view it belongs to. The view's own
- * expressions never see the field, and {@link RowIds} takes it out of the row.
+ * Adds a hidden field to a view's pipeline, so that each row shows which part of the view it
+ * belongs to. A <em>part</em> consists of the rows that come from one document of the collection on
+ * which the view is defined, or from one group of a {@code $group}.
  *
- * <p>The <em>root</em> is the collection on which a view is defined. A <em>part</em> of a view
- * consists of the rows that come from one root document, or from one group of a {@code $group}.
+ * <p>The hidden field holds the {@code _id} of that document or group, and survives stages that
+ * remove or replace {@code _id}. The view's own expressions never see the field, and {@link RowIds}
+ * takes it out of the finished row.
  */
 final class PartField {
   static final String NAME = "__millrace_part";
 
-  private static final BsonDocument KEPT = Bson.of(NAME, Bson.reference(NAME));
+  private static final BsonDocument ONLY_HIDDEN_FIELD = Bson.of(NAME, Bson.reference(NAME));
 
   /**
    * An expression for the current document without the hidden field. {@code $unsetField} would be
@@ -28,18 +29,22 @@ final class PartField {
           "{$arrayToObject: {$filter: {input: {$objectToArray: '$$ROOT'}, cond: {$ne: ['$$this.k', '%s']}}}}"
               .formatted(NAME));
 
-  private static final Set<String> KEEPS_FIELDS =
+  private static final Set<String> STAGES_THAT_KEEP_FIELDS =
       Bson.operators("limit skip sample setWindowFields fill graphLookup");
 
   private PartField() {}
 
+  /** Whether the hidden field can be carried through this stage without changing its result. */
   static boolean canPass(BsonDocument stage) {
     String name = stage.getFirstKey();
-    return (Stages.PER_DOCUMENT.contains(name) || KEEPS_FIELDS.contains(name))
+    return (Stages.PER_DOCUMENT.contains(name) || STAGES_THAT_KEEP_FIELDS.contains(name))
         && !Bson.mentions(stage, Set.of("$jsonSchema", "$where", "CURRENT"));
   }
 
   /**
+   * Returns a pipeline that sets the hidden field, and then runs these stages, rewritten to keep
+   * the field.
+   *
    * @param stages stages for which {@link #canPass} holds. The documents that enter the first one
    *     must still have the id of their part as {@code _id}.
    */
@@ -51,20 +56,25 @@ final class PartField {
   private static BsonDocument through(BsonDocument stage) {
     String name = stage.getFirstKey();
     BsonValue body = References.inExpressions(stage, PartField::hidingField);
+    // A $project that lists the fields to keep (an Assignment) must list the hidden field too.
     if (name.equals("$project")
         && Projections.project(body.asDocument()) instanceof Stage.Assignment) {
       return Bson.of(name, Bson.copy(body.asDocument()).append(NAME, Bson.ONE));
     }
     if (name.startsWith("$replace")) {
-      // The original stage fails if the new document is null, and this one must fail too.
-      // $mergeObjects would accept null, so replace it with a number, which it rejects.
+      // The original stage fails if the new document is null, and the rewritten stage must fail
+      // too. $mergeObjects accepts null but rejects a number, so turn null into a number.
       BsonValue document = Bson.of("$ifNull", Bson.array(Stages.newDocument(name, body), Bson.ONE));
       return Bson.of(
-          "$replaceRoot", Bson.of("newRoot", Bson.of("$mergeObjects", Bson.array(document, KEPT))));
+          "$replaceRoot",
+          Bson.of("newRoot", Bson.of("$mergeObjects", Bson.array(document, ONLY_HIDDEN_FIELD))));
     }
     return Bson.of(name, body);
   }
 
+  /**
+   * Rewrites references to the whole document, such as {@code $$ROOT}, to omit the hidden field.
+   */
   private static BsonValue hidingField(BsonValue expression) {
     return References.replacing(
         expression,

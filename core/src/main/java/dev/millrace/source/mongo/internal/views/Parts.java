@@ -53,7 +53,7 @@ interface Parts {
    * Computes some parts.
    *
    * @param after the cluster time at or after which to read, and so after all added events
-   * @throws LostTrailException if the affected parts cannot be found
+   * @throws AffectedRowsUnknownException if the affected parts cannot be found
    */
   Answer step(long after);
 

@@ -22,9 +22,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The rows of a view as Millrace has last read them. Every row that reaches the target comes from
- * here, whether through a snapshot, a change or a repair. So a comparison with the next result
- * shows exactly which rows to write and to delete.
+ * A local copy of the rows of a MongoDB view, as Millrace has last read them. Every row that
+ * reaches the target comes from this copy, whether through a snapshot, a change, or the repair of a
+ * row that differs in the target. So comparing the copy with the next query result shows exactly
+ * which rows to write and to delete.
  *
  * <p>Thread-safe. One query runs at a time, and none reads as of an earlier cluster time than the
  * one before it.
@@ -57,7 +58,7 @@ final class RememberedView implements AutoCloseable {
   /** The last read of the whole view reflects all events up to this cluster time. */
   private volatile long covers = ClusterTime.NONE;
 
-  /** No row is newer than this cluster time, and no later query may be older. */
+  /** No row in the copy is newer than this cluster time. Later queries read at or after it. */
   private long readAt = ClusterTime.NONE;
 
   /**
@@ -66,10 +67,17 @@ final class RememberedView implements AutoCloseable {
    */
   private volatile long servedAt = ClusterTime.NONE;
 
+  /** Whether {@code page} has returned rows since the whole view was last read. */
   private boolean wasPagedSinceRead;
+
   private volatile boolean hasChanges;
   private volatile long wholeNanos;
-  private volatile long wholeEndedAt;
+  private volatile long wholeReadEndedAt;
+
+  /**
+   * The error of the last read of the whole view; null if it succeeded. Until the pause after that
+   * read is over, the error is thrown again without a new query.
+   */
   private @Nullable UnreadableViewException failure;
 
   RememberedView(View view, WholeRead reader, ViewRules rules, boolean isFollowed) {
@@ -78,10 +86,13 @@ final class RememberedView implements AutoCloseable {
     this.rules = rules;
     this.isFollowed = isFollowed;
     this.store = new RowStore(view, rules);
-    this.wholeEndedAt = rules.nanoTime();
+    this.wholeReadEndedAt = rules.nanoTime();
   }
 
-  /** Whether it has rows that changes must keep current, or is about to get them. */
+  /**
+   * Whether change events must be applied to this copy: it is current, or another thread holds the
+   * lock and may be filling it.
+   */
   boolean needsChanges() {
     return state == State.CURRENT || lock.isLocked();
   }
@@ -104,14 +115,20 @@ final class RememberedView implements AutoCloseable {
     return wholeNanos;
   }
 
-  /** Whether the pause after the last whole read is over, and has lasted at least this long. */
-  boolean hasPausedFor(Duration least) {
-    return rules.nanoTime() - wholeEndedAt
-        >= Math.max(least.toNanos(), rules.pauseNanos(wholeNanos));
+  /**
+   * Whether enough time has passed since the last read of the whole view to read it again. The
+   * pause lasts at least {@code minimum}, and is longer after a slow read, to limit MongoDB's load.
+   */
+  boolean hasPausedFor(Duration minimum) {
+    return rules.nanoTime() - wholeReadEndedAt
+        >= Math.max(minimum.toNanos(), rules.pauseNanos(wholeNanos));
   }
 
-  /** Waits for a running read, and makes all later ones include the events up to this time. */
-  State stateAfter(long time) {
+  /**
+   * Waits until any running read has ended, and returns the state. All later reads will reflect the
+   * events up to this cluster time.
+   */
+  State requireReadsAfter(long time) {
     return locked(() -> {
       readAt = ClusterTime.later(readAt, time);
       return state;
@@ -139,6 +156,8 @@ final class RememberedView implements AutoCloseable {
     try {
       Aggregations.Read read = reader.into(store, from, isFollowed && state != State.UNREAD);
       covers = ClusterTime.later(from, read.exactlyAt());
+      // A pipeline that scans (repeats snapshots without a change stream) uses artificial cluster
+      // times. Keep such a time, instead of mixing it with the server's real ones.
       readAt = ClusterTime.isOfScan(from) ? from : ClusterTime.later(covers, read.readAt());
       state = State.CURRENT;
       wasPagedSinceRead = false;
@@ -150,8 +169,8 @@ final class RememberedView implements AutoCloseable {
       failure = e;
       throw e;
     } finally {
-      wholeEndedAt = rules.nanoTime();
-      wholeNanos = wholeEndedAt - began;
+      wholeReadEndedAt = rules.nanoTime();
+      wholeNanos = wholeReadEndedAt - began;
     }
   }
 
@@ -170,15 +189,19 @@ final class RememberedView implements AutoCloseable {
     });
   }
 
+  /**
+   * Returns the next batch of rows that have changed in the copy, and stops listing them as
+   * changed.
+   */
   List<ViewWork.RowChange> takeChanges() {
     return locked(() -> store.takeChanges(ViewQueries.MAX_IDS));
   }
 
   /**
-   * Returns a page for a snapshot or a comparison. Normally only the first page queries MongoDB,
-   * and the others come from the remembered rows.
+   * Returns a page of rows for a snapshot, or for a comparison with the target. Normally only the
+   * first page queries MongoDB, and later pages come from the copy.
    *
-   * @throws UnreadableViewException if MongoDB cannot compute it
+   * @throws UnreadableViewException if MongoDB cannot compute the view
    */
   Outcome.Rows page(Chunk chunk) {
     BsonValue after = chunk.span().after();
@@ -192,12 +215,16 @@ final class RememberedView implements AutoCloseable {
   }
 
   /**
+   * Returns the rows with the wanted ids from the copy, after reading the view again if necessary.
+   *
    * @throws UnreadableViewException if MongoDB cannot compute the view
    */
   Outcome.Rows find(CopySource.Wanted wanted) {
     return locked(() -> {
-      // A request for ids alone comes from SecondOpinion, which checks the rows that a snapshot is
-      // about to remove. To be independent, that check needs another read than the snapshot's.
+      // After a snapshot, target rows that the snapshot did not contain are deleted. The class
+      // SecondOpinion first checks that they really are absent from the view, with a request for
+      // ids alone. Answering from the same read as the snapshot would repeat any mistake of that
+      // read.
       boolean needsRead =
           isFollowed
               ? wanted.idsAlone() && wasPagedSinceRead && !view.hasIdsOfRoot()

@@ -66,7 +66,7 @@ final class RememberedWork implements ViewWork {
 
   @Override
   public Result step(KeyChanges changes, long streamTime) {
-    State state = rows.stateAfter(streamTime);
+    State state = rows.requireReadsAfter(streamTime);
     if (state == State.CURRENT) {
       add(changes);
       long openBefore = KeyChanges.earlier(changes.since, openSince());
@@ -133,7 +133,7 @@ final class RememberedWork implements ViewWork {
     if (parts != null && parts.isDue()) {
       try {
         rows.update(parts::step);
-      } catch (LostTrailException e) {
+      } catch (AffectedRowsUnknownException e) {
         needWhole(parts.openSince(), streamTime, e.reason());
         parts.clear();
       }

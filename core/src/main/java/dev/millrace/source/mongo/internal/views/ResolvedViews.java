@@ -31,7 +31,9 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 
 /**
- * The views of a pipeline, as the database defined them at one time.
+ * The MongoDB views that a pipeline replicates, with the definitions that they had when this object
+ * was created. Each view is either <em>usable</em>, with a plan for keeping its rows current in the
+ * target, or <em>refused</em>, with the reason.
  *
  * <p>The <em>root</em> is the collection on which a view is defined. A view is <em>remembered</em>
  * if Millrace keeps a local copy of its rows, to find the changed ones by comparison.
@@ -46,13 +48,15 @@ public final class ResolvedViews {
   private final Set<String> names;
 
   /**
-   * What the plans of views depend on, besides the database.
+   * The settings with which the views are resolved.
    *
-   * @param options the source's options, whose selection of collections has the names of the views
-   * @param interval how often a view is read whose rows can change without an event
+   * @param options the source's options, in which the selected collections are the views
+   * @param configured the configuration's settings for views, which can define views that the
+   *     database does not have
+   * @param interval how often to read a view whose rows can change without a change event
    * @param remembered the views that must be remembered whatever their stages are. The set must be
-   *     thread-safe. This class adds each view that turns out to have several rows for one
-   *     document.
+   *     thread-safe. {@code requireSingleRows} adds each view that turns out to have several rows
+   *     for one root document.
    */
   public record Request(
       MongoSourceOptions options,
@@ -91,11 +95,11 @@ public final class ResolvedViews {
    */
   public static ResolvedViews validated(MongoClient client, Request request) {
     ResolvedViews views = new ResolvedViews(client, request);
-    views.refuseRejected(client, List.copyOf(views.usable.keySet()));
+    views.refuseIfServerRejects(client, List.copyOf(views.usable.keySet()));
     return views;
   }
 
-  private void refuseRejected(MongoClient client, Collection<Namespace> candidates) {
+  private void refuseIfServerRejects(MongoClient client, Collection<Namespace> candidates) {
     Aggregations aggregations = new Aggregations(client, this, new ViewRules().queryLimit());
     for (Namespace name : candidates) {
       Optional<String> reason =
@@ -113,8 +117,10 @@ public final class ResolvedViews {
   }
 
   /**
-   * Returns the views that were remembered when their last snapshot began, which their UUIDs in the
-   * checkpoint show.
+   * Returns the views that were remembered when their last snapshot began. The checkpoint shows
+   * that through a view's UUID, which Millrace derives from its name and whether it is remembered.
+   *
+   * @param stored the progress of the snapshots, from the checkpoint
    */
   public static List<Namespace> rememberedIn(CopyState stored) {
     return stored.collections().entrySet().stream()
@@ -124,7 +130,8 @@ public final class ResolvedViews {
   }
 
   /**
-   * Restarts the pipeline if a view that is not remembered has several rows for one document. That
+   * Checks a query result of a view that is not remembered. If one root document has several rows,
+   * this marks the view as remembered, and throws an exception that restarts the pipeline. That
    * happens if the {@code localField} of an unwound join is an array, which the view's definition
    * does not show.
    */
@@ -140,7 +147,7 @@ public final class ResolvedViews {
     return new MillraceException(new Failure.Again("MR-VIEW-CHANGED", reason), null);
   }
 
-  /** Returns the progress of each view under the name of its root collection. */
+  /** Returns the stored snapshot progress, with each view's name replaced by that of its root. */
   public CopyState ofRoots(CopyState stored) {
     Map<Namespace, CollectionCopy> roots = new HashMap<>();
     stored
@@ -189,34 +196,40 @@ public final class ResolvedViews {
   /** Restarts the pipeline if the definition of a view has changed in the database. */
   void requireCurrent(MongoClient client) {
     ResolvedViews now = new ResolvedViews(client, request, names);
-    now.refuseRejected(client, refused.keySet());
+    now.refuseIfServerRejects(client, refused.keySet());
     if (!now.names.equals(names) || !now.scope().equals(scope())) {
       throw restart("the definition of a view has changed");
     }
   }
 
-  /** As {@link dev.millrace.source.Source#scope}, with a fingerprint for each view. */
+  /**
+   * Returns a fingerprint of what the pipeline replicates, in the format of {@link
+   * dev.millrace.source.Source#scope}. It includes each view's definition. The checkpoint stores
+   * it, so that a later start notices which views have changed.
+   */
   public String scope() {
-    String ofSettings = options.fingerprint();
-    DocumentFingerprints documents = DocumentFingerprints.in(ofSettings);
+    String settingsFingerprint = options.fingerprint();
+    DocumentFingerprints documents = DocumentFingerprints.in(settingsFingerprint);
     SequencedMap<String, String> byView = new LinkedHashMap<>();
+    // others() is the fingerprint of the general settings: filter, projection and private fields.
     StringBuilder others = new StringBuilder(documents.others());
     for (Namespace name : options.scope().named()) {
       View view = usable.get(name);
       String definition = view == null ? "0" : view.fingerprint();
       byView.put(name.toString(), DocumentFingerprints.ofView(documents.others(), definition));
-      // A definition in the configuration is a setting, like a projection.
+      // If the configuration defines the view, editing that definition changes the settings, as
+      // editing a projection does. So add it to the fingerprint of the general settings too.
       Optional.ofNullable(request.configured().defined().get(name.collection()))
           .ifPresent(it -> others.append('+').append(View.fingerprint(it)));
     }
     return new DocumentFingerprints(others.toString(), new TreeMap<>(byView)).text()
         + " "
-        + ofSettings.substring(documents.text().length()).strip();
+        + settingsFingerprint.substring(documents.text().length()).strip();
   }
 
   /** The options for a change stream that follows everything that the views read. */
   public MongoSourceOptions ofInputs() {
-    return reading(names, Subset.ALL, PreImage.WHEN_AVAILABLE);
+    return optionsFor(names, Subset.ALL, PreImage.WHEN_AVAILABLE);
   }
 
   /**
@@ -231,7 +244,7 @@ public final class ResolvedViews {
             .map(it -> it.collection)
             .toList();
     // If the views read no ordinary collection, check the whole database.
-    return reading(
+    return optionsFor(
         collections.isEmpty() && !usable.isEmpty() ? List.of("*") : collections,
         Subset.ALL,
         PreImage.OFF);
@@ -240,19 +253,19 @@ public final class ResolvedViews {
   /** The options of a reader of the root collections' ids. */
   public MongoSourceOptions ofRootIds() {
     List<String> roots = usable.values().stream().map(it -> it.root().collection()).toList();
-    return reading(
+    return optionsFor(
         roots,
         new Subset(new BsonDocument(), new BsonDocument("_id", new BsonInt32(1))),
         PreImage.OFF);
   }
 
-  private MongoSourceOptions reading(
+  private MongoSourceOptions optionsFor(
       Collection<String> collections, Subset subset, PreImage images) {
-    // A scope without names would have all collections.
-    Collection<String> some = collections.isEmpty() ? options.scope().patterns() : collections;
+    // An empty list would select all collections, so use the names of the views in that case.
+    Collection<String> patterns = collections.isEmpty() ? options.scope().patterns() : collections;
     return new MongoSourceOptions(
         options.uri(),
-        new Scope(database(), List.copyOf(new TreeSet<>(some)), options.scope().own()),
+        new Scope(database(), List.copyOf(new TreeSet<>(patterns)), options.scope().own()),
         subset,
         EnumSet.allOf(Operation.class),
         FullDocument.DELTA,

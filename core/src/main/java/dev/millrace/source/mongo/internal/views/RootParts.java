@@ -6,27 +6,34 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the rows of the root documents that changes affect. Two {@link Brake}s limit how often
- * that work is repeated. One delays a key that changes often, because it can affect thousands of
- * rows. The other delays a root document, because many different keys can affect the same costly
- * row.
+ * Computes the rows of a view again after documents have changed. The <em>root</em> is the
+ * collection on which the view is defined, and a <em>part</em> consists of the rows that come from
+ * one root document. A <em>key</em> has the values by which the view joins a changed document. This
+ * class follows keys back to the affected root documents, and queries their parts.
  *
- * <p>The <em>root</em> is the collection on which a view is defined. The <em>keys</em> of a
- * document are the fields by which the view joins or groups it. They show which rows it affects.
+ * <p>Two {@link ThrottledQueue}s, queues that enforce a pause before an item is repeated, limit the
+ * load on MongoDB. {@code keys} delays a key whose documents change often, because it can affect
+ * thousands of rows. {@code roots} delays a root document, because many different keys can affect
+ * the same costly row.
  */
 final class RootParts implements Parts {
   private final View view;
   private final ViewQueries queries;
   private final KeyReads reads;
   private final ViewRules rules;
-  private final Brake<KeyChanges.Key> keys;
-  private final Brake<BsonValue> roots;
+  private final ThrottledQueue<KeyChanges.Key> keys;
+  private final ThrottledQueue<BsonValue> roots;
   private @Nullable Round round;
+
+  /** How long MongoDB has worked for the current round. It decides how long its keys pause. */
   private long roundNanos;
 
   /**
-   * The work for the keys that were due together. {@code since} is the time of their oldest event,
-   * and {@code walk} finds the root documents that they affect.
+   * The work for one set of keys, which can take several calls of {@code step}.
+   *
+   * @param keys the keys that were waiting and not paused when the round began
+   * @param since the cluster time of their oldest change event
+   * @param walk finds the root documents that they affect
    */
   private record Round(List<KeyChanges.Key> keys, long since, AffectedRows walk) {}
 
@@ -35,10 +42,14 @@ final class RootParts implements Parts {
     this.queries = queries;
     this.reads = reads;
     this.rules = rules;
-    this.keys = new Brake<>(rules);
-    this.roots = new Brake<>(rules);
+    this.keys = new ThrottledQueue<>(rules);
+    this.roots = new ThrottledQueue<>(rules);
   }
 
+  /**
+   * Whether {@code add} may be called. A round takes no further keys, so that it ends even under
+   * constant writes.
+   */
   @Override
   public boolean takesKeys() {
     return round == null;
@@ -49,11 +60,18 @@ final class RootParts implements Parts {
     changes.keys.forEach(it -> keys.offer(it, changes.since));
   }
 
+  /** Whether {@code step} has work: an unfinished round, or a key or root whose pause is over. */
   @Override
   public boolean isDue() {
     return round != null || !keys.due(1).isEmpty() || !roots.due(1).isEmpty();
   }
 
+  /**
+   * Finds the next batch of affected root documents, and returns the rows of those that are not
+   * paused.
+   *
+   * @param after the cluster time at or after which to read
+   */
   @Override
   public Answer step(long after) {
     Round it = round != null ? round : begin(after);
@@ -84,6 +102,7 @@ final class RootParts implements Parts {
     long began = rules.nanoTime();
     Answer answer = queries.rows(view, ids, after, false);
     long work = queries.workNanos(rules.nanoTime() - began);
+    // The answer may cover only the first ids. The remaining ids stay in the queue.
     roots.done(ids.subList(0, answer.parts().size()), work);
     roundNanos += work;
     return answer;

@@ -11,10 +11,10 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /**
- * Adds sorting to a view's stages where MongoDB guarantees no order, and may choose another one in
- * each query. The result is still one that the original view could return. Without the sorting,
- * unchanged rows would look changed and be written again, and a top ten could swap its tied groups
- * at each read.
+ * Adds sorting to a view's stages where MongoDB guarantees no order, and may return a different
+ * order in each query. The sorted result is still one that the original view could return. Without
+ * the sorting, unchanged rows would look changed and be written again. And a view of the top ten
+ * groups could choose differently among tied groups at each read.
  */
 final class StableOrder {
   private static final BsonDocument BY_ID = Bson.of("_id", Bson.ONE);
@@ -22,15 +22,17 @@ final class StableOrder {
   private StableOrder() {}
 
   /**
-   * Sorts the values of each {@code $addToSet}. Also sorts the results of a grouping stage if a
-   * later stage can see their order.
+   * Returns the stages with sorting added for the values of each {@code $addToSet}, and for the
+   * results of a grouping stage if a later stage, such as {@code $limit}, can depend on their
+   * order.
    */
   static List<BsonDocument> of(List<BsonDocument> stages) {
     return of(stages, false);
   }
 
   /**
-   * @param isNested whether the results become an array, whose order shows in the row
+   * @param isNested whether the stages are a subpipeline, as in {@code $lookup}. Its results can
+   *     become an array in the row, so their order always matters.
    */
   private static List<BsonDocument> of(List<BsonDocument> stages, boolean isNested) {
     List<BsonDocument> stable = new ArrayList<>();
@@ -49,7 +51,8 @@ final class StableOrder {
         while (i + 1 < stages.size() && stages.get(i + 1).containsKey("$match")) {
           stable.add(stages.get(++i));
         }
-        // MongoDB drops the first of two adjacent sorts, so extend the view's own one.
+        // If the view has its own $sort here, add _id to it as a tie-breaker. A separate sort by
+        // _id before it would be useless, because MongoDB drops the first of two adjacent sorts.
         boolean isSorted = i + 1 < stages.size() && stages.get(i + 1).containsKey("$sort");
         BsonDocument order = Bson.copy(isSorted ? stages.get(++i).getDocument("$sort") : BY_ID);
         order.putIfAbsent("_id", Bson.ONE);
@@ -97,12 +100,15 @@ final class StableOrder {
    * Returns a stage that sorts the joined documents by {@code _id} if the join's local field is an
    * array. In that case, a {@code $lookup} without a pipeline can return them in another order in
    * each query.
+   *
+   * @param as the {@code as} field of the {@code $lookup}, which has the joined documents
+   * @param local its {@code localField}
    */
   static BsonDocument ofMatches(FieldPath as, FieldPath local) {
     BsonString joined = Bson.reference(as.toString());
     BsonDocument sorted = Bson.of("$sortArray", Bson.of("input", joined).append("sortBy", BY_ID));
-    // If the join has overwritten its local field, that field can no longer be tested. Test the
-    // result instead, which is always an array, and so is always sorted.
+    // If the join has overwritten its local field, $isArray can no longer test that field. Test
+    // the join's result instead. That is always an array, so the stage then always sorts.
     BsonString key = as.overlaps(local) ? joined : Bson.reference(local.toString());
     BsonDocument isList = Bson.of("$isArray", Bson.array(key));
     return Bson.of(

@@ -7,36 +7,52 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stage of a view, reduced to what it does with fields.
+ * An aggregation stage of a MongoDB view, reduced to which fields it reads and writes. Millrace
+ * uses this model to trace the fields of the view's rows back to stored fields.
  *
  * <p>A <em>flow</em> is a collection together with the stages that its documents pass through.
  */
 sealed interface Stage {
-  /** Passes documents on unchanged, or not at all, or in another order. */
+  /**
+   * Filters or reorders documents without changing them, like {@code $match}, {@code $sort} or
+   * {@code $limit}.
+   *
+   * @param read the fields by which the stage filters or sorts
+   */
   record Selection(Fields read) implements Stage {}
 
   /**
-   * Computes fields. A field that {@code $project} merely keeps is represented as an assignment of
-   * its own value.
+   * Sets fields to the results of expressions, like {@code $set} or {@code $project}. A field that
+   * {@code $project} merely keeps is represented as an assignment of its own value.
    *
-   * @param keepsOthers false for {@code $project}
+   * @param keepsOthers whether fields that are not assigned remain; false for {@code $project}
    */
   record Assignment(Map<FieldPath, BsonValue> fields, boolean keepsOthers) implements Stage {}
 
   record Removal(List<FieldPath> fields) implements Stage {}
 
   /**
+   * An {@code $unwind}.
+   *
+   * @param keepsEmpty its option {@code preserveNullAndEmptyArrays}
    * @param index the field that gets the element's index; null for none
    */
   record Unwind(FieldPath array, boolean keepsEmpty, @Nullable FieldPath index) implements Stage {}
 
-  /** Makes new documents from an expression. The body of a {@code $group} counts as one. */
+  /**
+   * Makes new documents from an expression, like {@code $replaceRoot}. A {@code $group} is
+   * represented this way too, with its body as the expression.
+   */
   record Replacement(BsonValue document) implements Stage {}
 
   /**
-   * @param keys the values that the join compares for equality
+   * A {@code $lookup} or {@code $graphLookup}.
+   *
+   * @param joined the flow that supplies the joined documents
+   * @param keys the pairs of values that the join compares for equality
    * @param variables the fields that the join's {@code let} reads
-   * @param shownVariables those of these fields whose values can appear in the joined documents
+   * @param shownVariables the subset of {@code variables} whose values can appear in the joined
+   *     documents
    * @param isSingle whether one key matches at most one document; calling it may query the server's
    *     indexes
    */
@@ -52,9 +68,16 @@ sealed interface Stage {
   /** Adds the documents of another flow. */
   record Union(Flow other) implements Stage {}
 
-  /** Passes all documents through each branch, whose results become a field of one document. */
+  /**
+   * A {@code $facet}. It passes all documents through each branch, and returns one document that
+   * has a field with the results of each branch.
+   */
   record Facets(Map<String, Flow> branches) implements Stage {}
 
-  /** Marks that the documents are those of this collection or view, whose private fields apply. */
+  /**
+   * A marker that MongoDB does not run: at this point of the flow, the documents are those of the
+   * collection or view {@code name}. Millrace uses it to check whether a row reveals a field that
+   * the configuration declares private for that name.
+   */
   record Named(String name) implements Stage {}
 }

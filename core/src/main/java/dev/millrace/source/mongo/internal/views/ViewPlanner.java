@@ -16,33 +16,52 @@ import org.bson.BsonString;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Chooses the cheapest {@link Way} that certainly keeps the table of one view equal to that view.
+ * Chooses the cheapest {@link Way} that is certain to keep a target table equal to one MongoDB
+ * view. After a change, Millrace can compute the affected rows ({@code ByRow}), the affected groups
+ * ({@code ByGroup}), or all rows ({@code Whole}).
  *
- * <p>The <em>root</em> is the collection on which a view is defined. A <em>part</em> of a view
- * consists of the rows that come from one root document, or from one group of a {@code $group}. A
- * view is <em>remembered</em> if Millrace keeps a local copy of its rows, to find the changed ones
- * by comparison.
+ * <p>The <em>root</em> is the collection on which a view is defined. The <em>inputs</em> are the
+ * root and the collections in the view's joins and unions. A <em>part</em> of a view consists of
+ * the rows that come from one root document, or from one group of a {@code $group}. A view is
+ * <em>remembered</em> if Millrace keeps a local copy of its rows, to find the changed rows by
+ * comparison.
  */
 final class ViewPlanner {
   private final Catalog catalog;
   private final Topology topology;
   private final Namespace name;
   private final Views.@Nullable Definition defined;
+
+  /** Has parsed the view's definition, and lists the reasons that rule out the cheaper ways. */
   private final ViewReader facts;
+
+  /** The parsed stages of the view. They show where each field of a row comes from. */
   private final Flow flow;
+
+  /**
+   * The view's aggregation stages as BSON. Each step has two forms: {@code written} is the user's
+   * text, and {@code resolved} has the stages of joined views in place of their names. Its {@code
+   * from} and {@code to} are the range of its parsed stages in {@code flow}.
+   */
   private final List<Step> steps;
+
   private final PrivateValues privateValues;
 
   /**
-   * The stages for MongoDB.
+   * The stages that Millrace sends to MongoDB, which are the view's stages with some additions.
    *
+   * @param ids how the resulting rows get their ids in the target
    * @param showsPart whether each row shows the id of its root document or group
    */
   private record Rewritten(List<BsonDocument> pipeline, View.Ids ids, boolean showsPart) {}
 
   /**
-   * @param defined the definition in the configuration; null for that of the database
-   * @param privateFields returns the private fields of the collection or view with a given name
+   * Parses and checks the definition of a view.
+   *
+   * @param defined the view's definition from Millrace's configuration; null if the view is defined
+   *     in MongoDB
+   * @param privateFields returns the private fields of the collection or view with a given name.
+   *     The real values of these fields must not reach the target
    * @throws UnsupportedViewException if the view is missing, is not valid, or reveals a private
    *     value
    */
@@ -63,7 +82,11 @@ final class ViewPlanner {
     privateValues.refuseRevealing();
   }
 
-  /** A table has no order, so a $sort matters only before a stage such as $limit or $group. */
+  /**
+   * Removes each {@code $sort} that affects only the order of the result, and disables it in {@code
+   * flow} too. A table has no order, so a sort matters only before a stage such as {@code $limit}
+   * or {@code $group}.
+   */
   private static List<Step> withoutFinalSorts(List<Step> all, Flow flow) {
     List<Step> kept = new ArrayList<>(all);
     for (int i = all.size() - 1; i >= 0 && Stages.PER_DOCUMENT.contains(all.get(i).name()); i--) {
@@ -82,6 +105,7 @@ final class ViewPlanner {
 
   private View choose() {
     if (topology == Topology.SCANNED) {
+      // The pipeline repeats snapshots instead of following a change stream.
       return whole("the pipeline scans", true);
     }
     if (!facts.reasonsForTimer.isEmpty()) {
@@ -93,20 +117,26 @@ final class ViewPlanner {
     if (facts.reasonsAgainstRows.isEmpty()) {
       return byRow();
     }
-    List<Step> overMany =
+    List<Step> multiDocumentSteps =
         steps.stream().filter(it -> !Stages.PER_DOCUMENT.contains(it.name())).toList();
-    if (overMany.isEmpty()) {
+    if (multiDocumentSteps.isEmpty()) {
       return whole(facts.reasonsAgainstRows.getFirst(), false);
     }
-    Optional<Step> other = overMany.stream().filter(it -> !it.name().equals("$group")).findFirst();
+    Optional<Step> other =
+        multiDocumentSteps.stream().filter(it -> !it.name().equals("$group")).findFirst();
     if (other.isPresent()) {
       return whole("it has the stage " + other.get().name(), false);
     }
-    return overMany.size() == 1
-        ? byGroup(steps.indexOf(overMany.getFirst()))
+    return multiDocumentSteps.size() == 1
+        ? byGroup(steps.indexOf(multiDocumentSteps.getFirst()))
         : whole("it has a second $group", false);
   }
 
+  /**
+   * Plans a view in which a change needs only the rows of the affected root documents to be
+   * computed again. The view must be remembered if one document can have several rows, if rows do
+   * not have their document's id, or if the affected rows cannot always be found.
+   */
   private View byRow() {
     Rewritten stages = rewrite(0, Step::resolved);
     if (!stages.showsPart()) {
@@ -123,6 +153,7 @@ final class ViewPlanner {
       }
     }
     List<Input> inputs = flow.inputs().toList();
+    // How two correct results of the view may differ: in array order or in rounding.
     Leeway leeway = StableOrder.leewayOf(written());
     boolean groups = Bson.mentions(new BsonArray(stages.pipeline()), Set.of("$group"));
     // Whether querying the view itself for some ids gives the same rows as running these stages on
@@ -137,7 +168,8 @@ final class ViewPlanner {
     return new View(
         name,
         inputs,
-        // One server returns the matches of a key in the same order each time. Shards do not.
+        // The leeway is needed only with a $group or shards. A single server returns the
+        // documents that a join matches in the same order each time, but shards do not.
         new View.Query(
             stages.pipeline(),
             null,
@@ -148,15 +180,17 @@ final class ViewPlanner {
         stages.ids(),
         multipliesRows
             || stages.ids() != View.Ids.OF_PART
-            || inputs.stream().anyMatch(this::losesTrail));
+            || inputs.stream().anyMatch(this::mayMissAffectedRows));
   }
 
   /**
-   * Whether it can be impossible to find the rows that an ordinary change of this collection
-   * affects. Such a view should be remembered: it is then read whole, and only the differences are
-   * written. Otherwise each such change would cause a snapshot.
+   * Whether it can be impossible to find the rows that an insert, update or delete in this joined
+   * collection affects. That happens if the document's former join values are unknown, or if the
+   * view can compute a null join value from a stored field that is not null ({@code mayLack}). Such
+   * a view should be remembered: it is then read whole, and only the differences are written.
+   * Otherwise each such change would cause a snapshot.
    */
-  private boolean losesTrail(Input input) {
+  private boolean mayMissAffectedRows(Input input) {
     Input.Link link = input.link;
     if (link == null || input.keys.equals(List.of(FieldPath.ID))) {
       return false;
@@ -167,9 +201,10 @@ final class ViewPlanner {
 
   /**
    * Whether it is impossible to learn by which values a document was joined or grouped before a
-   * change. On a sharded cluster, that needs pre-images, unless the values are in the {@code _id}.
-   * A read just before the event does not help there, because a transaction can be visible before
-   * the time of its events.
+   * change. On a replica set, Millrace can read the document as of the cluster time just before the
+   * event. On a sharded cluster, that read may already show the new values, because a transaction
+   * can be visible before the time of its events. So pre-images are needed there, unless the values
+   * are in the {@code _id}, which never changes.
    */
   static boolean lacksFormerKeys(Input input, Topology topology, Catalog catalog) {
     return topology == Topology.SHARDED
@@ -177,6 +212,7 @@ final class ViewPlanner {
         && !catalog.storesPreImages(input.collection);
   }
 
+  /** Plans a view whose only {@code $group} is at the index {@code group} of {@code steps}. */
   private View byGroup(int group) {
     Rewritten stages = rewrite(group + 1, it -> List.of(it.written()));
     Optional<GroupKey> key = GroupKey.of(flow, steps.subList(0, group + 1));
@@ -186,7 +222,7 @@ final class ViewPlanner {
           false);
     }
     flow.input().keys = key.get().storedFields();
-    return remembered(stages, new Way.ByGroup(key.get()));
+    return rememberedView(stages, new Way.ByGroup(key.get()));
   }
 
   /**
@@ -198,11 +234,11 @@ final class ViewPlanner {
     while (afterGroups > 0 && !Stages.GROUPING.contains(steps.get(afterGroups - 1).name())) {
       afterGroups--;
     }
-    return remembered(
+    return rememberedView(
         rewrite(afterGroups, it -> List.of(it.written())), new Way.Whole(reason, isTimed));
   }
 
-  private View remembered(Rewritten stages, Way way) {
+  private View rememberedView(Rewritten stages, Way way) {
     List<BsonDocument> all = new ArrayList<>(written());
     facts.joinedViews.values().forEach(it -> all.addAll(it.pipeline()));
     View.Query query =
@@ -235,22 +271,27 @@ final class ViewPlanner {
    *
    * @param first the index of the step whose incoming documents have the id of their part as {@code
    *     _id}
+   * @param form selects the written or the resolved form of a step
    */
   private Rewritten rewrite(int first, Function<Step, List<BsonDocument>> form) {
     int from = first == 0 ? 1 : steps.get(first - 1).to();
     Flow rest = flow.between(from, flow.stages().size());
     // The index of the first step that removes or replaces _id; steps.size() if none does.
-    int losing = rest.keepsId() ? steps.size() : first;
-    while (losing < steps.size() && flow.between(from, steps.get(losing).to()).keepsId()) {
-      losing++;
+    int firstWithoutId = rest.keepsId() ? steps.size() : first;
+    while (firstWithoutId < steps.size()
+        && flow.between(from, steps.get(firstWithoutId).to()).keepsId()) {
+      firstWithoutId++;
     }
     List<BsonDocument> pipeline = new ArrayList<>();
     List<BsonDocument> withoutId = new ArrayList<>();
     for (int i = 0; i < steps.size(); i++) {
-      (i < losing ? pipeline : withoutId).addAll(form.apply(steps.get(i)));
+      (i < firstWithoutId ? pipeline : withoutId).addAll(form.apply(steps.get(i)));
     }
+    // PartField carries the original _id through the remaining stages in a hidden field.
     boolean showsPart = withoutId.stream().allMatch(PartField::canPass);
     pipeline.addAll(withoutId.isEmpty() || !showsPart ? withoutId : PartField.through(withoutId));
+    // OF_PART: a row gets the id of its part. OWN_OR_...: a row keeps the _id that the view gives
+    // it, and only a row without an _id gets a hash of its contents, or the id of its part.
     View.Ids ids;
     if (withoutId.isEmpty()) {
       ids = View.Ids.OF_PART;

@@ -27,15 +27,18 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets MongoDB compute the rows of single root documents. Thread-safe.
+ * Queries MongoDB for the rows that a view produces from given root documents. Thread-safe.
  *
- * <p>The <em>root</em> is the collection on which a view is defined.
+ * <p>The <em>root</em> is the collection on which a view is defined. An {@code Answer} has one
+ * {@code Part} for each queried root document, with the rows of that document.
  */
 final class ViewQueries {
   private static final Logger LOG = LoggerFactory.getLogger(ViewQueries.class);
 
   static final int MAX_IDS = 1_000;
   private static final int INITIAL_IDS_PER_QUERY = 100;
+
+  /** The reply size to aim for when choosing the number of ids for the next query. */
   private static final long REPLY_BYTES = 2 << 20;
 
   /**
@@ -51,13 +54,14 @@ final class ViewQueries {
   private final Map<Namespace, Integer> idsPerQuery = new ConcurrentHashMap<>();
 
   /** The documents whose rows have exceeded the time limit. Each gets a query of its own. */
-  private final Set<Root> slow = ConcurrentHashMap.newKeySet();
+  private final Set<RootDocument> slow = ConcurrentHashMap.newKeySet();
 
-  private record Root(Namespace view, BsonValue id) {}
+  private record RootDocument(Namespace view, BsonValue id) {}
 
   /**
-   * @param queriesViewsByName whether to query a database view by its name, as a user would. A
-   *     pipeline must not, because a dropped view reads as empty.
+   * @param queriesViewsByName whether to query a view that is defined in MongoDB by its name,
+   *     instead of running its stages on the root. It must be false if the rows are written to the
+   *     target: a dropped view returns no rows and no error, so the rows would seem deleted.
    */
   ViewQueries(Aggregations aggregations, boolean queriesViewsByName) {
     this.aggregations = aggregations;
@@ -71,18 +75,20 @@ final class ViewQueries {
 
   /**
    * Computes the rows of the root documents with these ids. It takes only as many ids, from the
-   * start of the list, as fit into one reply. One failing or slow row fails a whole query, so the
-   * ids are divided until that row is alone, and becomes a {@link FailedRow}.
+   * start of the list, as fit into one reply. One failing or slow document fails a whole query, so
+   * the query is repeated with fewer ids until that document is alone. The document then gets a
+   * {@link FailedRow}, a placeholder that the target rejects.
    *
    * @param ids at least one
-   * @param at the time to read at; unless {@code exact} is set, a later time is allowed too
+   * @param at the cluster time to read at
+   * @param exact true to read exactly as of {@code at}; false if a later time is allowed too
    */
   Answer rows(View view, List<BsonValue> ids, long at, boolean exact) {
     int allowed = idsPerQuery.getOrDefault(view.name(), INITIAL_IDS_PER_QUERY);
     long beforeSlow =
         ids.stream()
             .limit(allowed)
-            .takeWhile(id -> !slow.contains(new Root(view.name(), id)))
+            .takeWhile(id -> !slow.contains(new RootDocument(view.name(), id)))
             .count();
     int wanted = (int) Math.max(1, beforeSlow);
     for (int count = wanted; ; ) {
@@ -104,7 +110,10 @@ final class ViewQueries {
     }
   }
 
-  /** Returns null if several ids are too many, or one of them fails. */
+  /**
+   * Runs one query. Returns null if the caller must retry with fewer ids, because the rows exceed
+   * one reply, or because the query has failed and any of several documents may be the cause.
+   */
   private @Nullable Answer attempt(View view, List<BsonValue> ids, long at, boolean exact) {
     try {
       return query(view, ids, at, exact).orElse(null);
@@ -120,7 +129,7 @@ final class ViewQueries {
 
   private Answer tooSlow(View view, BsonValue id, long at, boolean exact) {
     Answer failed = failed(view, id, at, exact);
-    if (slow.add(new Root(view.name(), id))) {
+    if (slow.add(new RootDocument(view.name(), id))) {
       LOG.warn(
           "MR-VIEW-SLOW: the row of view {} for _id {} gets no changes, because MongoDB needs more than {} s for it. Run `millrace check`, and create the indexes that it names",
           view.name(),
@@ -130,6 +139,7 @@ final class ViewQueries {
     return failed;
   }
 
+  /** Returns an answer with a {@code FailedRow} for a document whose query has failed. */
   private Answer failed(View view, BsonValue id, long at, boolean exact) {
     // Run the query without any id. If that fails too, this document is not the cause, and the
     // error is thrown.
@@ -138,6 +148,7 @@ final class ViewQueries {
         List.of(new Part(id, List.of(new Row(RawValue.of(id), FailedRow.of(id))))), readAt);
   }
 
+  /** Returns empty if there are several ids, and their rows do not fit into one reply. */
   private Optional<Answer> query(View view, List<BsonValue> ids, long at, boolean exact) {
     return exact
         ? run(view, ids, ReadCommands.concern(at, true))
@@ -157,7 +168,7 @@ final class ViewQueries {
             byName ? view.name() : view.root(),
             pipeline,
             concern,
-            ids.size() < 2,
+            /* readsAll= */ ids.size() < 2,
             document -> {
               RowIds.Identified it = rowIds.of(document);
               byRoot
@@ -174,9 +185,10 @@ final class ViewQueries {
 
   /**
    * Puts the rows of one root document into a repeatable order. Their ids in the target are
-   * numbered in this order, so each query must give the same one. If MongoDB does not guarantee
-   * that, the rows are sorted by their contents. They usually differ first in the id of a joined
-   * document, and so keep their numbers when other fields change.
+   * numbered in this order ({@code x}, {@code x#row2}, and so on), so every query must give the
+   * same order. If MongoDB does not guarantee that, the rows are sorted by their contents. The
+   * first field in which they differ is usually the id of a joined document, so a change of other
+   * fields rarely renumbers them.
    */
   private static List<Row> inOrder(View view, List<Row> rows) {
     if (rows.size() < 2 || (view.way() instanceof Way.ByRow way && way.hasOrder())) {

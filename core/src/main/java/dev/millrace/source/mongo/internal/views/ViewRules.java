@@ -15,12 +15,14 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rules that find the rows which a change affects. Tests override each to show that it is
- * needed. {@code core/DESIGN.md} argues why they suffice.
+ * The rules that find the rows of a MongoDB view which a change affects, and that limit the load of
+ * the queries. Even a trivial rule is a method, so that a test can override it with a wrong rule
+ * and show that the result is then wrong. {@code core/DESIGN.md} argues why the rules suffice.
  *
- * <p>The <em>keys</em> of a document are the fields by which the view joins or groups it. They show
- * which rows it affects. A view is <em>remembered</em> if Millrace keeps a local copy of its rows,
- * to find the changed ones by comparison.
+ * <p>An {@code Input} is a collection that the view reads. The <em>keys</em> of a document are the
+ * fields by which the view joins or groups it. They show which rows it affects. Its <em>former</em>
+ * keys are their values before a change. A view is <em>remembered</em> if Millrace keeps a local
+ * copy of its rows, to find the changed rows by comparison.
  */
 class ViewRules {
   /**
@@ -52,7 +54,7 @@ class ViewRules {
     return System.nanoTime();
   }
 
-  /** How long to wait before work is repeated. */
+  /** How long to wait before repeating a query that took {@code workNanos}. */
   long pauseNanos(long workNanos) {
     return PAUSE_PER_WORK * Math.max(0, workNanos - FREE_NANOS);
   }
@@ -84,8 +86,11 @@ class ViewRules {
   }
 
   /**
-   * Whether one query can read a document's former key and the former keys for earlier events. It
-   * cannot if one of those events has changed this document's key.
+   * Whether a document's former key can be read by the query that is already planned for earlier
+   * events. That query reads as of a time before those events, so it would return an outdated key
+   * if one of them has changed the key.
+   *
+   * @param hasNewKeySince whether one of those earlier events has changed this document's key
    */
   boolean sharesRead(boolean hasNewKeySince) {
     return !hasNewKeySince;
@@ -108,7 +113,10 @@ class ViewRules {
         new BsonDocument(field, new BsonDocument("$exists", BsonBoolean.FALSE)));
   }
 
-  /** Whether the event adds or removes documents of the collection without naming them. */
+  /**
+   * Whether the view needs a new snapshot, because the event adds or removes documents of the
+   * collection without an event for each document. A drop is an example.
+   */
   boolean needsSnapshot(Change.Streamed event, Namespace collection) {
     boolean isOfIt = event.namespace().equals(collection);
     return switch (event) {
@@ -120,8 +128,11 @@ class ViewRules {
   }
 
   /**
-   * Returns the time that the resume position must not pass: that of the oldest event whose rows
-   * are not all in batches yet.
+   * Returns the cluster time that the resume position must not pass, so that a restart receives all
+   * unfinished events again.
+   *
+   * @param oldestOpenEvent the time of the oldest event whose affected rows have not all been put
+   *     into batches for the target
    */
   long holdsPositionAt(long oldestOpenEvent) {
     return oldestOpenEvent;
@@ -141,7 +152,12 @@ class ViewRules {
     return input.keyFields();
   }
 
-  /** The stored values that the view's conversion {@code ofStored} turns into this key. */
+  /**
+   * Returns the stored values that the view converts into this key. For example, if the view joins
+   * by {@code $toString} of a field, a string key may be stored as an ObjectId.
+   *
+   * @param ofStored the conversion that the view applies to the stored field
+   */
   List<BsonValue> spellings(BsonValue key, Copied.Conversion ofStored) {
     return Spellings.of(key, ofStored);
   }
@@ -149,6 +165,8 @@ class ViewRules {
   /**
    * Whether {@link #emptyKeys} finds all documents whose key is null or missing. It does not if the
    * view can compute such a key from a stored field that has a value.
+   *
+   * @param stored describes the stored field, and how the view derives the key from it
    */
   boolean findsEmptyKey(Copied stored) {
     return !stored.mayLack();
@@ -158,15 +176,16 @@ class ViewRules {
    * For a view that groups dates by a period, such as a day: how far apart two dates of one group
    * can be.
    */
-  Duration reach(Duration period) {
+  Duration maxDistanceInGroup(Duration period) {
     return period;
   }
 
   /**
    * Returns the stages that follow a {@code $group} and keep only these groups. Other groups may be
-   * wrong, because the query has read only some of their documents. The filter treats a missing key
-   * as null, because MongoDB may move it before the {@code $group}, which has not yet turned
-   * missing keys into null there.
+   * wrong, because the query has read only some of their documents.
+   *
+   * <p>{@code $group} turns a missing key into null. But MongoDB's optimizer may move this filter
+   * before the {@code $group}, so the filter must do the same, with {@code $ifNull}.
    */
   List<BsonDocument> keepingOnly(List<BsonValue> groups) {
     BsonDocument key = Bson.of("$ifNull", Bson.array(Bson.reference("_id"), BsonNull.VALUE));

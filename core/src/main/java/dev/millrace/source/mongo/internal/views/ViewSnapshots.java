@@ -22,7 +22,6 @@ import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import dev.millrace.source.mongo.internal.snapshot.DocumentSample;
 import dev.millrace.source.mongo.internal.views.Parts.Answer;
 import dev.millrace.table.DocumentKey;
-import dev.millrace.table.Row;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -38,17 +37,19 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads views for snapshots and comparisons. A view has no index, so this pages through the ids of
- * its root collection, and lets MongoDB compute their rows. If the ids of its rows do not lead to
- * root documents, the pages come from a {@link RememberedView}.
+ * Reads MongoDB views for snapshots, and for comparisons with the target. A view has no index, so
+ * this class pages through the ids of the <em>root</em>, the collection on which the view is
+ * defined, and lets MongoDB compute the rows of those documents. If the id of a row does not
+ * identify its root document, the pages come from a {@link RememberedView} instead.
  *
- * <p>The <em>root</em> is the collection on which a view is defined. A view is <em>remembered</em>
- * if Millrace keeps a local copy of its rows, to find the changed ones by comparison. A
- * <em>listing</em> is a query for the collections that the source has.
+ * <p>A view is <em>remembered</em> if Millrace keeps a local copy of its rows, to find the changed
+ * rows by comparison. A {@code Listing} has the collections that the source had at one time. A
+ * {@code Chunk} is a request for one page. A request that is {@code exact} must be read exactly as
+ * of its cluster time; if that is impossible, the outcome is {@code NotAtThatTime}.
  */
 public final class ViewSnapshots implements CopySource, Leeway.InSource {
   /** A read sends no further query once its rows have this many bytes. */
-  private static final long FULL_BYTES = 4 << 20;
+  private static final long ENOUGH_BYTES = 4 << 20;
 
   /**
    * Limits the root documents of one read. If the view filters most of them out, the limit in bytes
@@ -91,12 +92,12 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   }
 
   /** The root collections, as of the last listing. */
-  private volatile @Nullable Listing listed;
+  private volatile @Nullable Listing rootListing;
 
   /**
-   * @param client a client that this source closes at its end, as it does {@code roots}
-   * @param roots reads the root collections, with the options of {@link ResolvedViews#ofRootIds}
-   *     unless the pipeline only repeats snapshots (scans)
+   * @param client {@code close} closes this client, and also {@code roots}
+   * @param roots reads the root collections. It should return only their ids (see {@link
+   *     ResolvedViews#ofRootIds}), except with {@code Use.Scanning}
    */
   public ViewSnapshots(MongoClient client, ResolvedViews views, CopySource roots, Use use) {
     ViewRules rules = new ViewRules();
@@ -112,8 +113,8 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
             : new RememberedViews(views, rules, false);
   }
 
-  /** Whether the pages of a view are those of its root collection. */
-  private boolean pagesRoot(View view) {
+  /** Whether the view is read by paging through its root's ids, instead of from a local copy. */
+  private boolean pagesByRootIds(View view) {
     return use instanceof Use.Following ? !view.isRemembered() : view.hasIdsOfRoot();
   }
 
@@ -124,6 +125,7 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
     return view != null ? view.query().leeway() : Leeway.NONE;
   }
 
+  /** Whether this is one of the pipeline's views, even if Millrace cannot keep it current. */
   @Override
   public boolean follows(Namespace namespace) {
     return views.usable().containsKey(namespace) || views.refused().containsKey(namespace);
@@ -136,13 +138,14 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   }
 
   /**
-   * Lists the views. One that Millrace cannot keep current is listed too, so that its rows stay in
-   * the target, and its status shows the reason.
+   * Lists the views as of the cluster time {@code after} or later. A view that Millrace cannot keep
+   * current (a refused view) is listed too, so that its rows stay in the target, and its status
+   * shows the reason.
    */
   @Override
   public Listing list(long after) {
     Listing ofRoots = roots.list(after);
-    listed = ofRoots;
+    rootListing = ofRoots;
     if (use instanceof Use.Scanning) {
       aggregations.translated(
           "reading the definitions of views",
@@ -165,8 +168,9 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   }
 
   /**
-   * Returns a view's entry in a listing. Its UUID is derived from the view's name, and so stays the
-   * same if the root collection is dropped. In that case, the drop event causes the new snapshot.
+   * Returns a view's entry in a listing, with the root's numbers of documents and bytes as
+   * estimates (-1 for unknown). The UUID is derived from the view's name, so it does not reveal
+   * that the root was dropped and recreated. The root's drop event causes the new snapshot instead.
    */
   private static Entry entry(View view, @Nullable Entry root) {
     UUID uuid = View.uuid(view.name(), view.isRemembered());
@@ -182,25 +186,26 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   @Override
   public List<BsonValue> cuts(Namespace namespace, Span span, int parts) {
     View view = views.usable().get(namespace);
-    return view == null || !pagesRoot(view) ? List.of() : roots.cuts(view.root(), span, parts);
+    return view == null || !pagesByRootIds(view) ? List.of() : roots.cuts(view.root(), span, parts);
   }
 
   @Override
   public Outcome read(Chunk chunk) {
-    return ofView(
+    return readView(
         chunk.namespace(),
-        view -> pagesRoot(view) ? pageOfRoots(view, chunk) : pageOfResult(view, chunk));
+        view -> pagesByRootIds(view) ? pageOfRoots(view, chunk) : pageOfWholeView(view, chunk));
   }
 
-  private Outcome pageOfResult(View view, Chunk chunk) {
+  private Outcome pageOfWholeView(View view, Chunk chunk) {
     if (use instanceof Use.Previewing) {
       List<Row> rows = preview(view, chunk.rows());
       return new Outcome.Rows(rows, rows.size(), null, false, chunk.at(), 0);
     }
     Outcome.Rows page = remembered.of(view).page(chunk);
     if (use instanceof Use.Scanning && page.complete()) {
-      // This is the last page, so the rows that the view lacks are removed next. List the
-      // collections first, because that restarts the pipeline if the server was replaced.
+      // After this last page, the target removes all rows that the snapshot has not delivered.
+      // That would be wrong if another MongoDB now answers at this address. Listing the
+      // collections detects that case, and restarts the pipeline.
       roots.list(chunk.at());
     }
     return page;
@@ -229,15 +234,15 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   }
 
   private Outcome rootIds(View view, Chunk chunk) {
-    Listing known = listed;
+    Listing listing = rootListing;
     for (int attempt = 0; attempt < 2; attempt++) {
-      if (known == null) {
-        known = roots.list(chunk.at());
-        listed = known;
+      if (listing == null) {
+        listing = roots.list(chunk.at());
+        rootListing = listing;
       }
-      if (!(known.collections().get(view.root()) instanceof Entry.Copyable root)) {
+      if (!(listing.collections().get(view.root()) instanceof Entry.Copyable root)) {
         return new Outcome.Rows(
-            List.of(), 0, null, true, ClusterTime.later(chunk.at(), known.time()), 0);
+            List.of(), 0, null, true, ClusterTime.later(chunk.at(), listing.time()), 0);
       }
       int count = Math.min(chunk.rows(), MAX_IDS);
       Outcome page =
@@ -246,16 +251,17 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
         return page;
       }
       // The root was dropped or replaced. Its event will make the snapshot begin again.
-      known = null;
+      listing = null;
     }
     return new Outcome.NotAtThatTime();
   }
 
+  /** Reads the rows of a view that have the wanted ids. */
   @Override
   public Outcome find(Wanted wanted) {
-    return ofView(
+    return readView(
         wanted.namespace(),
-        view -> pagesRoot(view) ? findByRoots(view, wanted) : findInResult(view, wanted));
+        view -> pagesByRootIds(view) ? findByRoots(view, wanted) : findInWholeView(view, wanted));
   }
 
   private Outcome findByRoots(View view, Wanted wanted) {
@@ -268,12 +274,13 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
         rows, rows.size(), null, read.parts().size() == ids.size(), read.readAt(), read.bytes());
   }
 
-  private Outcome findInResult(View view, Wanted wanted) {
+  private Outcome findInWholeView(View view, Wanted wanted) {
     if (wanted.exact()) {
       return new Outcome.NotAtThatTime();
     }
     RememberedView rows = remembered.of(view);
-    // Ask MongoDB where that is cheap, so that a row that has failed gets another attempt.
+    // If the row ids identify root documents, first update these rows of the local copy from
+    // MongoDB. That is cheap, and retries rows that MongoDB failed to compute before.
     List<BsonValue> left = new ArrayList<>(view.hasIdsOfRoot() ? rootsOf(wanted) : List.of());
     while (!left.isEmpty()) {
       left.subList(0, rows.update(after -> rows(view, left, after, false)).parts().size()).clear();
@@ -299,9 +306,10 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   private Answer rows(View view, List<BsonValue> ids, long at, boolean exact) {
     List<Parts.Part> parts = new ArrayList<>();
     long readAt = at;
-    for (long bytes = 0; parts.size() < ids.size() && bytes < FULL_BYTES; ) {
+    for (long bytes = 0; parts.size() < ids.size() && bytes < ENOUGH_BYTES; ) {
       Answer next = queries.rows(view, ids.subList(parts.size(), ids.size()), at, exact);
       if (use instanceof Use.Following && !view.isRemembered()) {
+        // If a document has several rows, this restarts the pipeline with the view remembered.
         views.requireSingleRows(view, next);
       }
       parts.addAll(next.parts());
@@ -311,7 +319,8 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
     return new Answer(parts, readAt);
   }
 
-  private Outcome ofView(Namespace name, Function<View, Outcome> read) {
+  /** Runs {@code read} on the named view, and returns a permanent error as {@code Refused}. */
+  private Outcome readView(Namespace name, Function<View, Outcome> read) {
     View view = views.usable().get(name);
     if (view == null) {
       Failure why = views.refused().get(name);
@@ -363,23 +372,29 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   /** Finds the root's greatest {@code _id}, at which a snapshot can stop. */
   @Override
   public Optional<CollectionEnd> end(Chunk chunk) {
-    return inRoot(chunk).flatMap(roots::end);
+    return chunkOfRoot(chunk).flatMap(roots::end);
   }
 
-  /** Reuses a result of {@code end} from a source that has since been closed. */
+  /**
+   * Makes a result of {@code end} usable with this source, after the source that found it was
+   * closed. Returns empty if the end must be found again.
+   */
   @Override
   public Optional<CollectionEnd> adopt(CollectionEnd earlier, Chunk chunk) {
-    return inRoot(chunk).flatMap(root -> roots.adopt(earlier, root));
+    return chunkOfRoot(chunk).flatMap(root -> roots.adopt(earlier, root));
   }
 
-  /** Empty unless the view is read in the order of its root collection's ids. */
-  private Optional<Chunk> inRoot(Chunk chunk) {
+  /**
+   * Converts a request for a view into a request for the same range of its root. Returns empty
+   * unless the view is read in the order of its root's ids.
+   */
+  private Optional<Chunk> chunkOfRoot(Chunk chunk) {
     View view = views.usable().get(chunk.namespace());
-    Listing known = listed;
+    Listing listing = rootListing;
     return view != null
-            && known != null
-            && pagesRoot(view)
-            && known.collections().get(view.root()) instanceof Entry.Copyable root
+            && listing != null
+            && pagesByRootIds(view)
+            && listing.collections().get(view.root()) instanceof Entry.Copyable root
         ? Optional.of(new Chunk(view.root(), root.uuid(), chunk.span(), chunk.at(), false, 1))
         : Optional.empty();
   }

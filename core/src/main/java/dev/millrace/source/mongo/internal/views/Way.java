@@ -1,9 +1,10 @@
 package dev.millrace.source.mongo.internal.views;
 
 /**
- * How Millrace keeps a view current.
+ * The strategy by which Millrace updates the target table of a MongoDB view after a change.
  *
- * <p>The <em>root</em> is the collection on which a view is defined.
+ * <p>A <em>root document</em> is a document of the collection on which the view is defined. The
+ * <em>rows</em> are the documents that the view returns.
  */
 sealed interface Way {
   /**
@@ -14,8 +15,9 @@ sealed interface Way {
   record ByRow(boolean hasOrder) implements Way {}
 
   /**
-   * Millrace computes the former and the present group of each changed root document. A change of a
-   * joined document makes it read the whole view.
+   * For a view with a {@code $group}: Millrace computes the groups to which a changed root document
+   * belonged before and after the change. If a joined document changes, Millrace reads the whole
+   * view.
    */
   record ByGroup(GroupKey key) implements Way {}
 
@@ -23,7 +25,8 @@ sealed interface Way {
    * Millrace reads the whole view after changes.
    *
    * @param reason why no cheaper way is possible, as a clause that follows "because" in a message
-   * @param isTimed whether rows also change without an event, so that it reads at an interval too
+   * @param isTimed whether Millrace also reads the view periodically, because its rows can change
+   *     without a change event
    */
   record Whole(String reason, boolean isTimed) implements Way {}
 }

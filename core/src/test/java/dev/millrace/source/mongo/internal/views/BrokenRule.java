@@ -109,7 +109,7 @@ final class BrokenRule {
             "a date is in the middle of its period",
             new ViewRules.WithoutPauses() {
               @Override
-              Duration reach(Duration period) {
+              Duration maxDistanceInGroup(Duration period) {
                 return period.dividedBy(2);
               }
             }),

@@ -33,15 +33,28 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
-/** Implements {@link TableStorage} with the tables of one CrateDB schema. */
+/**
+ * Implements {@link TableStorage} with the tables of one CrateDB schema.
+ *
+ * <p>The caller is Millrace's table writer, which handles snapshots, drops and rejected documents.
+ * A <em>refresh</em> is CrateDB's {@code REFRESH TABLE}, which makes written rows visible to
+ * queries.
+ */
 public final class CrateStorage implements TableStorage, RecoveringSink {
+  /**
+   * The type of the column {@code data_misfit}, which has the whole document as JSON if the column
+   * {@code data} cannot store it.
+   */
   private static final String MISFIT_TYPE = "TEXT INDEX OFF STORAGE WITH (columnstore = false)";
+
   private static final String DELETED_AT_TYPE = "TIMESTAMP WITH TIME ZONE";
 
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
   private final RowReader reader;
+
+  /** The writers of the tables that {@code createTable} has prepared, by table name. */
   private final Map<String, RowWriter> open = new HashMap<>();
 
   /** The tables that were written since their last refresh. */
@@ -74,6 +87,7 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
     return client.name();
   }
 
+  /** Returns {@code MR-CRATE}, which is also the whole code of an unknown error. */
   @Override
   public String codePrefix() {
     return CrateFailures.UNKNOWN;
@@ -84,6 +98,7 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
     return TableNames.sanitized(wanted);
   }
 
+  /** Returns the sentence that tells users how to give existing tables their configured names. */
   @Override
   public String renamingAdvice() {
     return NameWarnings.UPGRADE;
@@ -98,18 +113,22 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
     return 2_000;
   }
 
-  /** Returns the store for the writer's own state. */
+  /** Returns the store in which the table writer keeps its own state. */
   @Override
   public Optional<Records> records() {
     return Optional.of(records);
   }
 
+  /** Handles tables that users have created, whose definitions must survive drops and renames. */
   @Override
   public Optional<UserTables> userTables() {
     return Optional.of(new CrateUserTables(client, config, this::open));
   }
 
-  /** Receives the pipeline's record of the errors of earlier connections. */
+  /**
+   * Gives the client the pipeline's {@code Escalation}. It remembers errors across connections, and
+   * decides whether to retry, to reconnect, or to treat a document or a table as the cause.
+   */
   @Override
   public void escalateWith(Escalation escalation) {
     client.escalateWith(escalation);
@@ -120,12 +139,16 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
     return client.isMakingProgress();
   }
 
-  /** Whether the failed table has lost no rows, and so can catch up without a snapshot. */
+  /**
+   * Whether a table that fails with this error still has all its rows. It then needs only the
+   * changes that it has missed, and no new snapshot.
+   */
   @Override
   public boolean leavesRowsIntact(Failure failure) {
     return Set.of("MR-CRATE-BLOCKED", "MR-CRATE-PRIVILEGE").contains(failure.code());
   }
 
+  /** Runs the writes of several tables in turns: while one waits for CrateDB, another runs. */
   @Override
   public void runTogether(List<Runnable> writes) {
     client.turns().run(writes);
@@ -232,12 +255,17 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
     change(table, rows -> rows.write(batch));
   }
 
+  /**
+   * Passes on the keys of stale rows, whose documents no longer exist after a snapshot or a drop.
+   * Returns true, which means that this storage supports the operation.
+   */
   @Override
   public boolean readStaleKeys(String table, StaleRows stale, Consumer<String> keys) {
     change(table, rows -> rows.remover().readKeys(stale, keys));
     return true;
   }
 
+  /** Removes the stale rows. Returns true, as {@code readStaleKeys} does. */
   @Override
   public boolean removeStaleRows(String table, StaleRows stale) {
     change(table, rows -> rows.remover().remove(stale));
@@ -245,8 +273,9 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
   }
 
   /**
-   * Runs a write, and notes the table for the next refresh only if it succeeds. One statement
-   * refreshes all noted tables, so a broken table would make it fail for all.
+   * Runs a write, and leaves the table in {@code written} only if the write succeeds. One statement
+   * refreshes all tables in that set, so a broken table would make the refresh fail for all. The
+   * tables in {@code doubtful} are refreshed one by one instead.
    */
   private void change(String table, Consumer<RowWriter> work) {
     written.remove(table);

@@ -19,9 +19,11 @@ import org.apache.iceberg.io.LocationProvider;
  * JDBC pools and gateways repeat requests, and the repetition of a successful commit is reported as
  * a conflict too.
  *
- * @param progress runs after each answer and transfer, and throws if the connection is closed
+ * @param progress a callback that runs after catalog responses and file transfers, to report that
+ *     the work advances. It throws if Millrace has closed the connection
  * @param caching may wrap the table's file access in a cache
- * @param refreshes whether {@link #refresh} asks the catalog
+ * @param refreshes whether {@link #refresh} asks the catalog; if false, it returns the metadata
+ *     that is already loaded
  */
 public record CheckedOperations(
     TableOperations inner, Runnable progress, UnaryOperator<FileIO> caching, boolean refreshes)
@@ -37,6 +39,7 @@ public record CheckedOperations(
     }
   }
 
+  /** Returns the same table, with its operations wrapped in this class. */
   static Table around(Table loaded, Runnable progress, UnaryOperator<FileIO> caching) {
     BaseTable table = (BaseTable) loaded;
     return new BaseTable(
@@ -46,8 +49,9 @@ public record CheckedOperations(
   }
 
   /**
-   * Begins a transaction that must add a snapshot. It does not load the table again before its
-   * commit, because the catalog rejects a snapshot whose parent is not the current one.
+   * Begins a transaction that skips the library's usual reload of the table before the commit. The
+   * caller must add an Iceberg snapshot in it. Only then is skipping safe: if the table has a newer
+   * snapshot by then, the catalog rejects the added snapshot because of its outdated parent.
    */
   public static Transaction onLoadedSnapshot(Table loaded) {
     BaseTable table = (BaseTable) loaded;
@@ -68,14 +72,16 @@ public record CheckedOperations(
       return;
     }
     try {
-      commitUnlessStored(base, next, snapshot.snapshotId());
+      commitAndVerifyConflict(base, next, snapshot.snapshotId());
     } catch (RuntimeException e) {
       throw new UnconfirmedCommitException(e);
     }
   }
 
-  private void commitUnlessStored(TableMetadata base, TableMetadata next, long snapshotId) {
+  /** Commits, and ignores a reported conflict if the table has the new snapshot nevertheless. */
+  private void commitAndVerifyConflict(TableMetadata base, TableMetadata next, long snapshotId) {
     try {
+      // This sends one request, or several if the catalog accepts only one snapshot at a time.
       SplitCommit.commit(inner, base, next);
     } catch (CommitFailedException e) {
       if (reload().snapshot(snapshotId) == null) {
@@ -84,6 +90,7 @@ public record CheckedOperations(
     }
   }
 
+  /** Makes the library delete a commit's files only after errors that it knows to mean failure. */
   @Override
   public boolean requireStrictCleanup() {
     return true;
@@ -95,7 +102,10 @@ public record CheckedOperations(
     return refreshes ? reload() : current();
   }
 
-  /** Loads the table, and rejects a stale answer, in which the newest files would look unused. */
+  /**
+   * Loads the table's metadata from the catalog. Fails if it is older than the metadata already
+   * loaded, because the newest files would then look unused, and could be deleted.
+   */
   private TableMetadata reload() {
     long known = inner.current().lastSequenceNumber();
     TableMetadata found = inner.refresh();

@@ -13,12 +13,15 @@ import org.apache.iceberg.Table;
  */
 final class RecentTables {
   /**
-   * How long a loaded table is reused. It contains the storage credentials that the catalog has
-   * sent with it, and those expire.
+   * How long a loaded table is reused. The time is limited because a {@code Table} object contains
+   * storage credentials from the catalog, and these credentials expire.
    */
   private static final long MAX_AGE_NANOS = TimeUnit.MINUTES.toNanos(2);
 
-  /** Has a soft reference, because the metadata of hundreds of tables may not fit the heap. */
+  /**
+   * A cached table and the time when it was cached. The reference is soft, because the metadata of
+   * hundreds of tables may not fit in the heap.
+   */
   private record Loaded(SoftReference<Table> table, long atNanos) {}
 
   private final Map<String, Loaded> tables = new ConcurrentHashMap<>();

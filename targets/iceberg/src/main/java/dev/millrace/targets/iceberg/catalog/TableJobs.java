@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Works on several tables at the same time, because each mostly waits for the catalog or the
- * storage.
+ * Runs jobs for several Iceberg tables in parallel, because a job mostly waits for the catalog or
+ * the storage.
  *
  * @param <T> the job of one table
  */
@@ -30,7 +30,10 @@ public final class TableJobs<T> {
   private final Map<T, RuntimeException> errors =
       Collections.synchronizedMap(new IdentityHashMap<>());
 
-  /** An error that concerns all tables. No job begins after it. */
+  /**
+   * An error that concerns all tables, such as a lost connection to the catalog. Once this field is
+   * set, no further job begins.
+   */
   private volatile @Nullable RuntimeException outage;
 
   private TableJobs(List<T> jobs, Consumer<T> work) {
@@ -39,39 +42,45 @@ public final class TableJobs<T> {
   }
 
   /**
-   * Runs the jobs in parallel. Even after an error, it waits until all started jobs have ended.
+   * Runs the jobs in parallel. Even after an error, it waits until all started jobs have ended. An
+   * error that concerns all tables makes this method throw, even if {@code onError} ignores it.
    *
-   * @param lane returns a key for each job. Jobs with equal keys run one after the other
-   * @param failed gets the errors afterwards, on the calling thread and in the order of the jobs
+   * @param lake the access to the Iceberg catalog, which limits the number of threads
+   * @param lane returns a key for each job. Jobs with equal keys form a <em>lane</em>: they run one
+   *     after the other
+   * @param onError gets each failed job and its error afterwards, on the calling thread and in the
+   *     order of the jobs
    */
   public static <T> void run(
       Lake lake,
       List<T> jobs,
       Function<T, ?> lane,
       Consumer<T> work,
-      BiConsumer<T, RuntimeException> failed) {
-    TableJobs<T> all = new TableJobs<>(jobs, work);
+      BiConsumer<T, RuntimeException> onError) {
+    TableJobs<T> runner = new TableJobs<>(jobs, work);
     Collection<List<T>> lanes =
         jobs.stream()
             .collect(Collectors.groupingBy(lane, LinkedHashMap::new, Collectors.toList()))
             .values();
     if (lanes.size() <= 1) {
-      all.runInOrder(jobs);
-      all.report(failed);
+      runner.runInOrder(jobs);
+      runner.report(onError);
       return;
     }
-    all.runAtOnce(lanes, lake.parallelism().at(Instant.now()));
+    runner.runInParallel(lanes, lake.parallelism().at(Instant.now()));
     try {
-      all.report(failed);
+      runner.report(onError);
     } catch (RuntimeException e) {
+      // Use half as many threads next time, in case the catalog limits the rate of requests.
       lake.parallelism().halve(Instant.now());
       throw e;
     }
   }
 
-  private void runAtOnce(Collection<List<T>> lanes, int threads) {
+  private void runInParallel(Collection<List<T>> lanes, int threads) {
     List<Future<?>> results = new ArrayList<>();
-    // Closing passes an interrupt on to the threads, and still waits for them.
+    // Closing the pool waits for its threads. If the calling thread is interrupted meanwhile,
+    // close() interrupts them too, and continues to wait.
     try (ExecutorService pool =
         Executors.newFixedThreadPool(
             threads, Thread.ofPlatform().daemon().name("millrace-iceberg-", 0).factory())) {
@@ -106,9 +115,9 @@ public final class TableJobs<T> {
     }
   }
 
-  private void report(BiConsumer<T, RuntimeException> failed) {
+  private void report(BiConsumer<T, RuntimeException> onError) {
     TableErrors.forEach(
-        jobs, job -> Optional.ofNullable(errors.get(job)).ifPresent(e -> failed.accept(job, e)));
+        jobs, job -> Optional.ofNullable(errors.get(job)).ifPresent(e -> onError.accept(job, e)));
     RuntimeException unreported = outage;
     if (unreported != null) {
       throw unreported;

@@ -16,29 +16,36 @@ import java.util.Set;
 import java.util.function.UnaryOperator;
 
 /**
- * Commits to several tables exactly once, although a catalog commits one table at a time. It stores
- * the {@link PendingCommit} in the state table, applies it to each table, and then advances the
- * checkpoint. Once the first step has succeeded, the commit is certain: after a crash, any instance
- * can repeat the other two.
+ * Commits to several tables exactly once, although a catalog commits one table at a time. It uses
+ * the <em>state table</em>, an extra Iceberg table whose row is the pipeline's {@code LakeState}.
  *
- * <p>Each start stores its own id in the state table. That <em>fences</em> all earlier writers:
- * their first step fails from then on.
+ * <p>A commit has three steps: (1) store the {@link PendingCommit} in the state table, (2) apply it
+ * to each table, and (3) advance the checkpoint. After step 1 the commit is <em>decided</em>: if
+ * the process crashes, any instance can repeat steps 2 and 3.
+ *
+ * <p>Each time the pipeline starts, it stores a new random writer id in the state table. That
+ * <em>fences</em> all earlier writers: their step 1 fails from then on.
  */
 public final class CommitProtocol {
   private final Lake lake;
   private final ValueTable<LakeState> state;
   private final TableCommitter committer;
-  private String writer = "";
+  private String writerId = "";
+
+  /** This writer's term: a number that grows each time an instance takes over the pipeline. */
   private Term term = Term.NONE;
 
   /**
-   * The mark of the last completed commit: a text in its checkpoint that identifies the data and
-   * grows with each commit. If the state table later has an older mark, the catalog has lost
-   * commits.
+   * The mark of the last completed commit. A mark is a text in the checkpoint, with an id of the
+   * target's data and a number that grows with each commit. If the state table later has an older
+   * mark, the catalog has lost commits.
    */
   private String mark = "";
 
-  /** The dead letters as of the last commit, to recognize those that a user has discarded since. */
+  /**
+   * The dead letters (records of rejected documents) as of the last commit. If one of them is later
+   * missing from the state table, a user has discarded it, and a commit must not add it again.
+   */
   private List<Contents.Rejected> knownDeadLetters = List.of();
 
   private List<PendingCommit.Rename> lastRenames = List.of();
@@ -50,15 +57,16 @@ public final class CommitProtocol {
   }
 
   /**
-   * Fences all earlier writers, and completes the commit that one of them has left pending. With
-   * {@code snapshot: never}, that commit stays pending if a table rejects it.
+   * Fences all earlier writers, and completes the commit that one of them has left pending. If
+   * snapshots of MongoDB collections are turned off ({@code snapshot: never}), that commit stays
+   * pending if a table rejects it.
    */
   public LakeState fence(Term next) {
     lake.forgetTables();
     term = next;
     mark = "";
-    writer = IcebergNames.randomId();
-    LakeState fenced = state.update(it -> it.fencedBy(term, writer));
+    writerId = IcebergNames.randomId();
+    LakeState fenced = state.update(it -> it.fencedBy(term, writerId));
     try {
       return complete(fenced, UnaryOperator.identity());
     } catch (MillraceException e) {
@@ -72,6 +80,8 @@ public final class CommitProtocol {
   /**
    * Completes the commit that {@link #fence} had to leave pending because a table rejected it. That
    * becomes possible when the user turns snapshots on, because a snapshot can repair that table.
+   *
+   * @param snapshots the snapshot progress, which also shows whether snapshots are now on
    */
   public Contents completePending(CopyState snapshots) {
     return complete(read(), it -> it.with(snapshots)).contents();
@@ -79,13 +89,13 @@ public final class CommitProtocol {
 
   /**
    * Runs the three steps, and returns the pipeline's new list of tables and dead letters. If a
-   * table has rejected its part, the result lists its collection as suspended, so that its changes
-   * are skipped until it is repaired.
+   * table has rejected its part, the result lists that table's collection as suspended: the
+   * pipeline skips the collection's changes until the table is repaired.
    */
   public Contents commit(PendingCommit commit) {
     LakeState decided =
         state.update(it -> {
-          requireFence(it);
+          requireWriter(it);
           PendingCommit pending = commit.without(discarded(knownDeadLetters, it.contents()));
           return pending.touchesTables()
               ? it.with(it.contents(), pending)
@@ -94,7 +104,13 @@ public final class CommitProtocol {
     return complete(decided, UnaryOperator.identity()).contents();
   }
 
-  private LakeState complete(LakeState decided, UnaryOperator<Checkpoint> forSuspensions) {
+  /**
+   * Runs steps 2 and 3 if the state has a pending commit, and returns the resulting state.
+   *
+   * @param adjustCheckpoint changes the checkpoint that step 2 sees, but not the one that step 3
+   *     stores. Step 2 may suspend a collection only if its checkpoint has snapshots turned on
+   */
+  private LakeState complete(LakeState decided, UnaryOperator<Checkpoint> adjustCheckpoint) {
     LakeState result = decided;
     PendingCommit pending = decided.pending();
     if (pending != null) {
@@ -106,12 +122,12 @@ public final class CommitProtocol {
                   committer,
                   pending,
                   decided.parsedCheckpoint(),
-                  forSuspensions.apply(checkpoint),
+                  adjustCheckpoint.apply(checkpoint),
                   this::read)
               .apply();
       result =
           state.update(it -> {
-            PendingCommit stored = requireFence(it).pending();
+            PendingCommit stored = requireWriter(it).pending();
             return stored == null
                 ? it.requireCommit(checkpoint.mark())
                 : completed(
@@ -125,6 +141,11 @@ public final class CommitProtocol {
     return result;
   }
 
+  /**
+   * Returns the state after step 3, with the new checkpoint and no pending commit. If a collection
+   * needs a snapshot, {@code checkedAgainst} records that the tables are not consistent with the
+   * source.
+   */
   private static LakeState completed(LakeState state, Contents contents, Checkpoint checkpoint) {
     return state.with(contents.checkedAgainst(checkpoint.copy()), null).advancedTo(checkpoint);
   }
@@ -141,7 +162,7 @@ public final class CommitProtocol {
    */
   public void replace(Contents.Entry table) {
     state.update(it ->
-        requireFence(it)
+        requireWriter(it)
             .with(it.contents().withTable(table.collection(), Optional.of(table)), it.pending()));
   }
 
@@ -152,11 +173,11 @@ public final class CommitProtocol {
 
   /** Reads the state, and fails if another writer has taken over or commits are lost. */
   public LakeState read() {
-    return requireFence(state.read());
+    return requireWriter(state.read());
   }
 
-  private LakeState requireFence(LakeState found) {
-    if (!found.requireTerm(term).writer().equals(writer)) {
+  private LakeState requireWriter(LakeState found) {
+    if (!found.requireTerm(term).writer().equals(writerId)) {
       throw IcebergFailures.retry(
           "another start of this pipeline has taken over the Iceberg tables");
     }

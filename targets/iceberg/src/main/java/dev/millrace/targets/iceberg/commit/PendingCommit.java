@@ -15,11 +15,14 @@ import org.apache.iceberg.util.JsonUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that a commit does to the tables, so that any instance can complete it. It names rows by id,
- * not by position, and so stays valid if another program compacts a table.
+ * Describes everything that one Millrace commit does to the Iceberg tables. It is stored before it
+ * is applied, so that any instance can complete it after a crash. It names rows by id, not by file
+ * position, and so stays valid if another program compacts a table.
  *
- * @param checkpoint as JSON
- * @param contents the pipeline's tables and dead letters as they will be after the commit
+ * @param checkpoint the checkpoint from which the pipeline resumes after this commit, as JSON
+ * @param contents the pipeline's tables and dead letters (records of rejected documents) as they
+ *     will be after the commit
+ * @param drops the tables to drop
  */
 public record PendingCommit(
     String id,
@@ -33,19 +36,23 @@ public record PendingCommit(
   public record Rename(Namespace collection, String tableId, String from, String to) {}
 
   /**
-   * The changes of one table, which apply in the order of these components.
+   * The changes of one table, applied in this order: {@code files}, {@code deletes}, {@code sweep}.
+   * Each row has a <em>version</em>, which is higher for later changes. A <em>snapshot</em> here is
+   * a copy of all documents of the MongoDB collection, not an Iceberg snapshot.
    *
    * @param previousCommit the id of the last commit to this table, which the table must still have
    *     in its property {@code TableLabel.COMMIT}
    * @param beginsSnapshot whether a new snapshot of the collection begins. It will replace all
    *     rows, so it does not matter if another program has changed them
-   * @param files data files as JSON; each row replaces all earlier ones with its id
-   * @param deletes the version of each delete, by id
-   * @param sweep a row version: all rows with a lower one are deleted. Empty if there is no such
-   *     deletion
-   * @param sweepEndsSnapshot true if that deletion removes the rows that a snapshot did not find,
-   *     which is first checked against MongoDB; null if the collection was dropped, or there is no
-   *     such deletion
+   * @param softDeletes whether deleted rows stay in the table and are only marked as deleted
+   * @param files the metadata of the new data files, as JSON. Each of their rows replaces all
+   *     earlier rows with the same id
+   * @param deletes maps the id of each row to delete to the version of that delete
+   * @param sweep the limit for a <em>sweep</em>, which deletes all rows whose version is lower than
+   *     this value. Empty if there is no sweep
+   * @param sweepEndsSnapshot true if the sweep deletes the rows whose documents a snapshot did not
+   *     find. Millrace checks such a sweep against MongoDB before it deletes. Null if the sweep
+   *     follows a drop of the collection, or there is no sweep
    * @param widerTypes for each field with numbers that its column cannot hold, the types that could
    *     hold them, with the preferred one first
    */
@@ -72,7 +79,7 @@ public record PendingCommit(
     }
   }
 
-  /** The {@code changed_at} of the rows that the commit rewrites, in microseconds. */
+  /** The time, in microseconds, that rewritten rows get in their column {@code changed_at}. */
   long changedAt() {
     return ChangeClock.latestOf(Checkpoint.ofJson(checkpoint));
   }
@@ -81,6 +88,7 @@ public record PendingCommit(
     return !drops.isEmpty() || !renames.isEmpty() || !changes.isEmpty();
   }
 
+  /** Returns this commit without the dead letters that a user has discarded. */
   public PendingCommit without(Set<Contents.Rejected> discarded) {
     return new PendingCommit(id, checkpoint, contents.without(discarded), drops, renames, changes);
   }

@@ -37,10 +37,13 @@ import org.apache.iceberg.expressions.Expressions;
 import org.apache.iceberg.types.Types;
 
 /**
- * Replaces all rows of a table with those of another one, in one commit. The table keeps its
- * grants, properties and history. Only Millrace's own properties that describe the rows ({@link
- * TableLabel}) are taken from the other table. The data files are written again, because the
- * existing ones have the other table's column ids and lie in its folder.
+ * Replaces all rows of a destination table with the rows of a source table, in one commit. Millrace
+ * does this in place of a rename, for example if a table with the new name exists.
+ *
+ * <p>The destination keeps its grants, properties and history. Only Millrace's own table properties
+ * that describe the rows (<em>labels</em>, see {@link TableLabel}) are taken from the source. The
+ * data files are written again, because the source's files use the source's column ids and lie in
+ * the source's folder.
  */
 final class Refill {
   private final IcebergSettings settings;
@@ -55,28 +58,32 @@ final class Refill {
    * Copies the rows of {@code source} into {@code table}. Fails if another commit has changed the
    * rows of {@code table} since it was loaded.
    *
-   * @param changedAt a time in microseconds. Rows with an earlier {@code changed_at} get this one
+   * @param step the rename that this copy carries out
+   * @param changedAt a time in microseconds. If the column {@code changed_at} of a row has an
+   *     earlier time, it is raised to this time
    */
   void run(PendingCommit.Rename step, Table source, Table table, long changedAt) {
-    long base = Snapshots.currentId(table);
+    long baseSnapshotId = Snapshots.currentId(table);
     FieldRules rules = settings.tables().columns().rules().of(step.collection());
     Collection<FileScanTask> tasks = Snapshots.files(source).values();
     Transaction transaction = table.newTransaction();
-    // Maps the id of each column whose values are copied unchanged to its id in the source.
+    // Adapt the destination's columns to the source. For each column whose values are copied
+    // unchanged, the result maps its id in the destination to its id in the source.
     Map<Integer, Integer> copied =
         new RefillColumns(transaction, source, rules).apply(!IcebergNames.isTemporary(step.from()));
     if (!tasks.isEmpty() && !IcebergNames.isTemporary(step.to())) {
       new SchemaEvolution(settings, warnings).partition(transaction.table(), step.collection());
     }
+    // withSameRows gives the new Iceberg snapshot the Millrace commit id of the source's snapshot.
     OverwriteFiles overwrite =
         CallingThread.runs(TableLabel.withSameRows(transaction.newOverwrite(), source))
             .overwriteByRowFilter(Expressions.alwaysTrue())
-            .validateWith(Snapshots.directlyAfter(base));
+            .validateWith(Snapshots.directlyAfter(baseSnapshotId));
     try (DataFileSequence files = new DataFileSequence()) {
-      Copy copy = new Copy(source.schema(), transaction.table(), copied, rules, files);
+      RowCopier copier = new RowCopier(source.schema(), transaction.table(), copied, rules, files);
       tasks.forEach(task ->
-          ParquetFiles.readLive(source, task, source.schema(), row -> copy.add(row, changedAt)));
-      copy.flush();
+          ParquetFiles.readLive(source, task, source.schema(), row -> copier.add(row, changedAt)));
+      copier.flush();
       files.finish().forEach(overwrite::addFile);
     }
     overwrite.commit();
@@ -99,25 +106,31 @@ final class Refill {
     transaction.commitTransaction();
   }
 
-  /** Converts rows to the table's columns, and collects them so that partitions get few files. */
-  private final class Copy {
+  /**
+   * Converts source rows to the destination's columns and writes them. It buffers the rows of a
+   * partitioned table, so that each partition gets a few large files instead of many small ones.
+   */
+  private final class RowCopier {
     private final Table table;
     private final RowFormat format;
     private final FieldRules rules;
     private final DataFileSequence files;
     private final GenericRecord empty;
 
-    /** For each column, its place in the source's rows, or -1. */
-    private final int[] places;
+    /** For each destination column, its index in the source's rows; -1 if it is not copied. */
+    private final int[] sourceIndexes;
 
-    /** The columns whose values come from {@code document}. */
+    /**
+     * The columns that cannot be copied from a source column. Their values are derived from the
+     * row's column {@code document}, which holds the MongoDB document as JSON.
+     */
     private final List<RowFormat.Column> derived;
 
     private final StoredDocument document = new StoredDocument(settings.json());
-    private final List<Record> waiting = new ArrayList<>();
-    private long bytes;
+    private final List<Record> bufferedRows = new ArrayList<>();
+    private long bufferedBytes;
 
-    Copy(
+    RowCopier(
         Schema source,
         Table table,
         Map<Integer, Integer> copied,
@@ -129,7 +142,7 @@ final class Refill {
       this.files = files;
       this.empty = GenericRecord.create(format.schema());
       List<Integer> ids = source.columns().stream().map(Types.NestedField::fieldId).toList();
-      this.places =
+      this.sourceIndexes =
           format.schema().columns().stream()
               .mapToInt(it -> ids.indexOf(copied.getOrDefault(it.fieldId(), -1)))
               .toArray();
@@ -142,33 +155,38 @@ final class Refill {
 
     void add(Record old, long changedAt) {
       Record row = empty.copy();
-      for (int i = 0; i < places.length; i++) {
-        row.set(i, places[i] < 0 ? null : old.get(places[i]));
+      for (int i = 0; i < sourceIndexes.length; i++) {
+        row.set(i, sourceIndexes[i] < 0 ? null : old.get(sourceIndexes[i]));
       }
-      if (row.getField(TableShape.CHANGED_AT) instanceof Long own && own < changedAt) {
+      if (row.getField(TableShape.CHANGED_AT) instanceof Long rowTime && rowTime < changedAt) {
         row.setField(TableShape.CHANGED_AT, changedAt);
       }
       if (!derived.isEmpty()) {
         derive(row);
       }
-      waiting.add(row);
-      bytes +=
+      bufferedRows.add(row);
+      bufferedBytes +=
           TableStep.ROW_BYTES
-              + 8L * places.length
+              + 8L * sourceIndexes.length
               + 4L * String.valueOf(row.getField(RowFormat.DOCUMENT)).length();
-      if (bytes >= DataFileSequence.BUFFER_BYTES || format.spec().isUnpartitioned()) {
+      if (bufferedBytes >= DataFileSequence.BUFFER_BYTES || format.spec().isUnpartitioned()) {
         flush();
       }
     }
 
+    /**
+     * Fills the {@code derived} columns of a row. Also updates its column {@code _mismatches},
+     * which lists the fields whose values do not fit their columns.
+     */
     private void derive(Record row) {
       List<String> missingFields = new ArrayList<>(Mismatches.of(row));
       document.read(
-          row, Stream.concat(missingFields.stream(), derived.stream().map(Copy::pathOf)).toList());
+          row,
+          Stream.concat(missingFields.stream(), derived.stream().map(RowCopier::pathOf)).toList());
       for (RowFormat.Column column : derived) {
         missingFields.remove(column.field());
         Cell cell = document.cell(pathOf(column), column.type()).orElse(null);
-        if (cell == null || isElsewhere(column, cell)) {
+        if (cell == null || isStoredInOtherColumns(column, cell)) {
           continue;
         }
         Types.NestedField field = format.schema().findField(column.id());
@@ -185,11 +203,11 @@ final class Refill {
     }
 
     /**
-     * Whether other columns store this value, so that it is not missing if this column stays null.
-     * An {@code _id} that is text or an ObjectId is in the column {@code id}. A flattened object
-     * has a column for each of its fields.
+     * Whether other columns store this value, so that it does not count as a mismatch if this
+     * column stays null. An {@code _id} that is text or an ObjectId is in the column {@code id}. A
+     * flattened object has a column for each of its fields.
      */
-    private boolean isElsewhere(RowFormat.Column column, Cell cell) {
+    private boolean isStoredInOtherColumns(RowFormat.Column column, Cell cell) {
       if (column.field().equals(FieldRules.ID)
           && (cell.type() == ColumnType.TEXT || cell.type() == ColumnType.OBJECT_ID)) {
         return true;
@@ -201,14 +219,18 @@ final class Refill {
           && rules.flattens(column.field());
     }
 
+    /**
+     * Returns the path of the column's field in the document. {@code ID_AS_TEXT} is not a real
+     * path: it stands for {@code _id} converted to text.
+     */
     private static String pathOf(RowFormat.Column column) {
       return column.field().equals(FieldRules.ID_AS_TEXT) ? FieldRules.ID : column.field();
     }
 
     void flush() {
-      files.write(table, format, waiting);
-      waiting.clear();
-      bytes = 0;
+      files.write(table, format, bufferedRows);
+      bufferedRows.clear();
+      bufferedBytes = 0;
     }
   }
 }

@@ -25,17 +25,27 @@ import org.roaringbitmap.RoaringBitmap;
 import org.roaringbitmap.buffer.ImmutableRoaringBitmap;
 
 /**
- * The file, position and hash of each row of one table, as of one Iceberg snapshot. The index is
- * stored in SQLite. To catch up with another snapshot, it compares its list of files with that
- * snapshot's, so it does not need the snapshots in between.
+ * Maps the id of each row of one Iceberg table to the row's data file, its position in that file,
+ * and its hash, as of one Iceberg snapshot. The index is stored in SQLite. To catch up with another
+ * snapshot, it compares its list of files with that snapshot's, so it does not need the snapshots
+ * in between.
  *
- * <p>A row's <em>place</em> is its file's number in the upper 32 bits, and its position in the
- * lower. A later file has a higher number. Discard an instance after a failed transaction.
+ * <p>The index numbers the data files; a file that is added later gets a higher number. A row's
+ * <em>place</em> is a {@code long} with the file's number in the upper 32 bits, and the row's
+ * position in the lower 32 bits.
+ *
+ * <p>Discard an instance after a failed SQLite transaction, because its fields are not rolled back.
  */
 public final class RowIndex {
   private static final long LAST_POSITION = 0xFFFF_FFFFL;
-  private static final String HAS_DOCUMENT = "hash <> " + RowHasher.SOFT_DELETED;
-  private static final String IS_LISTED = " IN (SELECT value FROM json_each(?))";
+
+  /**
+   * An SQL condition that excludes soft-deleted rows: rows that are still in the Iceberg table, but
+   * whose column {@code deleted_at} is set.
+   */
+  private static final String NOT_SOFT_DELETED = "hash <> " + RowHasher.SOFT_DELETED;
+
+  private static final String IN_JSON_ARRAY = " IN (SELECT value FROM json_each(?))";
 
   /**
    * How many rows one INSERT statement has. Each call into SQLite costs about as much as inserting
@@ -51,11 +61,14 @@ public final class RowIndex {
   private final Table table;
   private final RowHasher hasher;
 
-  /** The positions that were removed and are not saved yet, by the number of their file. */
+  /**
+   * The positions of the rows that were removed from the index, by file number, until {@code
+   * saveDeletes} stores them in the SQLite column {@code files.deleted}.
+   */
   private final Map<Long, RoaringBitmap> removed = new HashMap<>();
 
   /** The number that identifies this Iceberg table in the SQLite file. */
-  private long number;
+  private long tableNumber;
 
   private long checksum;
 
@@ -66,7 +79,8 @@ public final class RowIndex {
   }
 
   /**
-   * Returns the index as of the table's current snapshot. Reads the files that it does not know.
+   * Returns the index as of the table's current snapshot. Reads the data files that are not indexed
+   * yet.
    */
   public static RowIndex of(IndexFile sql, Table table, RowHasher hasher) {
     RowIndex index = new RowIndex(sql, table, hasher);
@@ -74,13 +88,13 @@ public final class RowIndex {
     return index;
   }
 
-  /** Deletes the indexes of all other tables than these. */
+  /** Keeps the indexes of these tables, and deletes all other indexes from the SQLite file. */
   public static void retain(IndexFile sql, List<Contents.Entry> tables) {
     String ids = json(tables.stream().map(Contents.Entry::id).toList());
     sql.inTransaction(() -> {
       for (long unused :
           sql.list(
-              "DELETE FROM tables WHERE id NOT" + IS_LISTED + " RETURNING number",
+              "DELETE FROM tables WHERE id NOT" + IN_JSON_ARRAY + " RETURNING number",
               row -> row.getLong(1),
               ids)) {
         sql.update("DELETE FROM rows WHERE tbl = ?", unused);
@@ -99,10 +113,10 @@ public final class RowIndex {
                 row -> new Saved(row.getLong(1), row.getLong(2), row.getLong(3), row.getString(4)),
                 id)
             .getFirst();
-    number = saved.number();
+    tableNumber = saved.number();
     checksum = saved.checksum();
-    // The "meaning" describes the hashed columns. Stored hashes stay valid if that text has only
-    // grown at its end.
+    // The "meaning" is a text that describes which columns are hashed. The stored hashes are still
+    // valid if the current text equals the stored text, or only appends to it.
     boolean isValid = hasher.meaning().startsWith(saved.meaning());
     if (isValid && saved.snapshot() == Snapshots.currentId(table)) {
       return;
@@ -114,29 +128,29 @@ public final class RowIndex {
   }
 
   private void catchUp(String location, FileScanTask task) {
-    List<String> known =
+    List<String> savedDeleteFiles =
         sql.list(
             "SELECT delete_files FROM files WHERE tbl = ? AND location = ?",
             row -> row.getString(1),
-            number,
+            tableNumber,
             location);
-    if (known.contains(names(task.deletes()))) {
+    if (savedDeleteFiles.contains(joinLocations(task.deletes()))) {
       return;
     }
     RoaringBitmap deleted = DeleteFiles.read(table, task);
-    if (known.isEmpty()) {
+    if (savedDeleteFiles.isEmpty()) {
       insert(task.file(), deleted);
     } else if (deleted.contains(deleted(fileNumber(location)))) {
       remove(location, RoaringBitmap.andNot(deleted, deleted(fileNumber(location))));
     } else {
-      // A rollback has brought rows back.
+      // Some deleted rows exist again, as after a rollback of the table. Index the file again.
       removeFile(location);
       insert(task.file(), deleted);
     }
     saveDeletes(location, task.deletes());
   }
 
-  private static String names(List<DeleteFile> files) {
+  private static String joinLocations(List<DeleteFile> files) {
     return files.stream().map(DeleteFile::location).sorted().collect(Collectors.joining("\n"));
   }
 
@@ -146,7 +160,10 @@ public final class RowIndex {
    */
   private long insert(DataFile file, RoaringBitmap deleted) {
     sql.update(
-        "INSERT INTO files VALUES (NULL, ?, ?, '', ?)", number, file.location(), bytes(deleted));
+        "INSERT INTO files VALUES (NULL, ?, ?, '', ?)",
+        tableNumber,
+        file.location(),
+        bytes(deleted));
     long first = fileNumber(file.location()) << 32;
     List<Object> values = new ArrayList<>();
     ParquetFiles.read(
@@ -158,7 +175,11 @@ public final class RowIndex {
             long hash = hasher.of(row);
             checksum += hash;
             Collections.addAll(
-                values, first + position, number, String.valueOf(row.getField(RowFormat.ID)), hash);
+                values,
+                first + position,
+                tableNumber,
+                String.valueOf(row.getField(RowFormat.ID)),
+                hash);
             if (values.size() == 4 * ROWS_PER_INSERT) {
               sql.update(INSERT_MANY, values.toArray());
               values.clear();
@@ -206,7 +227,10 @@ public final class RowIndex {
     byFile.computeIfAbsent(place >>> 32, any -> new RoaringBitmap()).add((int) place);
   }
 
-  /** All deleted positions of each file that has lost rows since {@link #saveDeletes}. */
+  /**
+   * Returns the data files that have lost rows since their last {@link #saveDeletes}. Maps the
+   * location of each to all its deleted positions, including those that were saved before.
+   */
   Map<String, RoaringBitmap> changedDeletes() {
     return removed.keySet().stream().collect(Collectors.toMap(this::location, this::deleted));
   }
@@ -216,7 +240,7 @@ public final class RowIndex {
     long file = fileNumber(location);
     sql.update(
         "UPDATE files SET delete_files = ?, deleted = ? WHERE number = ?",
-        names(files),
+        joinLocations(files),
         bytes(deleted(file)),
         file);
     removed.remove(file);
@@ -229,7 +253,7 @@ public final class RowIndex {
         snapshotId,
         checksum,
         hasher.meaning(),
-        number);
+        tableNumber);
   }
 
   /**
@@ -241,34 +265,35 @@ public final class RowIndex {
   }
 
   List<String> files() {
-    return sql.list("SELECT location FROM files WHERE tbl = ?", row -> row.getString(1), number);
+    return sql.list(
+        "SELECT location FROM files WHERE tbl = ?", row -> row.getString(1), tableNumber);
   }
 
-  // The following queries leave out the rows that are marked as deleted.
+  // find, hashes, positions, ids and count leave out soft-deleted rows.
 
   /** The positions of the rows with these ids, by file. */
   public Map<String, RoaringBitmap> find(Collection<String> ids) {
     Map<Long, RoaringBitmap> found = new HashMap<>();
     sql.forEach(
-        "SELECT place FROM rows WHERE tbl = ? AND id" + IS_LISTED + " AND " + HAS_DOCUMENT,
+        "SELECT place FROM rows WHERE tbl = ? AND id" + IN_JSON_ARRAY + " AND " + NOT_SOFT_DELETED,
         row -> addPlace(found, row.getLong(1)),
-        number,
+        tableNumber,
         json(ids));
     return found.entrySet().stream()
         .collect(Collectors.toMap(it -> location(it.getKey()), Map.Entry::getValue));
   }
 
-  /** The hashes of those ids that have exactly one row. */
+  /** Maps each of these ids to its row's hash. Omits an id that has no row, or several. */
   public Map<String, Long> hashes(Collection<String> ids) {
     Map<String, Long> hashes = new HashMap<>();
     sql.forEach(
         "SELECT id, hash FROM rows WHERE tbl = ? AND id"
-            + IS_LISTED
+            + IN_JSON_ARRAY
             + " AND "
-            + HAS_DOCUMENT
+            + NOT_SOFT_DELETED
             + " GROUP BY id HAVING count(*) = 1",
         row -> hashes.put(row.getString(1), row.getLong(2)),
-        number,
+        tableNumber,
         json(ids));
     return hashes;
   }
@@ -277,7 +302,7 @@ public final class RowIndex {
     RoaringBitmap positions = new RoaringBitmap();
     long first = fileNumber(location) << 32;
     sql.forEach(
-        "SELECT place FROM rows WHERE place BETWEEN ? AND ? AND " + HAS_DOCUMENT,
+        "SELECT place FROM rows WHERE place BETWEEN ? AND ? AND " + NOT_SOFT_DELETED,
         row -> positions.add((int) row.getLong(1)),
         first,
         first + LAST_POSITION);
@@ -287,9 +312,9 @@ public final class RowIndex {
   public List<String> ids(@Nullable String after, int limit) {
     return sql.list(
         "SELECT DISTINCT id FROM rows WHERE tbl = ? AND id %s ? AND %s ORDER BY id LIMIT ?"
-            .formatted(after == null ? ">=" : ">", HAS_DOCUMENT),
+            .formatted(after == null ? ">=" : ">", NOT_SOFT_DELETED),
         row -> row.getString(1),
-        number,
+        tableNumber,
         after == null ? "" : after,
         limit);
   }
@@ -297,10 +322,10 @@ public final class RowIndex {
   public long count(long limit) {
     return sql.list(
             "SELECT count(*) FROM (SELECT 1 FROM rows WHERE tbl = ? AND "
-                + HAS_DOCUMENT
+                + NOT_SOFT_DELETED
                 + " LIMIT ?)",
             row -> row.getLong(1),
-            number,
+            tableNumber,
             limit)
         .getFirst();
   }
@@ -309,7 +334,7 @@ public final class RowIndex {
     return sql.list(
             "SELECT number FROM files WHERE tbl = ? AND location = ?",
             row -> row.getLong(1),
-            number,
+            tableNumber,
             location)
         .getFirst();
   }
@@ -319,6 +344,7 @@ public final class RowIndex {
         .getFirst();
   }
 
+  /** Returns all deleted positions of a data file, whether they are saved yet or not. */
   private RoaringBitmap deleted(long file) {
     byte[] saved =
         sql.list("SELECT deleted FROM files WHERE number = ?", row -> row.getBytes(1), file)

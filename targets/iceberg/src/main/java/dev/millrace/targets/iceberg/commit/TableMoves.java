@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the renames and drops of one {@link PendingCommit}, even if the catalog refuses such
  * requests. If a table with the new name exists, the rows are copied into it ({@link Refill}). If
- * the catalog refuses a rename, they are copied into a new table. If it refuses a drop, the table
- * is emptied and stays for reuse, as a {@linkplain VacantTables vacant} table.
+ * the catalog refuses a rename, the rows are copied into a new table. If it refuses a drop, the
+ * table is emptied and stays for reuse, as a {@linkplain VacantTables vacant} table.
  *
  * <p>The table property {@link TableLabel#ID} identifies a set of rows, and is copied with them. So
  * after a crash, any instance can see which steps are done.
@@ -45,31 +45,34 @@ final class TableMoves {
   private final PendingCommit commit;
 
   /** Throws if another writer has taken over the pipeline. */
-  private final Runnable requireFence;
+  private final Runnable requireWriter;
 
   /** The name of the table that has each {@link TableLabel#ID} at present. */
-  private final Map<String, String> places = new ConcurrentHashMap<>();
+  private final Map<String, String> namesById = new ConcurrentHashMap<>();
 
   TableMoves(
       IcebergSettings settings,
       Warnings warnings,
       Lake lake,
       PendingCommit commit,
-      Runnable requireFence) {
+      Runnable requireWriter) {
     this.lake = lake;
     this.settings = settings;
     this.refill = new Refill(settings, warnings);
     this.commit = commit;
-    this.requireFence = requireFence;
+    this.requireWriter = requireWriter;
   }
 
-  /** The table that has the rows of this entry at present. Thread-safe. */
+  /**
+   * Loads the table that now has the rows of this entry. If the commit renames the table, it may
+   * have its old name, its new name or a temporary name. Thread-safe.
+   */
   Table find(Contents.Entry entry) {
     return load(
         commit.renames().stream()
             .filter(it -> it.tableId().equals(entry.id()))
             .findFirst()
-            .map(this::place)
+            .map(this::currentName)
             .orElse(entry.name()),
         entry.id());
   }
@@ -79,8 +82,8 @@ final class TableMoves {
   }
 
   /** The name of the table that has the rows of this rename at present. */
-  private String place(PendingCommit.Rename step) {
-    return places.computeIfAbsent(
+  private String currentName(PendingCommit.Rename step) {
+    return namesById.computeIfAbsent(
         step.tableId(),
         id ->
             Stream.of(step.to(), IcebergNames.temporary(id))
@@ -91,53 +94,54 @@ final class TableMoves {
 
   /**
    * Whether the rows with this id belong to no collection after the commit. Such <em>retired</em>
-   * rows are those of a replaced collection, which the settings keep under another table name.
+   * rows come from a collection that another collection has replaced. The user has configured
+   * Millrace to keep them, so they move to a table with another name.
    */
   boolean isRetired(String id) {
     return commit.contents().tables().stream().noneMatch(it -> it.id().equals(id));
   }
 
   /** Runs all renames, ordered so that each new name is free when it is needed. */
-  void moveAll(BiConsumer<PendingCommit.Rename, RuntimeException> failed) {
+  void moveAll(BiConsumer<PendingCommit.Rename, RuntimeException> onError) {
     List<PendingCommit.Rename> waiting = new ArrayList<>(commit.renames());
     while (!waiting.isEmpty()) {
       Set<String> inUse =
           waiting.stream()
-              .map(it -> places.getOrDefault(it.tableId(), it.from()))
+              .map(it -> namesById.getOrDefault(it.tableId(), it.from()))
               .collect(Collectors.toSet());
       Optional<PendingCommit.Rename> free =
           waiting.stream().filter(it -> !inUse.contains(it.to())).findFirst();
       PendingCommit.Rename step = free.orElse(waiting.getFirst());
       try {
-        if (!place(step).equals(step.to())) {
+        if (!currentName(step).equals(step.to())) {
           // If no new name is free, the renames form a cycle, as in a swap. Break it by moving one
           // table to a temporary name.
           move(step, free.isPresent() ? step.to() : IcebergNames.temporary(step.tableId()));
         }
         waiting.remove(step);
-        if (!place(step).equals(step.to())) {
+        if (!currentName(step).equals(step.to())) {
           waiting.add(step);
         }
       } catch (RuntimeException e) {
         waiting.remove(step);
-        failed.accept(step, e);
+        onError.accept(step, e);
       }
     }
   }
 
   private void move(PendingCommit.Rename step, String to) {
-    String from = place(step);
+    String from = currentName(step);
     if (from.equals(to)) {
       return;
     }
     Table source = load(from, step.tableId());
     Optional<Table> existing = lake.find(to);
-    requireFence.run();
+    requireWriter.run();
     if (existing.isPresent() && !mayReplace(to, existing.get())) {
       throw TableException.foreign(to);
     }
-    // Copy retired rows instead of renaming their table. The table then keeps its name and its
-    // grants, and receives the rows that replace them.
+    // Copy the rows if the new name is taken, or the catalog refuses the rename. Always copy
+    // retired rows: their old table then keeps its name and grants for the replacing collection.
     if (existing.isPresent() || isRetired(step.tableId()) || !rename(step.tableId(), from, to)) {
       LOG.info(
           "table {} gets the rows of table {}. Delivery waits while Millrace copies them",
@@ -152,10 +156,11 @@ final class TableMoves {
                   IcebergNames.randomId(),
                   RowFormat.OWN_COLUMNS,
                   TableUtil.formatVersion(source))),
-          // If the table existed, these rows are new to its readers, so raise their changed_at.
+          // If the destination existed, these rows are new to its readers. Raise the time in the
+          // column changed_at, so that readers who poll by that column find them.
           existing.isPresent() ? commit.changedAt() : 0);
     }
-    places.put(step.tableId(), to);
+    namesById.put(step.tableId(), to);
   }
 
   /**
@@ -166,11 +171,12 @@ final class TableMoves {
     String id = TableLabel.ID.of(table);
     return commit.drops().stream().anyMatch(it -> it.id().equals(id) && it.name().equals(name))
         || commit.renames().stream()
-            .anyMatch(
-                it -> it.tableId().equals(id) && it.from().equals(name) && !place(it).equals(name))
+            .anyMatch(it ->
+                it.tableId().equals(id) && it.from().equals(name) && !currentName(it).equals(name))
         || VacantTables.isVacant(lake, name, table);
   }
 
+  /** Tries to rename a table in the catalog. Returns false if the rows must be copied instead. */
   private boolean rename(String id, String from, String to) {
     // Never rename in AWS Glue. Its client creates the new table and then drops the old one, so a
     // crash in between would leave two tables that share their files.
@@ -181,7 +187,7 @@ final class TableMoves {
             () -> lake.find(to, id).isPresent());
   }
 
-  /** Removes the tables that the rows of a completed step were copied from. */
+  /** Removes the tables that the rows of a completed rename were copied from. */
   void removeSources(PendingCommit.Rename step) {
     Stream.of(step.from(), IcebergNames.temporary(step.tableId()))
         .distinct()
@@ -194,7 +200,7 @@ final class TableMoves {
     if (table.isEmpty()) {
       return;
     }
-    requireFence.run();
+    requireWriter.run();
     if (settings.lake().eraseWithin().isPresent()) {
       // The settings limit how long deleted data may remain, so delete the files now. The catalog
       // may do so late or never, and Millrace cannot find them after the drop.
@@ -210,6 +216,8 @@ final class TableMoves {
   /**
    * Sends a request, and returns false if the catalog refuses it. Catalogs refuse in many ways, so
    * each error except an outage counts as a refusal.
+   *
+   * @param hasHappened checks whether the request took effect although it threw an error
    */
   private boolean isAccepted(String what, Runnable request, BooleanSupplier hasHappened) {
     for (boolean isFirst = true; ; isFirst = false) {
@@ -224,8 +232,9 @@ final class TableMoves {
         if (hasHappened.getAsBoolean()) {
           return true;
         }
-        requireFence.run();
-        // Repeat once after a server error. The client has repeated all other failed requests.
+        requireWriter.run();
+        // Retry once after a server error (5xx), because the catalog client does not retry a drop
+        // or rename then. After other errors, the client has already made any useful retries.
         if (!(isFirst && e instanceof ServiceFailureException)) {
           return false;
         }
@@ -233,11 +242,15 @@ final class TableMoves {
     }
   }
 
+  /**
+   * Whether the catalog or the storage is unavailable. HTTP 404 from a REST catalog and a missing
+   * privilege in a JDBC catalog do not count, because they may concern only this kind of request.
+   */
   private static boolean isOutage(RuntimeException e) {
-    boolean lacksRoute =
+    boolean isEndpointMissing =
         e instanceof CatalogClient.UnavailableException answer && answer.status() == 404;
     boolean lacksPrivilege =
         e.getCause() instanceof SQLException sql && "42501".equals(sql.getSQLState());
-    return TableErrors.concernsAllTables(e) && !lacksRoute && !lacksPrivilege;
+    return TableErrors.concernsAllTables(e) && !isEndpointMissing && !lacksPrivilege;
   }
 }

@@ -33,10 +33,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes columns within one transaction. Iceberg cannot turn a {@code long} into a {@code double},
- * so a new column takes the name and place of the old one, and all data files are written again.
- * Readers see either the old column or the complete new one. Rows keep their ids and versions, and
- * so the table keeps its checksum.
+ * Changes the names and types of columns within one Iceberg transaction. Iceberg cannot make most
+ * type changes in place, such as {@code long} to {@code double}. So a new column takes the name and
+ * place of the old one, and all data files are written again. Readers see either the old column or
+ * the complete new one. Rows keep their ids and versions, so the checksum that Millrace computes
+ * from these two columns stays valid.
  */
 public final class ColumnRewrite {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnRewrite.class);
@@ -44,12 +45,15 @@ public final class ColumnRewrite {
   private final Transaction transaction;
 
   /**
-   * The table with the transaction's changes. It is a separate object, because the library cannot
-   * scan {@code transaction.table()}.
+   * The table with the transaction's changes. It is a separate object, because the Iceberg library
+   * cannot scan {@code transaction.table()}.
    */
   private final Table table;
 
+  /** The table's columns before the changes. */
   private final RowFormat before;
+
+  /** Reads fields from the MongoDB document that each row stores as JSON. */
   private final StoredDocument document;
 
   public ColumnRewrite(Transaction transaction, JsonMode json) {
@@ -70,7 +74,12 @@ public final class ColumnRewrite {
             .anyMatch(it -> it.sourceId() == columnId);
   }
 
-  /** Gives the column of each field the first of its types that loses no value, if there is one. */
+  /**
+   * Changes number columns to types that can hold newly arrived numbers. Each column gets the first
+   * candidate type that also holds all its existing values, and stays unchanged if there is none.
+   *
+   * @param typesByField the candidate Iceberg types for each document field, in order of preference
+   */
   public void widen(Map<String, List<String>> typesByField) {
     List<ColumnChange> changes = new ArrayList<>();
     for (RowFormat.Column column : before.columns()) {
@@ -124,9 +133,9 @@ public final class ColumnRewrite {
         delta.addRows(written);
       }
     }
-    // Give the new Iceberg snapshot the same Millrace commit id as the current one. If another
-    // program wrote the current one, that id is empty, and so the next commit still checks whether
-    // that program has changed rows.
+    // Copy Millrace's commit id from the summary of the current Iceberg snapshot to the new
+    // snapshot. If another program wrote the current snapshot, the id is empty. It must stay
+    // empty, so that Millrace's next commit still checks whether that program has changed rows.
     String label = TableLabel.COMMIT.key();
     delta.set(label, table.currentSnapshot().summary().getOrDefault(label, "")).commit();
   }
@@ -165,6 +174,7 @@ public final class ColumnRewrite {
         .commit();
   }
 
+  /** The name that a replaced column gets, to free its name for the new column. */
   private static String retiredName(ColumnChange change) {
     return change.name() + "_replaced_" + change.column().id();
   }
@@ -173,7 +183,7 @@ public final class ColumnRewrite {
     Schema from = withRowIds(before.schema());
     Schema to = withRowIds(table.schema());
     List<Integer> oldIds = from.columns().stream().map(Types.NestedField::fieldId).toList();
-    int[] oldPlaces = to.columns().stream().mapToInt(it -> oldIds.indexOf(it.fieldId())).toArray();
+    int[] oldIndexes = to.columns().stream().mapToInt(it -> oldIds.indexOf(it.fieldId())).toArray();
     GenericRecord empty = GenericRecord.create(to);
     DataWriter<Record> writer =
         ParquetFiles.newWriter(table, to, task.spec(), task.file().partition());
@@ -184,8 +194,8 @@ public final class ColumnRewrite {
           from,
           old -> {
             Record row = empty.copy();
-            for (int i = 0; i < oldPlaces.length; i++) {
-              row.set(i, oldPlaces[i] < 0 ? null : old.get(oldPlaces[i]));
+            for (int i = 0; i < oldIndexes.length; i++) {
+              row.set(i, oldIndexes[i] < 0 ? null : old.get(oldIndexes[i]));
             }
             fill(row, old, replaced);
             writer.write(row);
@@ -206,6 +216,10 @@ public final class ColumnRewrite {
         : schema;
   }
 
+  /**
+   * Sets the new columns of {@code row} from the document in the {@code old} row. Also updates the
+   * column {@code _mismatches}, which lists the fields whose values do not fit their columns.
+   */
   private void fill(Record row, Record old, List<ColumnChange> replaced) {
     List<String> missingFields = new ArrayList<>(Mismatches.of(old));
     document.read(
@@ -214,12 +228,13 @@ public final class ColumnRewrite {
             .toList());
     for (ColumnChange change : replaced) {
       String field = change.column().field();
-      Object stored = old.getField(before.schema().findColumnName(change.column().id()));
-      // Fill the new column only if the old one had a value, or its value did not fit. Any other
-      // null may be deliberate: the settings may conceal the field, while the document of an old
-      // row still has the real value.
-      if (missingFields.removeIf(field::equals) || stored != null) {
-        Object value = value(change, stored);
+      Object oldValue = old.getField(before.schema().findColumnName(change.column().id()));
+      // Fill the new column only if the old column had a value, or the field was listed as a
+      // mismatch. Any other null may be deliberate: the user may have configured Millrace to hide
+      // the field. An old row's document can still have the real value, which must not appear in
+      // the new column.
+      if (missingFields.removeIf(field::equals) || oldValue != null) {
+        Object value = newValue(change, oldValue);
         row.setField(change.name(), value);
         if (value == null) {
           missingFields.add(field);
@@ -231,14 +246,14 @@ public final class ColumnRewrite {
         TableShape.MISMATCHES, missingFields.isEmpty() ? null : FieldValues.array(missingFields));
   }
 
-  private @Nullable Object value(ColumnChange change, @Nullable Object stored) {
+  private @Nullable Object newValue(ColumnChange change, @Nullable Object oldValue) {
     ColumnType type = change.next().type();
     return document
-        .cell(change.column().field(), change.likelyType(stored != null))
+        .cell(change.column().field(), change.likelyType(oldValue != null))
         .map(type::fitted)
         // Fall back on the old column's value. The document of an old row may be unreadable here,
         // because earlier settings chose another JSON format.
-        .or(() -> Optional.ofNullable(type == change.column().type() ? stored : null))
+        .or(() -> Optional.ofNullable(type == change.column().type() ? oldValue : null))
         .map(it -> IcebergValues.stored(change.type(), it))
         .orElse(null);
   }

@@ -40,15 +40,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>{@code state}: the complete state.
- *   <li>{@code position}: what has changed since the {@code state} record at the offset {@code
- *       copyAt}. With hundreds of collections, that record has hundreds of kilobytes.
- *   <li>{@code saved}: a later checkpoint of the same term, written outside a transaction.
+ *   <li>{@code position}: only what has changed since a {@code state} record, whose offset is in
+ *       the field {@code copyAt}. This saves space: with hundreds of collections, a {@code state}
+ *       record has hundreds of kilobytes.
+ *   <li>{@code saved}: a checkpoint that the leader wrote outside a transaction. It applies if it
+ *       has the same term as the last transaction, and is newer than the checkpoint there.
  *   <li>{@code idle}: like {@code saved}, but without the snapshot progress. It is used if the
  *       checkpoint is large and only its position has advanced.
- *   <li>{@code released}: the leader of this term has stopped.
+ *   <li>{@code released}: the leader of the term named in the record has stopped.
  * </ul>
  *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline.
+ * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. A
+ * <em>checkpoint</em> has the resume position and the progress of the snapshots (the initial copies
+ * of the collections), which {@code Checkpoint.copy()} returns.
  */
 public final class StateTopic {
   private static final String FULL_STATE = "state";
@@ -83,6 +87,7 @@ public final class StateTopic {
    * @param term the newest term
    * @param checkpoint empty if the pipeline has never written one, or it is lost
    * @param owner the instance that began the term; empty if it is unknown or has stopped
+   * @param catalog the topics that the pipeline has written to
    * @param isLost whether the pipeline had a checkpoint that the topic no longer has
    */
   public record State(
@@ -102,10 +107,12 @@ public final class StateTopic {
       return !term.equals(Term.NONE);
     }
 
+    /** Returns this state with another checkpoint. */
     public State at(Checkpoint next) {
       return new State(term, Optional.of(next), owner, catalog, false);
     }
 
+    /** Returns this state with another term and owner. */
     public State in(Term next, Optional<Owner> nextOwner) {
       return new State(next, checkpoint, nextOwner, catalog, isLost);
     }
@@ -125,14 +132,17 @@ public final class StateTopic {
       Optional<Checkpoint> checkpoint,
       TopicCatalog catalog) {}
 
-  /** Reads the state after all open transactions have ended, as a writer must. */
+  /**
+   * Waits until all open transactions have ended, and then reads the state. An instance that is
+   * about to write must use this method, because the other two can miss the newest checkpoint.
+   */
   public State read(TopicReader reader) throws ExecutionException, InterruptedException {
     return read(reader, reader.all(topic));
   }
 
   /**
-   * Reads the state, but waits only briefly for open transactions. One that a crashed instance left
-   * open can hide newer records.
+   * Reads the state, but waits only briefly for open transactions. A transaction that a crashed
+   * instance left open can hide newer records.
    */
   public State readAfterShortWait(TopicReader reader)
       throws ExecutionException, InterruptedException {
@@ -154,9 +164,10 @@ public final class StateTopic {
             .flatMap(key -> Stream.ofNullable(last.get(key)))
             .max(Comparator.comparingLong(ConsumerRecord::offset));
     if (newest.isEmpty()) {
-      // There is neither a `state` nor a `position` record. Millrace always writes the state first,
-      // so any of its other records proves that the state was lost, as does a topic whose first
-      // offsets were deleted. Otherwise the pipeline has no state yet.
+      // There is neither a `state` nor a `position` record. Millrace writes a `state` record
+      // before any other, so a record with another key proves that the state was lost. The state
+      // also counts as lost if the topic no longer begins at offset 0. If neither is the case, the
+      // pipeline has no state yet.
       return Stream.of(SAVED, IDLE, RELEASED)
           .flatMap(key -> Stream.ofNullable(last.get(key)))
           .map(record -> term(parse(record)))
@@ -168,11 +179,11 @@ public final class StateTopic {
     Term term = term(state);
     boolean isFull = !state.containsKey("copyAt");
     BsonDocument full =
-        isFull ? state : referenced(state, partitions.getFirst(), reader).orElse(null);
+        isFull ? state : readFullState(state, partitions.getFirst(), reader).orElse(null);
     if (full == null) {
       return State.lost(term);
     }
-    Optional<Checkpoint> checkpoint = isFull ? checkpoint(state) : completed(state, full);
+    Optional<Checkpoint> checkpoint = isFull ? checkpoint(state) : mergedCheckpoint(state, full);
     Optional<Checkpoint> saved =
         Optional.ofNullable(last.get(SAVED))
             .map(this::parse)
@@ -198,7 +209,7 @@ public final class StateTopic {
    * Reads the complete state that a {@code position} record refers to. Empty if it has expired, or
    * the topic was created again.
    */
-  private Optional<BsonDocument> referenced(
+  private Optional<BsonDocument> readFullState(
       BsonDocument position, OffsetRange all, TopicReader reader) {
     long at = position.getNumber("copyAt").longValue();
     return at < all.from() || at >= all.end()
@@ -210,10 +221,11 @@ public final class StateTopic {
   }
 
   /**
-   * Applies a {@code position} record to the complete state. Older versions of Millrace wrote a
-   * checkpoint without snapshot progress instead of a delta.
+   * Returns the checkpoint that results from applying a {@code position} record to the complete
+   * state. The record normally has a delta. If an older version of Millrace wrote it, it has a
+   * checkpoint without snapshot progress, and that progress is taken from the complete state.
    */
-  private static Optional<Checkpoint> completed(BsonDocument position, BsonDocument full) {
+  private static Optional<Checkpoint> mergedCheckpoint(BsonDocument position, BsonDocument full) {
     Optional<Checkpoint> base = checkpoint(full);
     return delta(position)
         .flatMap(it -> base.map(it::applyTo))
@@ -267,6 +279,7 @@ public final class StateTopic {
   private BsonDocument parse(ConsumerRecord<byte[], byte[]> record) {
     try {
       BsonDocument state = BsonDocument.parse(new String(record.value(), StandardCharsets.UTF_8));
+      // Throws if a newer version of Millrace wrote a format that this version cannot read.
       Format.demand("the state in topic " + topic, Format.of(state), Format.FIRST);
       return state;
     } catch (JsonParseException | BsonInvalidOperationException e) {
@@ -324,8 +337,8 @@ public final class StateTopic {
 
   /**
    * Remembers that a complete state was committed at this offset, so that later {@code position}
-   * records can refer to it. If it is small or has no checkpoint, the next record is complete
-   * again.
+   * records can refer to it. If that state is small or has no checkpoint, the next record is
+   * complete again.
    */
   public void fullStateCommitted(PendingRecord next, long offset) {
     int bytes = next.record().value().length;
@@ -341,7 +354,11 @@ public final class StateTopic {
     lastFullState = null;
   }
 
-  /** Creates the record that saves a later resume position outside a transaction. */
+  /**
+   * Creates the record that saves a later resume position outside a transaction.
+   *
+   * @param before the checkpoint that the topic has so far
+   */
   public ProducerRecord<byte[], byte[]> saved(Checkpoint checkpoint, Optional<Checkpoint> before) {
     BsonDocument value = documentWithTerm(checkpoint.term());
     return before

@@ -20,10 +20,11 @@ import org.bson.BsonTimestamp;
  * Lists the topics that the pipeline has written to. It is stored with the resume position, so that
  * Millrace detects at startup which topics were changed or deleted meanwhile.
  *
- * @param topics by configured name, which differs from the name in Kafka only after a name
- *     collision
+ * @param topics the topics by <em>configured name</em>: the name that the settings give a
+ *     collection's topic. The topic has another name in Kafka only if the configured name collided
+ *     with that of another topic
  * @param suspended the collections whose changes are skipped because their topic is unusable
- * @param withDeadLetters the collections that may have dead letters
+ * @param withDeadLetters the collections that may have rejected documents in the dead letter topic
  */
 public record TopicCatalog(
     Map<String, Topic> topics,
@@ -42,7 +43,8 @@ public record TopicCatalog(
    *
    * @param name the topic's name in Kafka
    * @param partitions the number of partitions that Millrace writes to; the topic may have more
-   * @param removed how many offsets Kafka had deleted from the start of the partitions
+   * @param removed how many offsets Kafka had deleted from the start of the partitions, summed over
+   *     the partitions
    */
   public record Topic(String name, String id, int partitions, long removed) {
     public static Topic of(TopicFacts facts) {
@@ -60,7 +62,9 @@ public record TopicCatalog(
     return Objects.requireNonNull(topics.get(configuredName), configuredName);
   }
 
-  /** Returns this catalog without the topics that the earlier catalog already has. */
+  /**
+   * Returns this catalog with only the topics that are new or changed since the earlier catalog.
+   */
   TopicCatalog since(TopicCatalog earlier) {
     Map<String, Topic> added = new HashMap<>(topics);
     earlier.topics.forEach(added::remove);
@@ -130,6 +134,11 @@ public record TopicCatalog(
         topic.getNumber("removed", new BsonInt64(0)).longValue());
   }
 
+  /**
+   * Reads a stored suspension. Despite its name, the field {@code until} has the cluster time of
+   * the first batch that skipped a change of the collection. The field {@code bookmark} has the
+   * position, if any, from which the collection can catch up without a new snapshot.
+   */
   private static Suspension readSuspension(BsonDocument it) {
     return new Suspension(
         it.getString("reason").getValue(),

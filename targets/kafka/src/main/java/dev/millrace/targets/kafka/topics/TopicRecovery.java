@@ -15,28 +15,38 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * At a start, compares the topics in Kafka with the {@code TopicCatalog}, the stored list of the
- * topics that the pipeline has written to. Decides which collections need a new snapshot because
- * their topic was changed or deleted. The updated catalog no longer shows these differences, so it
- * must be stored in one transaction with that decision.
+ * When the pipeline starts, this class compares the topics in Kafka with the {@code TopicCatalog},
+ * the stored list of the topics that the pipeline has written to. It updates the catalog, and
+ * decides which collections need a new snapshot because their topic was deleted or has lost
+ * records.
+ *
+ * <p>The caller must store both results in one transaction. If it stored only the catalog and then
+ * crashed, the next start would find no difference, and the snapshots would never be taken.
  */
 public final class TopicRecovery {
   private static final Logger LOG = LoggerFactory.getLogger(TopicRecovery.class);
 
   private final KafkaSettings config;
   private final TopicAdmin admin;
-  private final TopicCatalog before;
+  private final TopicCatalog storedCatalog;
   private final boolean takesSnapshots;
 
   /**
-   * The existing collections that the pipeline replicates, by the configured name of their topic.
+   * For each topic, the existing, replicated collections that need a new snapshot if the topic is
+   * lost. The key is the topic's configured name, which differs from its name in Kafka only after a
+   * name collision.
    */
-  private final Map<String, Set<Namespace>> collections = new HashMap<>();
+  private final Map<String, Set<Namespace>> collectionsByTopic = new HashMap<>();
 
+  /** The topics of the updated catalog, by configured name. */
   private final Map<String, TopicCatalog.Topic> topics;
+
   private final Set<Namespace> incomplete = new TreeSet<>();
 
   /**
+   * The outcome of the comparison.
+   *
+   * @param catalog the updated catalog
    * @param incomplete the collections that need a new snapshot
    * @param found the topics that exist, by their name in Kafka
    */
@@ -44,20 +54,24 @@ public final class TopicRecovery {
       TopicCatalog catalog, Set<Namespace> incomplete, Map<String, TopicFacts> found) {}
 
   public TopicRecovery(
-      KafkaSettings config, TopicAdmin admin, TopicCatalog before, CopyState snapshots) {
+      KafkaSettings config, TopicAdmin admin, TopicCatalog storedCatalog, CopyState snapshots) {
     this.config = config;
     this.admin = admin;
-    this.before = before;
+    this.storedCatalog = storedCatalog;
     this.takesSnapshots = snapshots.active();
-    this.topics = new HashMap<>(before.topics());
+    this.topics = new HashMap<>(storedCatalog.topics());
     Set<Namespace> withDeadLetters = new TreeSet<>();
-    collections.put(config.deadLetterTopic(), withDeadLetters);
+    collectionsByTopic.put(config.deadLetterTopic(), withDeadLetters);
     snapshots
         .collections()
         .forEach((name, it) -> {
+          // Consider a collection if its snapshot is pending, or if the snapshot is done and the
+          // collection still exists, which its UUID shows.
           if (it.isPending() || (it.status() == CollectionCopy.Status.DONE && it.uuid() != null)) {
-            collections.computeIfAbsent(config.topics().of(name), any -> new TreeSet<>()).add(name);
-            if (before.withDeadLetters().contains(name)) {
+            collectionsByTopic
+                .computeIfAbsent(config.topics().of(name), any -> new TreeSet<>())
+                .add(name);
+            if (storedCatalog.withDeadLetters().contains(name)) {
               withDeadLetters.add(name);
             }
           }
@@ -65,27 +79,32 @@ public final class TopicRecovery {
   }
 
   /**
+   * Compares each topic of the stored catalog with its present state in Kafka.
+   *
    * @param withDeadLetters the collections that have records in the dead letter topic
    */
   public Result run(Set<Namespace> withDeadLetters, TopicWarnings warnings)
       throws ExecutionException, InterruptedException {
-    TopicSurvey survey = admin.survey(before.topics().values());
-    for (Map.Entry<String, TopicCatalog.Topic> each : before.topics().entrySet()) {
+    TopicSurvey survey = admin.survey(storedCatalog.topics().values());
+    for (Map.Entry<String, TopicCatalog.Topic> each : storedCatalog.topics().entrySet()) {
       compare(each.getKey(), each.getValue(), survey, warnings);
     }
-    if (before.equals(TopicCatalog.EMPTY)) {
+    if (storedCatalog.equals(TopicCatalog.EMPTY)) {
       // Earlier versions of Millrace stored no catalog, so build it from the topics that exist.
       admin
-          .existing(collections.keySet())
+          .existing(collectionsByTopic.keySet())
           .forEach(it -> topics.put(it.name(), TopicCatalog.Topic.of(it)));
     }
-    Set<Namespace> rejected = new HashSet<>(withDeadLetters);
+    Set<Namespace> mayHaveDeadLetters = new HashSet<>(withDeadLetters);
     TopicFacts deadLetterTopic = survey.found().get(config.deadLetterTopic());
     if (deadLetterTopic != null && deadLetterTopic.has(TopicSettings::expires)) {
-      rejected.addAll(before.withDeadLetters());
+      // Retention may have deleted dead letters, so also keep the collections listed earlier.
+      mayHaveDeadLetters.addAll(storedCatalog.withDeadLetters());
     }
     return new Result(
-        new TopicCatalog(topics, before.suspended(), rejected), incomplete, survey.found());
+        new TopicCatalog(topics, storedCatalog.suspended(), mayHaveDeadLetters),
+        incomplete,
+        survey.found());
   }
 
   private void compare(
@@ -105,9 +124,10 @@ public final class TopicRecovery {
       topics.put(configuredName, TopicCatalog.Topic.of(now));
     } else {
       warnings.log(configuredName, recorded, now);
-      // If Kafka has deleted more records than the catalog shows, a snapshot follows, but only if
-      // the topic is known to have no retention limit. Otherwise keep the catalog's count, so that
-      // the loss is still noticed when the user turns retention off.
+      // `removed` counts the offsets that Kafka has deleted from the start of the topic. If the
+      // topic is known to have no retention limit, a higher count was handled above as TRUNCATED,
+      // so record it. For any other topic no snapshot was planned. Keep its old count, so that
+      // Millrace still notices the loss if the user turns retention off later.
       long removed =
           now.has(it -> !it.expires())
               ? Math.max(recorded.removed(), now.removed())
@@ -119,7 +139,7 @@ public final class TopicRecovery {
   }
 
   private void warnAndPlanSnapshots(String configuredName, TopicChange change, String topic) {
-    Set<Namespace> affected = collections.getOrDefault(configuredName, Set.of());
+    Set<Namespace> affected = collectionsByTopic.getOrDefault(configuredName, Set.of());
     if (change == TopicChange.GROWN) {
       LOG.warn(
           "MR-KAFKA-PARTITIONS: {}, so keys move to other partitions. A consumer that is behind can receive events of a document out of order: the header `version` has their order",

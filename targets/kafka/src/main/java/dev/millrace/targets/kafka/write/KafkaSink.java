@@ -86,7 +86,10 @@ public final class KafkaSink
   private volatile WriteTimeouts timeouts = new WriteTimeouts(new Escalation());
   private volatile @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable WriterState writerState;
+
+  /** Checks in the background whether topics were deleted or changed. */
   private @Nullable TopicWatch watch;
+
   private Map<String, Long> sizeLimitsAtLastRetry = Map.of();
 
   /**
@@ -101,12 +104,15 @@ public final class KafkaSink
    */
   private boolean isLossReported;
 
-  /** The state that exists only after {@link #fence}. */
+  /** What the sink needs to write batches. {@link #fence} creates it. */
   private static final class WriterState {
     final TransactionWriter writer;
     final Term term;
 
-    /** Identifies the target's data, and counts the transactions that wrote it. */
+    /**
+     * A random id of the pipeline's data in Kafka, and the number of transactions so far. Each
+     * checkpoint carries this mark, so that a later start can detect that Kafka has lost data.
+     */
     DataMark mark;
 
     WriterState(TransactionWriter writer, Term term, DataMark mark) {
@@ -131,14 +137,21 @@ public final class KafkaSink
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-kafka");
   }
 
-  /** Receives the pipeline's record of the errors of earlier connections. */
+  /**
+   * Receives the pipeline's {@code Escalation}, which remembers errors across reconnects. It
+   * decides whether to retry after an error, to reconnect, or to continue without the data that
+   * caused it.
+   */
   @Override
   public void escalateWith(Escalation escalation) {
     topics.escalateWith(escalation);
     timeouts = new WriteTimeouts(escalation);
   }
 
-  /** Receives the check that must pass before stale documents are removed after a snapshot. */
+  /**
+   * Receives the check that must pass before a <em>sweep</em>: the removal of the documents that a
+   * topic still has, but that a new snapshot did not find in the source.
+   */
   @Override
   public void checkSweepsWith(SweepCheck check) {
     sweepCheck = check;
@@ -149,6 +162,13 @@ public final class KafkaSink
     return readers.takeProgress();
   }
 
+  /**
+   * Takes over the pipeline: fences earlier leaders, checks the topics, and returns the checkpoint
+   * to resume from.
+   *
+   * @param stored the checkpoint from the checkpoint store, which may differ from the checkpoint
+   *     that was written with the last batch
+   */
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     return clients.translatingErrors("taking over the pipeline in", () -> takeOver(term, stored));
@@ -174,18 +194,19 @@ public final class KafkaSink
         new TopicRecovery(config, topics, found.catalog(), snapshots)
             .run(deadLetters.collections(), warnings);
     // The state to store has the term of this process, and keeps the owner that was recorded.
-    StateTopic.State own = found.in(term, found.owner()).with(recovered.catalog());
+    StateTopic.State stateToStore = found.in(term, found.owner()).with(recovered.catalog());
     DataMark mark = DataMark.of(found.checkpoint());
     if (!recovered.incomplete().isEmpty()) {
+      // Topics of these collections have lost records. Schedule new snapshots in the checkpoint.
       mark = mark.next();
-      own =
-          own.at(
+      stateToStore =
+          stateToStore.at(
               resumeCheckpoint
                   .orElseThrow()
                   .in(term)
                   .with(snapshots.again(recovered.incomplete()))
                   .marked(mark.text()));
-      resumeCheckpoint = own.checkpoint();
+      resumeCheckpoint = stateToStore.checkpoint();
     }
     TransactionWriter transactions =
         new TransactionWriter(
@@ -196,8 +217,8 @@ public final class KafkaSink
             readers,
             deadLetters,
             sweepCheck,
-            own);
-    if (found.isLost() || !own.equals(found)) {
+            stateToStore);
+    if (found.isLost() || !stateToStore.equals(found)) {
       transactions.writeState();
     }
     writerState = new WriterState(transactions, term, mark);
@@ -241,7 +262,7 @@ public final class KafkaSink
   }
 
   /**
-   * Fails all later batches, and cancels the one in flight: its producer may be waiting for a topic
+   * Fails all later batches, and cancels the one in flight: the producer may be waiting for a topic
    * that was deleted.
    */
   private void fail(MillraceException reason) {
@@ -259,16 +280,19 @@ public final class KafkaSink
     return opened;
   }
 
-  private void failIfFenced(Term own, StateTopic.State found) {
-    if (found.term().compareTo(own) > 0) {
+  private void failIfFenced(Term ownTerm, StateTopic.State found) {
+    if (found.term().compareTo(ownTerm) > 0) {
       throw Failure.fenced(
           "another instance has taken over the pipeline: topic %s has term %s, and this instance has term %s"
-              .formatted(config.stateTopic(), found.term(), own),
+              .formatted(config.stateTopic(), found.term(), ownTerm),
           found.term());
     }
   }
 
-  /** Warms up a follower's JVM for a faster failover. Writes nothing. */
+  /**
+   * Runs the start-up and conversion code without writing anything. A standby instance calls this
+   * to warm up its JVM, so that a failover is faster.
+   */
   @Override
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     clients.translatingErrors(
@@ -280,14 +304,16 @@ public final class KafkaSink
     changes.forEachRemaining(newParcel()::add);
   }
 
+  /** True, because the target stores the checkpoint together with each batch. */
   @Override
   public boolean keepsCheckpoint() {
     return true;
   }
 
   /**
-   * If the state was lost, derives from the topic names which collections may have stale documents.
-   * Topics with events need no cleanup, because old events remain valid history.
+   * Returns the collections whose topics may hold stale documents that the checkpoint does not know
+   * of. That is possible only if the state was lost, so the collections are derived from the topic
+   * names. Empty if the topics hold change events, because old events remain valid history.
    */
   @Override
   public Set<Namespace> collections() {
@@ -302,8 +328,9 @@ public final class KafkaSink
   }
 
   /**
-   * A renamed collection keeps its records only if all change events share one topic. Otherwise it
-   * needs a snapshot under its new name.
+   * Whether a collection's earlier records still count after it is renamed. That is so only if the
+   * records are change events, and all collections share one topic. If not, the engine takes a
+   * snapshot of the collection under its new name.
    */
   @Override
   public boolean movesRenamed() {
@@ -334,8 +361,8 @@ public final class KafkaSink
     if (topics.exists(config.deadLetterTopic())) {
       deadLetters.load(readers);
     }
-    // Begin another round of dead letter retries only if a topic's size limit has changed. Nothing
-    // else can make Kafka accept an unchanged document.
+    // A pass retries each dead letter once. Begin another pass only if a topic's size limit has
+    // changed, because nothing else can make Kafka accept an unchanged document.
     Map<String, Long> limits = knownLimits(deadLetters.collections());
     if (!sizeLimitsAtLastRetry.entrySet().containsAll(limits.entrySet())) {
       retries.beginPass();
@@ -363,7 +390,11 @@ public final class KafkaSink
     return limits;
   }
 
-  /** The positions from which suspended collections can catch up without a snapshot. */
+  /**
+   * Returns the change stream positions from which suspended collections can catch up without a
+   * snapshot. A collection is <em>suspended</em> while the sink skips its changes, because its
+   * topic is unusable.
+   */
   @Override
   public Map<Namespace, String> bookmarks() {
     WriterState ready = writerState;
@@ -371,14 +402,17 @@ public final class KafkaSink
   }
 
   /**
-   * Before each batch, receives the last stored checkpoint, and the collections whose suspension
-   * the batch ends.
+   * The engine calls this before each batch.
+   *
+   * @param stored the last stored checkpoint
+   * @param resumed the suspended collections whose changes are written again from this batch on
    */
   @Override
   public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
     Objects.requireNonNull(writerState).writer.continuesFrom(stored, resumed);
   }
 
+  /** Returns the reason for the suspension of each suspended collection. */
   @Override
   public Map<Namespace, String> suspended() {
     Map<Namespace, String> reasons = new TreeMap<>();
@@ -389,25 +423,29 @@ public final class KafkaSink
     return reasons;
   }
 
-  /** Whether the sink needs a batch, even an empty one, to restart or to store its state. */
+  /**
+   * Whether the engine must send a batch, even an empty one. Only while it writes a batch can the
+   * sink throw {@code restartReason}, or store a lost state again.
+   */
   @Override
   public boolean needsParcel() {
     WriterState ready = writerState;
     return restartReason != null || (ready != null && ready.writer.isStateDue());
   }
 
+  /** Returns an empty batch ({@code Parcel}), which the engine fills and sends. */
   @Override
   public Parcel newParcel() {
     return new KafkaBatch(converter, this::send);
   }
 
-  private Delivery send(List<Outgoing> records, Checkpoint through) {
+  private Delivery send(List<Outgoing> records, Checkpoint checkpoint) {
     WriterState ready = writerState;
     if (ready == null) {
       throw new IllegalStateException("the pipeline was not taken over before the first write");
     }
     try {
-      Future<Checkpoint> done = writer.submit(() -> write(ready, records, through));
+      Future<Checkpoint> done = writer.submit(() -> write(ready, records, checkpoint));
       inFlight = Optional.of(done);
       return () ->
           WrittenBeside.await(
@@ -417,7 +455,7 @@ public final class KafkaSink
     }
   }
 
-  private Checkpoint write(WriterState ready, List<Outgoing> records, Checkpoint through) {
+  private Checkpoint write(WriterState ready, List<Outgoing> records, Checkpoint checkpoint) {
     MillraceException reason = restartReason;
     if (reason != null) {
       throw reason;
@@ -426,7 +464,7 @@ public final class KafkaSink
         "writing to",
         () -> {
           DataMark next = ready.mark.next();
-          Checkpoint marked = through.marked(next.toString());
+          Checkpoint marked = checkpoint.marked(next.toString());
           long begunNanos = System.nanoTime();
           try {
             ready.writer.write(records, marked);

@@ -21,9 +21,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks the topics while the pipeline runs, on its own thread so that no batch waits. Writes do
- * not reveal that a topic was deleted, because most brokers create it again automatically, with
- * default settings.
+ * Detects topics that are deleted, lose records or get more partitions while the pipeline runs, and
+ * then requests a restart of the pipeline. It has its own thread, so that no batch waits for the
+ * checks. Writes do not reveal that a topic was deleted, because most brokers create it again
+ * automatically, with default settings.
+ *
+ * <p>It also checks the <em>state topic</em>, which stores the pipeline's resume position.
  */
 public final class TopicWatch implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(TopicWatch.class);
@@ -36,14 +39,22 @@ public final class TopicWatch implements AutoCloseable {
   private final Consumer<MillraceException> restart;
   private final CountDownLatch closed = new CountDownLatch(1);
 
-  /** The configured names of the topics that this round has not checked yet. */
+  /**
+   * The topics that are still to be checked, by their configured names (the keys of the {@code
+   * TopicCatalog}). When the queue is empty, it is filled with all topics again.
+   */
   private final Deque<String> unchecked = new ArrayDeque<>();
 
   private String stateTopicId;
+
+  /** True from when the loss of the state is noticed until the writer has stored it again. */
   private boolean isStateLost;
 
   /**
-   * @param restart receives the reason for a restart, after which {@code TopicRecovery} runs
+   * Creates the watch without starting its thread.
+   *
+   * @param restart restarts the pipeline with the error that it receives. During the restart,
+   *     {@code TopicRecovery} handles the changed topic
    */
   TopicWatch(
       KafkaSettings config,
@@ -81,15 +92,17 @@ public final class TopicWatch implements AutoCloseable {
 
   /** Checks the state topic, and as many other topics as fit in one request. */
   public synchronized void step() throws ExecutionException, InterruptedException {
-    Optional<MillraceException> changed = nextChange();
+    Optional<MillraceException> restartError = checkNextTopics();
     // A restart reads the resume position from the state topic. If that topic has lost it, postpone
     // the restart until the writer has stored it again.
     if (isStateStored()) {
-      changed.ifPresent(restart);
+      restartError.ifPresent(restart);
     }
   }
 
-  private Optional<MillraceException> nextChange() throws ExecutionException, InterruptedException {
+  /** Checks the next group of topics. If one has changed, returns the error to restart with. */
+  private Optional<MillraceException> checkNextTopics()
+      throws ExecutionException, InterruptedException {
     TopicCatalog catalog = writer.catalog();
     if (unchecked.isEmpty()) {
       unchecked.addAll(catalog.topics().keySet());
@@ -115,8 +128,8 @@ public final class TopicWatch implements AutoCloseable {
 
   /**
    * Returns whether the state topic still contains the state. If not, asks the writer to store it
-   * again. This is safe after a failover too, because the broker rejects the writes of an old
-   * leader.
+   * again. That does no harm if another instance has become the leader meanwhile, because the
+   * broker rejects the writes of an old leader.
    */
   private boolean isStateStored() throws ExecutionException, InterruptedException {
     TopicFacts now = admin.ensureInternal(config.stateTopic());

@@ -20,8 +20,10 @@ import org.bson.BsonValue;
  */
 public final class DefinitionPlan {
   /**
-   * Before or during the cut-over's last step. Only that step ({@code FINAL}) adds unique
-   * constraints, validators, TTLs and caps.
+   * When the plan is applied: {@code FINAL} in the last step of the cut-over, and {@code
+   * REPLICATING} at any time before. Only {@code FINAL} adds unique constraints, validators, TTLs
+   * and the limits of capped collections, because these could reject or delete replicated
+   * documents.
    */
   public enum Phase {
     REPLICATING,
@@ -44,20 +46,25 @@ public final class DefinitionPlan {
   private final List<String> extras = new ArrayList<>();
 
   /**
-   * @param isOwn whether Millrace has evidence that it created an index of the target
+   * Computes the plan.
+   *
+   * @param wanted the definition that the target collection should have
+   * @param present the definition that the target collection has now
+   * @param isCreatedByMillrace tests whether Millrace has evidence that it created an index of the
+   *     target
    * @param ownsValidator whether Millrace may remove the target's validator
    */
   DefinitionPlan(
       Definition wanted,
       Definition present,
-      Predicate<IndexSpec> isOwn,
+      Predicate<IndexSpec> isCreatedByMillrace,
       boolean ownsValidator,
       Phase phase) {
     this.wanted = wanted;
     this.present = present;
     this.phase = phase;
     this.ownsValidator = ownsValidator;
-    planIndexes(isOwn);
+    planIndexes(isCreatedByMillrace);
     planShardKey();
     planOptions();
   }
@@ -92,17 +99,17 @@ public final class DefinitionPlan {
             .anyMatch(it -> !it.is(IndexSpec.UNIQUE) && it.hasStructureOf(index));
   }
 
-  private void planIndexes(Predicate<IndexSpec> isOwn) {
-    Set<String> taken = new HashSet<>();
+  private void planIndexes(Predicate<IndexSpec> isCreatedByMillrace) {
+    Set<String> namesInUse = new HashSet<>();
     for (IndexSpec existing : present.indexes()) {
-      Optional<IndexSpec> same = wanted.index(existing.name());
-      if (same.isPresent() && canBecome(existing, same.get())) {
-        taken.add(existing.name());
-        modify(existing, same.get());
-      } else if (isOwn.test(existing)) {
+      Optional<IndexSpec> withSameName = wanted.index(existing.name());
+      if (withSameName.isPresent() && canBecome(existing, withSameName.get())) {
+        namesInUse.add(existing.name());
+        modify(existing, withSameName.get());
+      } else if (isCreatedByMillrace.test(existing)) {
         steps.addFirst(new DefinitionStep.DropIndex(existing));
-      } else if (same.isPresent()) {
-        taken.add(existing.name());
+      } else if (withSameName.isPresent()) {
+        namesInUse.add(existing.name());
         conflicts.add(
             "index %s of target %s differs from the source's, and Millrace did not create it. Drop it in the target"
                 .formatted(existing.name(), present));
@@ -116,7 +123,8 @@ public final class DefinitionPlan {
     for (IndexSpec index : wanted.indexes()) {
       // During replication, indexes are created without `unique`. Postpone one that would then
       // equal another index, because the server refuses duplicates.
-      if (!taken.contains(index.name()) && (withConstraints || !hasNonUniqueTwin(index, wanted))) {
+      if (!namesInUse.contains(index.name())
+          && (withConstraints || !hasNonUniqueTwin(index, wanted))) {
         steps.add(
             new DefinitionStep.CreateIndex(withConstraints ? index : index.withoutConstraints()));
       }
@@ -146,16 +154,17 @@ public final class DefinitionPlan {
     if (phase == Phase.REPLICATING) {
       return;
     }
-    boolean prepared = index.is(IndexSpec.PREPARE_UNIQUE);
+    boolean prepareUnique = index.is(IndexSpec.PREPARE_UNIQUE);
     if (index.is(IndexSpec.UNIQUE) && !existing.is(IndexSpec.UNIQUE)) {
       modify(
           "make index %s unique".formatted(name),
           change(name, IndexSpec.PREPARE_UNIQUE, BsonBoolean.TRUE),
           change(name, IndexSpec.UNIQUE, BsonBoolean.TRUE));
-    } else if (!index.is(IndexSpec.UNIQUE) && existing.is(IndexSpec.PREPARE_UNIQUE) != prepared) {
+    } else if (!index.is(IndexSpec.UNIQUE)
+        && existing.is(IndexSpec.PREPARE_UNIQUE) != prepareUnique) {
       modify(
           "set prepareUnique of index " + name,
-          change(name, IndexSpec.PREPARE_UNIQUE, BsonBoolean.valueOf(prepared)));
+          change(name, IndexSpec.PREPARE_UNIQUE, BsonBoolean.valueOf(prepareUnique)));
     }
     if (!existing.ttlSeconds().equals(index.ttlSeconds())) {
       modify(
@@ -164,6 +173,7 @@ public final class DefinitionPlan {
     }
   }
 
+  /** Returns the part of a {@code collMod} command that sets one option of an index. */
   public static BsonDocument change(String index, String option, BsonValue value) {
     return new BsonDocument(
         "index", new BsonDocument("name", new BsonString(index)).append(option, value));
@@ -175,9 +185,9 @@ public final class DefinitionPlan {
 
   private void planShardKey() {
     if (!(wanted.shardKey() instanceof Definition.ShardKey.By(BsonDocument key))) {
-      if (present.shardKey() instanceof Definition.ShardKey.By(BsonDocument own)) {
-        extras.add("shard key %s of %s".formatted(BsonValues.text(own), present));
-        checkUniqueIndexes(own);
+      if (present.shardKey() instanceof Definition.ShardKey.By(BsonDocument targetKey)) {
+        extras.add("shard key %s of %s".formatted(BsonValues.text(targetKey), present));
+        checkUniqueIndexes(targetKey);
       }
       return;
     }
@@ -191,6 +201,7 @@ public final class DefinitionPlan {
           when BsonValues.areSame(existing, key) -> {}
       case Definition.ShardKey.By(BsonDocument existing) -> {
         if (BsonValues.areSame(existing, BsonValues.only(key, firstFields(key, existing.size())))) {
+          // The existing shard key is a prefix of the wanted key, so MongoDB can refine it.
           steps.add(new DefinitionStep.Shard(key, true));
         } else {
           needingRebuild.add("the shard key");
@@ -203,7 +214,10 @@ public final class DefinitionPlan {
     return key.keySet().stream().limit(count).toList();
   }
 
-  /** Reports unique indexes and caps that the target's shard key would prevent in the cut-over. */
+  /**
+   * Reports as conflicts what the cut-over could not add to a sharded target: a unique index that
+   * does not begin with the shard key, and the limits of a capped collection.
+   */
   private void checkUniqueIndexes(BsonDocument shardKey) {
     for (IndexSpec index : wanted.indexes()) {
       if (index.is(IndexSpec.UNIQUE)
@@ -229,8 +243,9 @@ public final class DefinitionPlan {
     if (options.containsKey(Definition.CLUSTERED) != existing.containsKey(Definition.CLUSTERED)) {
       needingRebuild.add("the clustered index");
     }
-    if (hasImages(options) != hasImages(existing)) {
-      BsonDocument images = new BsonDocument("enabled", BsonBoolean.valueOf(hasImages(options)));
+    if (hasPreAndPostImages(options) != hasPreAndPostImages(existing)) {
+      BsonDocument images =
+          new BsonDocument("enabled", BsonBoolean.valueOf(hasPreAndPostImages(options)));
       modify("set " + Definition.IMAGES, new BsonDocument(Definition.IMAGES, images));
     }
     if (phase == Phase.REPLICATING) {
@@ -266,7 +281,7 @@ public final class DefinitionPlan {
     return validation;
   }
 
-  private static boolean hasImages(BsonDocument options) {
+  private static boolean hasPreAndPostImages(BsonDocument options) {
     return options
         .getDocument(Definition.IMAGES, new BsonDocument())
         .getBoolean("enabled", BsonBoolean.FALSE)

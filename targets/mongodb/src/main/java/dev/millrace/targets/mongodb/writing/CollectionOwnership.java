@@ -14,10 +14,16 @@ import java.util.Optional;
 import org.bson.BsonBinary;
 
 /**
- * Decides which target collections the pipeline may change. A collection is <em>foreign</em> if it
- * has documents, the pipeline has never written to it, and the user has not decided to replace it,
- * by a first start or by {@code --overwrite}. Documents do not show who wrote them, so the check
- * must precede the first write.
+ * Decides which target collections the pipeline may change. It must not change a <em>foreign</em>
+ * collection: one that has documents, that the pipeline has never written to, and that it has no
+ * permission to replace. The user gives that permission by starting the pipeline for the first
+ * time, or with {@code --overwrite}. Documents do not show who wrote them, so the check must
+ * precede the first write.
+ *
+ * @param written the stored list of the collections that the pipeline has written to
+ * @param state the pipeline's state in the target, which shows whether this instance may write
+ * @param suspensions the collections whose changes are skipped after an error. This object also has
+ *     the last stored checkpoint
  */
 public record CollectionOwnership(
     TargetClient target,
@@ -45,19 +51,21 @@ public record CollectionOwnership(
 
   private boolean mayReplace(Namespace source, CopyState snapshots) {
     CollectionCopy it = snapshots.collections().get(source);
-    // A first start may replace the target collections. Changes can arrive before the pipeline has
-    // listed the source's collections and stored that permission for each, so allow them too.
-    // isFound() means that the collection is known only from its documents in the target.
+    // At its first start, the pipeline lists the source's collections, and stores for each the
+    // permission to replace its target collection. A change can arrive before that. So until then,
+    // assume the permission for a collection that has no snapshot progress yet, or that the
+    // pipeline knows only from documents in the target (isFound).
     if (snapshots.awaitsFirstListing() && (it == null || it.isFound())) {
       return true;
     }
     // The permission is stored with the collection's snapshot progress, which a rename or drop in
     // this batch resets. So also look at the checkpoint from before the batch.
-    return isClaimed(source, snapshots)
-        || isClaimed(source, suspensions.lastStored().map(Checkpoint::copy).orElse(snapshots));
+    return hasPermissionToReplace(source, snapshots)
+        || hasPermissionToReplace(
+            source, suspensions.lastStored().map(Checkpoint::copy).orElse(snapshots));
   }
 
-  private static boolean isClaimed(Namespace source, CopyState snapshots) {
+  private static boolean hasPermissionToReplace(Namespace source, CopyState snapshots) {
     CollectionCopy it = snapshots.collections().get(source);
     // claimsTable is the permission to replace the target collection. Earlier versions of Millrace
     // stored --overwrite only as removalRequested.
@@ -105,6 +113,9 @@ public record CollectionOwnership(
     }
   }
 
+  /**
+   * Stores that the pipeline writes this source collection to the target collection with this UUID.
+   */
   void record(Namespace source, BsonBinary uuid) {
     Map<Namespace, Optional<BsonBinary>> entry = Map.of(source, Optional.of(uuid));
     target.inTransaction(

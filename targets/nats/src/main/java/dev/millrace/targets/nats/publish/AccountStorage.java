@@ -12,14 +12,15 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Estimates whether the NATS account has room for a batch. The fuller the account is, the more
- * often the server is asked. Other publishers and a changed limit can make the estimate wrong.
+ * often this class asks the server for the free storage. Other publishers and a changed limit can
+ * make the estimate wrong.
  */
 public final class AccountStorage {
   private static final long UNLIMITED = Long.MAX_VALUE;
 
   /**
-   * Millrace asks the server again after it has used this fraction (1/n) of the free storage,
-   * because other streams of the account grow too.
+   * The free storage divided by this number is what Millrace may publish before it asks the server
+   * again. It cannot count on all free storage, because other streams of the account grow too.
    */
   private static final int BUDGET_DIVISOR = 8;
 
@@ -33,6 +34,7 @@ public final class AccountStorage {
   /** The bytes that may still be published before the server is asked again. */
   private long budget;
 
+  /** The {@code System.nanoTime()} at which the budget expires, even if it is not used up. */
   private long validUntilNanos;
 
   private AccountStorage(LongSupplier freeBytes) {
@@ -41,9 +43,9 @@ public final class AccountStorage {
   }
 
   /**
-   * Creates the estimate for a stream. It is needed only if full storage can make the server store
-   * part of an atomic batch. For other streams, and if the NATS user may not read the account's
-   * limits, every batch counts as fitting.
+   * Creates the estimate for a stream. An estimate is needed only for a stream in which the server
+   * may store just a part of an atomic batch when the account runs out of storage. For other
+   * streams, and if the NATS user may not read the account's limits, every batch counts as fitting.
    */
   public static AccountStorage of(StreamAdmin admin, StreamView stream) {
     return stream.mayStorePartOfBatch() && admin.mayReadAccount()
@@ -52,8 +54,9 @@ public final class AccountStorage {
   }
 
   /**
-   * Counts these bytes as used, and returns whether they fit. It may query the server, so call it
-   * only while no acknowledgement is outstanding.
+   * Counts these bytes as used, and returns whether they fit. Call it only while no published
+   * message awaits its acknowledgement: it may query the server on the same connection, and would
+   * then consume that acknowledgement.
    */
   boolean reserve(long bytes) {
     boolean fits =
@@ -62,7 +65,9 @@ public final class AccountStorage {
     return fits;
   }
 
-  /** Counts bytes that are published without an atomic batch. */
+  /**
+   * Counts bytes as used without checking that they fit, as for messages outside atomic batches.
+   */
   void use(long bytes) {
     budget -= bytes;
   }
@@ -84,7 +89,7 @@ public final class AccountStorage {
   private static long freeBytes(StreamAdmin admin, StreamView stream) {
     BsonDocument account;
     try {
-      account = admin.account(1);
+      account = admin.account(/* replicas= */ 1);
     } catch (MillraceException e) {
       // Assume that there is room, instead of failing. Reading the limits needs a cluster leader,
       // but publishing to the stream does not, and so may still work.

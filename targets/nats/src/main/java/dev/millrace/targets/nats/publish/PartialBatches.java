@@ -28,25 +28,29 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Completes the batches that the server stored only in part. The pipeline resumes before the first
- * missing message, with the snapshot progress of the last complete batch. So it delivers some
- * stored messages ({@link Leftover}s) again:
+ * missing message, with the snapshot progress of the last complete batch. So it produces some
+ * messages again that the stream already has. The stored messages of a partial batch are called
+ * {@link Leftover}s. If the pipeline produces one of them again, this class handles it as follows:
  *
  * <ul>
- *   <li>A snapshot row is skipped. The stored row was correct at its position in the stream, and
- *       all later changes of its document follow it.
- *   <li>A drop or rename is skipped if only its checkpoint is missing.
+ *   <li>A snapshot row (a document from the initial copy of a collection) is skipped. The stored
+ *       row was correct at its position in the stream, and all later changes of its document follow
+ *       it.
+ *   <li>A drop or rename is skipped if the server left out no earlier message of its batch.
  *   <li>An event after a gap (a message that the server left out) is published again, because it
  *       must follow the missing event. Then its earlier copy is deleted.
  * </ul>
  *
  * <p>This can take several batches and restarts, so each checkpoint's {@code StreamMark} (its
- * description of the stream) lists the leftovers until the pipeline has passed them. Only the
- * sink's thread may use this class.
+ * description of the stream) lists the leftovers until the pipeline has <em>passed</em> them, that
+ * is, has advanced so far that it cannot produce them again. Only the sink's thread may use this
+ * class.
  */
 public final class PartialBatches {
   /**
-   * How many partial batches to remember. This limits the size of checkpoints, and how much is read
-   * at startup. Snapshot rows of older ones may be published twice.
+   * How many of the newest ranges of leftovers to remember. Ranges that follow a gap are always
+   * remembered. The limit bounds the size of checkpoints, and how much is read at startup. Snapshot
+   * rows in a forgotten range may be published twice.
    */
   private static final int MAX_RANGES = 32;
 
@@ -58,14 +62,16 @@ public final class PartialBatches {
   private final List<LeftoverRange> ranges = new ArrayList<>();
   private final Map<String, Row> rowsBySubject = new HashMap<>();
   private final List<OutOfOrder> outOfOrder = new ArrayList<>();
+
+  /** The stored drops and renames to skip, by their position in the change stream. */
   private final Map<Position, LeftoverRange> collectionEvents = new TreeMap<>();
 
   /** A stored snapshot row. {@code generation} identifies the snapshot that read it. */
   private record Row(String generation, LeftoverRange range) {}
 
   /**
-   * A change event or a {@code $commit} message that was stored although an earlier message of its
-   * batch was not.
+   * A change event or a {@code $commit} message (a marker of a consistent state) that was stored
+   * although an earlier message of its batch was not.
    */
   private record OutOfOrder(Leftover message, LeftoverRange range) {}
 
@@ -130,8 +136,9 @@ public final class PartialBatches {
   }
 
   /**
-   * Returns the message id of an event. An event that may be stored after a gap gets a new id, or
-   * the server would drop it as a duplicate.
+   * Returns the message id of an event. If the stream may already have the event after a gap, the
+   * event gets a new id. With its usual id, the server would drop the second message as a
+   * duplicate.
    */
   byte[] idOf(Event event) {
     byte[] id = MessageIds.event(event.token());
@@ -156,8 +163,9 @@ public final class PartialBatches {
       return stored != null && stored.generation().equals(read.generation().id());
     }
     if (change instanceof Change.OnDocument it && !subjects.isDeadLetter(message.subject())) {
-      // A snapshot row that was stored after a gap may be newer than this change, which would
-      // overwrite it at consumers. Forget such a row, so that the snapshot publishes it again.
+      // A snapshot row that was stored after a gap may be newer than this change. Consumers
+      // receive the change later, and would overwrite the row with older data. Forget such a row,
+      // so that the snapshot publishes it again.
       rowsBySubject.computeIfPresent(
           subjects.ofRow(it.namespace(), Subjects.key(it)),
           (subject, row) -> row.range().followsGap() ? null : row);
@@ -168,25 +176,26 @@ public final class PartialBatches {
   /**
    * Call after a batch is stored. Deletes the leftovers that were published again.
    *
+   * @param reached the checkpoint of that batch
    * @param skippedSubjects the subjects of the messages that the batch skipped
    * @return the checkpoint, with the remaining leftovers in its {@code StreamMark}
    */
-  Checkpoint afterStored(Checkpoint through, List<String> skippedSubjects) {
+  Checkpoint afterStored(Checkpoint reached, List<String> skippedSubjects) {
     if (ranges.isEmpty()) {
-      return through;
+      return reached;
     }
     skippedSubjects.forEach(rowsBySubject::remove);
-    deleteRepeated(through.position());
-    return forgetPassed(through);
+    deleteRepublished(reached.position());
+    return forgetPassed(reached);
   }
 
-  private void deleteRepeated(Position through) {
+  private void deleteRepublished(Position reached) {
     List<OutOfOrder> passed =
-        outOfOrder.stream().filter(it -> isPassed(it.message(), through)).toList();
-    outOfOrder.removeIf(it -> isPassed(it.message(), through));
+        outOfOrder.stream().filter(it -> isPassed(it.message(), reached)).toList();
+    outOfOrder.removeIf(it -> isPassed(it.message(), reached));
     try {
       for (OutOfOrder it : passed) {
-        if (it.message().event().isEmpty() || isRepeated(it)) {
+        if (it.message().event().isEmpty() || wasRepublished(it)) {
           admin.delete(it.message().sequence());
         }
       }
@@ -202,35 +211,39 @@ public final class PartialBatches {
     }
   }
 
-  private static boolean isPassed(Leftover message, Position through) {
-    return message.event().map(it -> it.position().compareTo(through) <= 0).orElse(true);
+  private static boolean isPassed(Leftover message, Position reached) {
+    return message.event().map(it -> it.position().compareTo(reached) <= 0).orElse(true);
   }
 
   /**
    * Checks in the stream whether the event was published again. The resume position does not prove
    * it, because an operator may have moved the position.
    */
-  private boolean isRepeated(OutOfOrder it) {
+  private boolean wasRepublished(OutOfOrder it) {
     return admin
         .last(it.message().subject())
         .filter(last -> last.getNumber("seq").longValue() > it.range().last())
         .isPresent();
   }
 
-  private Checkpoint forgetPassed(Checkpoint through) {
-    Set<String> pending =
-        through.copy().collections().values().stream()
+  /**
+   * Forgets the leftovers that the pipeline cannot produce again after this checkpoint. Returns the
+   * checkpoint with the remaining ranges in its {@code StreamMark}.
+   */
+  private Checkpoint forgetPassed(Checkpoint reached) {
+    Set<String> pendingSnapshotIds =
+        reached.copy().collections().values().stream()
             .filter(CollectionCopy::isPending)
             .map(it -> it.generation().id())
             .collect(Collectors.toSet());
-    rowsBySubject.values().removeIf(row -> !pending.contains(row.generation()));
-    collectionEvents.keySet().removeIf(it -> it.compareTo(through.position()) <= 0);
+    rowsBySubject.values().removeIf(row -> !pendingSnapshotIds.contains(row.generation()));
+    collectionEvents.keySet().removeIf(it -> it.compareTo(reached.position()) <= 0);
     ranges.removeIf(range ->
-        !range.mayHoldOutOfOrder(through.position().clusterTime())
+        !range.mayHoldOutOfOrder(reached.position().clusterTime())
             && !collectionEvents.containsValue(range)
             && outOfOrder.stream().noneMatch(it -> it.range().equals(range))
             && rowsBySubject.values().stream().noneMatch(it -> it.range().equals(range)));
     writePosition.setLeftovers(ranges);
-    return through.marked(writePosition.mark().toText());
+    return reached.marked(writePosition.mark().toText());
   }
 }

@@ -6,10 +6,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds gaps in atomic batches: messages that the server left out because its storage was full.
- * Each message has its index within the batch in a header. An omitted message uses up no stream
- * sequence, so after a gap the index has advanced further than the sequence. Deleting a stored
- * message has no such effect.
+ * Finds gaps in atomic JetStream batches: messages that the server left out because its storage was
+ * full. The stored messages of such a partial batch are called <em>leftovers</em>.
+ *
+ * <p>Each message has its index within the batch in a header. Its stream sequence minus that index
+ * is its <em>implied batch start</em>. An omitted message uses up no sequence, so a gap lowers this
+ * value. For example, a batch begins after sequence 100, and the server omits message 2. Message 1
+ * gets sequence 101, which implies the start 100. Message 3 gets sequence 102, which implies 99. A
+ * message that was stored and later deleted has used up a sequence, so it does not look like a gap.
  */
 final class BatchGaps {
   private BatchGaps() {}
@@ -18,8 +22,8 @@ final class BatchGaps {
    * Divides the messages of partial batches into ranges that follow a gap, and ranges that do not.
    *
    * @param leftovers in stream order
-   * @param checkpointSequence the sequence of the newest checkpoint, which covers all messages up
-   *     to it
+   * @param checkpointSequence the sequence of the newest message that carries a checkpoint (the
+   *     pipeline's resume position). Messages up to this sequence are left out of the result
    */
   static List<LeftoverRange> rangesAfter(long checkpointSequence, List<Leftover> leftovers) {
     Map<String, Long> starts = batchStarts(checkpointSequence, leftovers);
@@ -46,23 +50,24 @@ final class BatchGaps {
   }
 
   /**
-   * Returns the stream's last sequence before each batch, by batch id. Allows for a batch whose
-   * first message is missing.
+   * Returns the stream's last sequence before each batch, by batch id. If a batch's first message
+   * was omitted, all its messages imply too low a start. So the start is raised to at least the
+   * sequence of the leftover or checkpoint that precedes the batch.
    */
   private static Map<String, Long> batchStarts(long checkpointSequence, List<Leftover> leftovers) {
     Map<String, Long> starts = new HashMap<>();
-    long previous = 0;
+    long previousSequence = 0;
     for (Leftover message : leftovers) {
       if (!message.batch().isEmpty()) {
-        long before =
+        long earliestStart =
             message.sequence() > checkpointSequence
-                ? Math.max(previous, checkpointSequence)
-                : previous;
-        starts.putIfAbsent(message.batch(), Math.max(before, message.impliedBatchStart()));
+                ? Math.max(previousSequence, checkpointSequence)
+                : previousSequence;
+        starts.putIfAbsent(message.batch(), Math.max(earliestStart, message.impliedBatchStart()));
         // Only a batch's last message records the true start. For the others, batchStart is 0.
         starts.merge(message.batch(), message.batchStart(), Math::max);
       }
-      previous = message.sequence();
+      previousSequence = message.sequence();
     }
     return starts;
   }

@@ -11,12 +11,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the resume position from the stream's last message and the checkpoint in the checkpoint
- * store.
+ * Chooses the position in MongoDB's change stream from which the pipeline resumes. There are two
+ * candidates: the position in the last message of the JetStream stream, and the <em>stored</em>
+ * checkpoint, which comes from the separate checkpoint store.
  *
- * <p>A position in a message proves that the changes up to it were published. The store's
- * checkpoint is later only if an operator set it, the source advanced with nothing to deliver, or
- * the stream lost messages.
+ * <p>A position in a message proves that the changes up to it were published. The stored checkpoint
+ * is later only if an operator set it, the source advanced with nothing to deliver, or the stream
+ * lost messages.
+ *
+ * <p>A <em>term</em> is a number that grows each time a leader takes over the pipeline. A
+ * <em>mark</em> ({@code StreamMark}) is a stream's identity and its last sequence at some moment.
  */
 public final class ResumeDecision {
   private static final Logger LOG = LoggerFactory.getLogger(ResumeDecision.class);
@@ -24,6 +28,8 @@ public final class ResumeDecision {
   private final StreamMark current;
   private final Optional<Checkpoint> stored;
   private final boolean isWrittenByServer;
+
+  /** The mark that the stream had when the stored checkpoint was created. */
   private final Optional<StreamMark> storedMark;
 
   /**
@@ -44,9 +50,9 @@ public final class ResumeDecision {
    * Returns the checkpoint to resume from, if there is one.
    *
    * @param tail the newest existing message; later ones may have been deleted
-   * @throws MillraceException {@code Fenced} if a newer leader has written, {@code PositionLost} if
-   *     the stream was replaced and has no newer checkpoint than the stored one, or has lost
-   *     messages and has no usable position left
+   * @throws MillraceException {@code Fenced} if a newer leader has written. {@code PositionLost} in
+   *     two cases: the stream was replaced and has no newer checkpoint than the stored one; or the
+   *     stream has lost messages and has no usable position left
    */
   public Optional<Checkpoint> decide(Term ownTerm, Optional<LastMessage> tail) {
     if (tail.isPresent() && tail.get().term().compareTo(ownTerm) > 0) {
@@ -70,17 +76,21 @@ public final class ResumeDecision {
   }
 
   /**
-   * Resumes after a partial batch: one that the server stored only in part, and that therefore has
-   * no usable checkpoint. The snapshot progress comes from the newest checkpoint in the stream or
-   * the store, so later snapshot rows are read again, which is harmless. The pipeline resumes after
-   * {@code partial.eventPosition()}, so that the events up to it are not published twice. If no
-   * checkpoint before the batch was found, a pipeline with snapshots resumes from the store's
-   * checkpoint instead.
+   * Chooses the checkpoint if the stream ends with a partial batch: one that the server stored only
+   * in part, and that therefore has no usable checkpoint.
+   *
+   * <p>The pipeline resumes after {@code partial.eventPosition()}, so that the events up to that
+   * position are not published twice. The snapshot progress comes from {@code partial.base()}, the
+   * last message with a checkpoint before the batch, or from the stored checkpoint if that is
+   * newer. A snapshot therefore reads some documents again, which is harmless.
+   *
+   * <p>If the stream has no checkpoint before the batch, a pipeline that takes snapshots resumes
+   * from the stored checkpoint instead.
    */
   private Optional<Checkpoint> fromPartialBatch(LastMessage.Partial partial) {
     if (partial.base().isPresent()) {
       return fromLastCheckpoint(
-          partial.sequence(), after(base(partial.base().get(), partial), partial));
+          partial.sequence(), advancePast(newerCheckpoint(partial.base().get(), partial), partial));
     }
     boolean takesSnapshots = stored.isPresent() && stored.get().copy().active();
     return takesSnapshots || partial.eventPosition().isEmpty()
@@ -91,22 +101,24 @@ public final class ResumeDecision {
   }
 
   /**
-   * Returns the newer of the stream's checkpoint {@code state} and the store's checkpoint. Ignores
-   * the store's if it was saved after the partial batch, because an operator may have set it to an
-   * earlier position.
+   * Returns the checkpoint in {@code message} or the stored checkpoint, whichever is newer. Ignores
+   * a stored checkpoint that was saved after the partial batch. An operator may have set it to an
+   * earlier position on purpose, and the caller would advance that position again.
    */
-  private Checkpoint base(LastMessage.WithCheckpoint state, LastMessage.Partial partial) {
+  private Checkpoint newerCheckpoint(
+      LastMessage.WithCheckpoint message, LastMessage.Partial partial) {
     boolean isStoredLater =
         storedMark.isPresent()
             && !isOtherStream()
-            && !isShorter()
-            && storedMark.get().sequence() >= state.sequence()
+            && !hasLostMessages()
+            && storedMark.get().sequence() >= message.sequence()
             && storedMark.get().sequence() < partial.sequence()
-            && stored.orElseThrow().supersedes(state.checkpoint());
-    return isStoredLater ? stored.orElseThrow() : state.checkpoint();
+            && stored.orElseThrow().supersedes(message.checkpoint());
+    return isStoredLater ? stored.orElseThrow() : message.checkpoint();
   }
 
-  private static Checkpoint after(Checkpoint base, LastMessage.Partial partial) {
+  /** Raises the checkpoint's term and position to at least those of the partial batch. */
+  private static Checkpoint advancePast(Checkpoint base, LastMessage.Partial partial) {
     Checkpoint fromStream =
         partial.term().compareTo(base.term()) > 0 ? base.in(partial.term()) : base;
     return partial
@@ -118,9 +130,9 @@ public final class ResumeDecision {
   }
 
   /**
-   * Builds a checkpoint from a message's position and term (the number of the leadership in which
-   * it was written). The source's identity and the followed collections come from the stored
-   * checkpoint.
+   * Builds a checkpoint from a message's position and term. The id of the source ({@code
+   * deployment}) and the fingerprint of the replicated collections ({@code scope}) come from the
+   * stored checkpoint.
    */
   private Checkpoint checkpointAt(Position position, Term term) {
     return new Checkpoint(
@@ -131,6 +143,10 @@ public final class ResumeDecision {
         "");
   }
 
+  /**
+   * Chooses between the stored checkpoint and {@code fromStream}, the checkpoint that was derived
+   * from the message with this sequence.
+   */
   private Optional<Checkpoint> fromLastCheckpoint(long sequence, Checkpoint fromStream) {
     if (stored.isEmpty() || fromStream.supersedes(stored.get())) {
       return Optional.of(fromStream);
@@ -138,7 +154,7 @@ public final class ResumeDecision {
     if (isOtherStream()) {
       throw streamResetError();
     }
-    if (isShorter()) {
+    if (hasLostMessages()) {
       return Optional.of(afterLoss(sequence, fromStream));
     }
     if (storedMark.isPresent() && sequence > storedMark.get().sequence()) {
@@ -151,13 +167,16 @@ public final class ResumeDecision {
     return stored;
   }
 
-  /** Decides for a stream whose last message is from the program mongodb-nats-connector. */
+  /**
+   * Chooses the checkpoint if the last message is from mongodb-nats-connector, another program
+   * whose streams Millrace can continue.
+   */
   private Optional<Checkpoint> fromConnectorMessage(LastMessage.Connector tail) {
     Checkpoint fromStream = checkpointAt(tail.position(), Term.NONE);
-    boolean leftByConnector =
+    boolean hasNoMillraceCheckpoint =
         stored.isEmpty()
             || (stored.get().term().equals(Term.NONE) && stored.get().deployment().isEmpty());
-    if (leftByConnector) {
+    if (hasNoMillraceCheckpoint) {
       return Optional.of(fromStream);
     }
     if (isOtherStream()) {
@@ -165,10 +184,10 @@ public final class ResumeDecision {
     }
     if (stored.get().copy().active()) {
       // mongodb-nats-connector skips events that affect snapshots, such as drops and renames. So a
-      // pipeline with snapshots cannot resume from its position.
+      // pipeline with snapshots cannot resume from the connector's position.
       return fromStore();
     }
-    if (isShorter()) {
+    if (hasLostMessages()) {
       return Optional.of(afterLoss(tail.sequence(), fromStream));
     }
     return storedMark.isPresent() && storedMark.get().sequence() < tail.sequence()
@@ -178,7 +197,7 @@ public final class ResumeDecision {
 
   /** Uses the stored checkpoint, because the stream has no message with a usable position. */
   private Optional<Checkpoint> fromStore() {
-    if (isOtherStream() || isShorter()) {
+    if (isOtherStream() || hasLostMessages()) {
       throw streamResetError();
     }
     warnOfDuplicates(0);
@@ -189,7 +208,7 @@ public final class ResumeDecision {
     return storedMark.isPresent() && !storedMark.get().isOfSameStream(current);
   }
 
-  private boolean isShorter() {
+  private boolean hasLostMessages() {
     return storedMark.isPresent() && storedMark.get().sequence() > current.sequence();
   }
 
@@ -209,12 +228,14 @@ public final class ResumeDecision {
 
   /**
    * Warns if messages were published after the stored checkpoint, but their position is unknown.
+   *
+   * @param positionSequence the sequence of the newest message with a position; 0 if there is none
    */
-  private void warnOfDuplicates(long tail) {
+  private void warnOfDuplicates(long positionSequence) {
     if (!isWrittenByServer
         && storedMark.isPresent()
         && storedMark.get().sequence() < current.sequence()
-        && tail < current.sequence()) {
+        && positionSequence < current.sequence()) {
       LOG.warn(
           "stream {} contains messages {} to {}, which are newer than the stored resume position, and the last of them contains no position. Consumers may receive changes twice",
           current.stream(),

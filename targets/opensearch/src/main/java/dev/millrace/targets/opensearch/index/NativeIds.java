@@ -22,27 +22,32 @@ import org.bson.BsonValue;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Gives documents in the index the ids that the application uses. By default, the id is the
+ * Gives documents in the index the ids that the application uses. Without this class, the id is the
  * document's <em>key</em>, a text form of {@code _id} that shows its type: the number 7 has the key
  * {@code 7}, and the text "7" has the key {@code "7"}, with quotes. An application writes both as
- * {@code 7}, so these two keys are <em>rivals</em> for that id. Each index chooses once which type
- * gets it. If text does, the two keys are swapped, so different documents still have different ids.
+ * {@code 7}, so these two keys are <em>rivals</em> for that <em>plain</em> id.
  *
- * @param plain the kinds of ids that are written as the application writes them, and not as their
- *     keys
+ * <p>Each index chooses once which type gets the plain id. If it chooses text, the two keys are
+ * swapped: the text gets the id {@code 7}, and the number gets the id {@code "7"}. So different
+ * documents still have different ids.
+ *
+ * @param plain the kinds of {@code _id} that get plain ids, by swapping keys with their rivals
  */
 public record NativeIds(Set<Kind> plain) implements DocumentIds {
-  private static final Pattern DASHED =
+  private static final Pattern UUID_TEXT =
       Pattern.compile("[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
   private static final Pattern OBJECT_ID = Pattern.compile("[0-9a-f]{24}");
 
   /**
-   * Matches texts whose keys may have quotes. The length limit leaves room for the two quotes
-   * within {@link #MAX_BYTES}.
+   * Matches every text that could be mistaken for another type, and whose key may therefore have
+   * quotes. The length limit leaves room for the two quotes within {@link #MAX_BYTES}.
    */
-  private static final Pattern WORD = Pattern.compile("[-+.\\w]{1,510}");
+  private static final Pattern QUOTABLE_TEXT = Pattern.compile("[-+.\\w]{1,510}");
 
-  /** The ids whose keys have quotes or braces. Indexes store the names of these constants. */
+  /**
+   * The kinds of {@code _id} whose keys have quotes or braces, and so differ from the plain id.
+   * Indexes store the names of these constants, so do not rename them.
+   */
   public enum Kind {
     /** Text that looks like a number, or like {@code true}, {@code false} or {@code null}. */
     NUMBER_AS_TEXT,
@@ -57,17 +62,19 @@ public record NativeIds(Set<Kind> plain) implements DocumentIds {
   private record Rivals(Kind kind, String bare, String wrapped) {}
 
   /**
-   * Chooses from sample keys which kinds get plain ids. For each kind, the rival that occurs more
-   * often gets them. If the sample has neither rival, text gets them if most ids are text, and
-   * otherwise the other type does.
+   * Chooses from sample keys which kinds get plain ids. A kind gets them if the sample has more
+   * keys of that kind than of its rival, for example more texts like "7" than numbers. If the
+   * sample has neither, the rival that is a text wins if most ids in the sample are text, and loses
+   * if not.
    */
   public static NativeIds chosenFor(Collection<String> keys) {
-    Map<Kind, Integer> lead = new EnumMap<>(Kind.class);
+    // Each key of a kind adds one vote for that kind, and each key of its rival subtracts one.
+    Map<Kind, Integer> votes = new EnumMap<>(Kind.class);
     for (String key : keys) {
       rivals(key, true)
-          .ifPresent(it -> lead.merge(it.kind(), key.equals(it.wrapped()) ? 1 : -1, Integer::sum));
+          .ifPresent(it -> votes.merge(it.kind(), key.equals(it.wrapped()) ? 1 : -1, Integer::sum));
     }
-    boolean areText =
+    boolean mostAreText =
         keys.stream()
                 .filter(it -> DocumentKey.of(it, null).filter(BsonValue::isString).isPresent())
                 .count()
@@ -75,13 +82,15 @@ public record NativeIds(Set<Kind> plain) implements DocumentIds {
     return new NativeIds(
         Stream.of(Kind.values())
             .filter(kind ->
-                lead.containsKey(kind) ? lead.get(kind) > 0 : areText != (kind == Kind.UUID))
+                votes.containsKey(kind) ? votes.get(kind) > 0 : mostAreText != (kind == Kind.UUID))
             .collect(Collectors.toSet()));
   }
 
   /**
-   * Returns the mapping of a field that stores {@code plain} in its {@code meta}. The servers allow
-   * at most five keys of 20 characters there, which limits the constants of {@link Kind}.
+   * Returns the mapping of a field whose {@code meta} lists the kinds in {@code plain}. This is how
+   * an index stores its choice. OpenSearch and Elasticsearch allow at most five keys of 20
+   * characters in {@code meta}, which limits the number and the names of the constants of {@link
+   * Kind}.
    */
   JsonNode toDefinition() {
     return Json.of(
@@ -106,17 +115,18 @@ public record NativeIds(Set<Kind> plain) implements DocumentIds {
   }
 
   /**
-   * Returns this key together with the key of another type that would get the same id in the index,
-   * such as the number 7 and the text "7".
+   * Returns this key together with the key of another type that has the same plain id, such as the
+   * number 7 and the text "7". Empty if the key has no rival.
    *
    * @param hasUuids whether to treat the binary UUID as the rival of a text that looks like a UUID
    */
   private static Optional<Rivals> rivals(String key, boolean hasUuids) {
     // The id as an application writes it, which is also how the tool Monstache writes it.
     String bare = MONSTACHE.of(key);
-    String asText = WORD.matcher(bare).matches() ? CanonicalKey.of(new BsonString(bare)) : bare;
+    String asText =
+        QUOTABLE_TEXT.matcher(bare).matches() ? CanonicalKey.of(new BsonString(bare)) : bare;
     Rivals rivals;
-    if (hasUuids && DASHED.matcher(bare).matches()) {
+    if (hasUuids && UUID_TEXT.matcher(bare).matches()) {
       rivals = new Rivals(Kind.UUID, bare, CanonicalKey.of(new BsonBinary(UUID.fromString(bare))));
     } else {
       rivals =
@@ -125,9 +135,11 @@ public record NativeIds(Set<Kind> plain) implements DocumentIds {
               bare,
               asText);
     }
+    // The key must be exactly one of the two. An ordinary text equals both, and has no rival.
     return Optional.of(rivals).filter(it -> key.equals(it.bare()) != key.equals(it.wrapped()));
   }
 
+  /** Returns the id that the document with this key has in the index. */
   @Override
   public String of(String key) {
     if (key.length() == 24

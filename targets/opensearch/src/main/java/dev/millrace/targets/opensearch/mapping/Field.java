@@ -12,7 +12,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
-/** One field of an index's mapping, and what it does with each value. */
+/**
+ * One field of an index's mapping. It predicts what the search server does with a value in this
+ * field.
+ */
 final class Field {
   /** What happens to a value. */
   enum Fit {
@@ -47,28 +50,41 @@ final class Field {
       Pattern.compile(
           "\\d{4}-\\d\\d-\\d\\d(T([01]\\d|2[0-3]):[0-5]\\d(:[0-5]\\d(\\.\\d{1,9})?)?(Z|[+-](0\\d|1[0-4]):?[0-5]\\d)?)?");
 
+  /** Occurs in the name of each type that accepts a masked or hashed text. */
   private static final Pattern TEXT_TYPE =
       Pattern.compile(
           "text|keyword|wildcard|search_as_you_type|completion|semantic|binary|disabled");
 
   private static final Set<String> NUMBERS =
       Set.of("double", "float", "long", "integer", "short", "byte");
+
+  /** The types, apart from numbers, for which this class can predict which values fit. */
   private static final Set<String> PREDICTABLE =
       Set.of("object", "nested", "disabled", "text", "keyword", "binary", "boolean", "date");
 
+  /** The fields inside this object, by name. */
   final Map<String, Field> inner = new HashMap<>();
+
+  /** The type in the mapping, or "disabled" for a field with {@code enabled: false}. */
   final String type;
+
   final NewFields newFields;
   final JsonNode definition;
 
-  /** Whether only the server can tell which values fit, as for addresses, points and vectors. */
+  /**
+   * Whether only the server can tell which values fit, as for IP addresses, geographic points and
+   * vectors.
+   */
   final boolean isJudgedByServer;
 
-  /** Whether the definition is one of those that Millrace itself creates. */
+  /**
+   * Whether the definition equals one that Millrace itself creates. If not, it counts as a user's
+   * definition.
+   */
   private final boolean isOwn;
 
   /** What happens to a value that the server cannot parse as this type. */
-  private final Fit malformed;
+  private final Fit ifMalformed;
 
   Field(JsonNode definition, NewFields inherited) {
     this.definition = definition;
@@ -84,7 +100,7 @@ final class Field {
                 .path("fields")
                 .valueStream()
                 .anyMatch(it -> !it.path("type").asString("").matches("text|keyword"));
-    this.malformed =
+    this.ifMalformed =
         definition.path("ignore_malformed").asBoolean(false) ? Fit.MISSED : Fit.REJECTED;
     this.newFields =
         switch (definition.path("dynamic").asString("")) {
@@ -101,6 +117,7 @@ final class Field {
     return type.equals("object") || type.equals("nested");
   }
 
+  /** Whether the field indexes a whole object without mapping the object's keys. */
   boolean isMap() {
     return type.equals("flattened") || type.equals("flat_object");
   }
@@ -128,7 +145,10 @@ final class Field {
         && !definition.path("data_type").asString("").equals("binary");
   }
 
-  /** The numbers of a BSON vector, if the value is one and this field can hold them. */
+  /**
+   * Decodes a BSON vector. Empty if the value is no vector, or if this field's type cannot hold its
+   * numbers.
+   */
   Optional<BsonVector> vectorIn(Value value) {
     return switch (type) {
       case "dense_vector", "knn_vector" -> BsonVector.of(value);
@@ -139,7 +159,10 @@ final class Field {
     };
   }
 
-  /** How many fields this counts as towards the index's limit. */
+  /**
+   * Counts this field, its multi-fields and its inner fields, as the server does for the index's
+   * limit on the number of fields.
+   */
   int size() {
     return 1
         + definition.path("fields").size()
@@ -156,12 +179,13 @@ final class Field {
     if (!isOwn
         && value.asText().filter(PrivateFields::looksConcealed).isPresent()
         && !TEXT_TYPE.matcher(type).find()) {
-      // The value is masked or hashed, so this type cannot hold it. Have it taken out before the
-      // write. If the server rejected the document, the index would keep the previous state, which
-      // may show the real value.
+      // The value is masked or hashed, so this type cannot hold it. REJECTED makes the caller
+      // take the value out of the field before the write. If the server rejected the document
+      // instead, the index would keep the previous state, which may show the unmasked value.
       return Fit.REJECTED;
     }
     Fit fit = fitType(value, mayBeConverted);
+    // The ingest pipeline may make the value fit a user's definition, so let the server decide.
     return fit == Fit.REJECTED && mayBeConverted && !isOwn && !isObject() ? Fit.INDEXED : fit;
   }
 
@@ -179,7 +203,8 @@ final class Field {
       case "date" -> isObject ? Fit.REJECTED : fitDate(value, mayBeConverted);
       case "double", "float", "long", "integer", "short", "byte" ->
           isObject ? Fit.REJECTED : fitNumber(value);
-      // See isJudgedByServer.
+      // Only the server can tell which values the other types accept, so assume that this one
+      // fits.
       default -> Fit.INDEXED;
     };
   }
@@ -194,6 +219,8 @@ final class Field {
     if (text.length() <= FieldType.MAX_TERM_CHARACTERS) {
       return Fit.INDEXED;
     }
+    // A keyword field indexes the whole text as one search term, and the server rejects a term
+    // that is too long.
     boolean becomesTerm =
         Stream.concat(Stream.of(definition), definition.path("fields").valueStream())
             .anyMatch(it ->
@@ -209,12 +236,13 @@ final class Field {
       return Fit.INDEXED;
     }
     if (value instanceof Value.Numeral number) {
-      // The server reads it as milliseconds, which a user's definition may intend.
+      // The server reads a number as milliseconds since 1970. A user who has defined the field may
+      // intend that. In a field that Millrace has defined, it counts as an altered value.
       return !number.digits().matches("-?\\d{1,15}")
           ? Fit.REJECTED
           : isOwn ? Fit.MISSED : Fit.INDEXED;
     }
-    if (mayBeConverted && malformed == Fit.REJECTED) {
+    if (mayBeConverted && ifMalformed == Fit.REJECTED) {
       // The index's ingest pipeline may convert the value to a date. If it does not, the server
       // rejects the document, so the value cannot go missing unnoticed.
       return Fit.INDEXED;
@@ -243,7 +271,7 @@ final class Field {
     }
     if (!(value instanceof Value.Numeral number)) {
       // With coercion, the server reads an empty text as null.
-      return coerces() && value.equals(new Value.Text("")) ? Fit.MISSED : malformed;
+      return coerces() && value.equals(new Value.Text("")) ? Fit.MISSED : ifMalformed;
     }
     return switch (type) {
       case "double" -> fitFraction(number.fitsDouble(), number, Double.MAX_VALUE);
@@ -263,7 +291,7 @@ final class Field {
     if (isExact) {
       return Fit.INDEXED;
     }
-    return Math.abs(Double.parseDouble(number.digits())) <= largest ? Fit.MISSED : malformed;
+    return Math.abs(Double.parseDouble(number.digits())) <= largest ? Fit.MISSED : ifMalformed;
   }
 
   private Fit fitInteger(Value.Numeral number, int bits) {
@@ -273,6 +301,6 @@ final class Field {
     if (number.isWhole()) {
       return Fit.INDEXED;
     }
-    return coerces() ? Fit.MISSED : malformed;
+    return coerces() ? Fit.MISSED : ifMalformed;
   }
 }

@@ -29,19 +29,36 @@ public final class FittedDocument {
   private static final int MAX_MAP_DEPTH = 19;
 
   /** Stands in for {@code _millrace} if the mapping lacks it. No new fields are mapped in it. */
-  private static final Field IGNORED = new Field(Json.of("{}"), Field.NewFields.USER);
+  private static final Field OWN_FIELD_FALLBACK = new Field(Json.of("{}"), Field.NewFields.USER);
 
   private final Mapping mapping;
+
+  /** The document to send to the server: its {@code _source}. */
   private final Value.Fields source;
+
+  /** The content of {@code _millrace}. */
   private final Value.Fields ownFields = new Value.Fields();
 
-  /** The names, and the positions in arrays, that lead to the present value. */
+  /** The field names and array indexes that lead to the value that is being tested. */
   private final List<Object> place = new ArrayList<>();
 
+  /** The moved values, each paired with its original place. */
   private final List<Value> moved = new ArrayList<>();
-  private final List<String> missingFields = new ArrayList<>();
+
+  private final List<String> missedFields = new ArrayList<>();
+
+  /**
+   * The place and the two header bytes of each BSON vector that was converted to an array of
+   * numbers. A reader needs them to restore the binary value.
+   */
   private final List<Value> vectors = new ArrayList<>();
+
+  /**
+   * The document's fields for which Millrace cannot predict whether the server accepts the value,
+   * by path.
+   */
   private final Map<List<String>, Field> judgedByServer = new HashMap<>();
+
   private final Set<List<String>> refused;
   private boolean hasNewFields;
 
@@ -65,19 +82,20 @@ public final class FittedDocument {
     if (id != null && !id.equals(new Value.Text(key))) {
       ownFields.byName().put(StoredDocument.ID, id);
       place.add(StoredDocument.OWN);
-      fitFields(mapping.root.inner.getOrDefault(StoredDocument.OWN, IGNORED), ownFields);
+      fitFields(mapping.root.inner.getOrDefault(StoredDocument.OWN, OWN_FIELD_FALLBACK), ownFields);
     }
     set(StoredDocument.KEY, key);
     set(StoredDocument.VERSION, version);
+    // Store the size of a large document, so that a reader can ask for fewer documents at once.
     if (json.length > StoredDocument.USUAL_BYTES) {
       set(StoredDocument.BYTES, Integer.toString(json.length));
     }
-    if (!missingFields.isEmpty()) {
+    if (!missedFields.isEmpty()) {
       ownFields
           .byName()
           .put(
               StoredDocument.LACKS,
-              new Value.Items(missingFields.stream().<Value>map(Value.Text::new).toList()));
+              new Value.Items(missedFields.stream().<Value>map(Value.Text::new).toList()));
     }
     if (!moved.isEmpty()) {
       set(StoredDocument.MOVED, new String(new Value.Items(moved).toJson(), UTF_8));
@@ -98,11 +116,11 @@ public final class FittedDocument {
   }
 
   /**
-   * The fields in which searches miss a value. Parts of a path that look like data, such as ids,
-   * are not shown.
+   * Returns the paths of the fields in which searches miss a value. Parts of a path that look like
+   * data, such as an id that is used as a field name, are hidden.
    */
   public List<String> missedFields() {
-    return missingFields;
+    return missedFields;
   }
 
   /** Whether the document has unmapped fields that may still be added to the mapping. */
@@ -111,8 +129,11 @@ public final class FittedDocument {
   }
 
   /**
-   * The paths of the fields for which the server may have rejected this document: those that only
-   * the server can judge. Empty if no value is at fault, as with a strict mapping.
+   * Returns the paths of the fields whose values may have made the server reject this document.
+   * Only fields for which Millrace cannot predict the outcome are suspected. Empty if the cause is
+   * not a value, as when a strict mapping forbids a new field.
+   *
+   * @param rejection the server's error message
    */
   public Set<List<String>> suspects(String rejection) {
     if (!rejection.contains("parsing_exception")) {
@@ -167,14 +188,15 @@ public final class FittedDocument {
     // example, OpenSearch before 2.17 rejects null for a map.
     if (fit != Fit.INDEXED && !value.isEmpty(false)) {
       String field = Mapping.shown(path());
-      if (!missingFields.contains(field) && missingFields.size() < StoredDocument.MAX_LACKS) {
-        missingFields.add(field);
+      if (!missedFields.contains(field) && missedFields.size() < StoredDocument.MAX_LACKS) {
+        missedFields.add(field);
       }
     }
     place.removeLast();
     return fit != Fit.REJECTED;
   }
 
+  /** Returns {@code place} without its array indexes. */
   private List<String> path() {
     return place.stream().filter(String.class::isInstance).map(String.class::cast).toList();
   }
@@ -188,18 +210,24 @@ public final class FittedDocument {
       return Fit.REJECTED;
     }
     int dot = name.indexOf('.');
+    // readsDotsAsSteps means that the name "a.b" is to be indexed as the field b inside a.
     if (dot < 0 || mapping.readsDotsAsSteps) {
-      return follow(object, name, entry);
+      return fitDottedName(object, name, entry);
     }
+    // This index keeps "a.b" apart from b inside a. If a is mapped, the server would mix the two,
+    // so the value must be moved.
     return object.inner.containsKey(name.substring(0, dot))
         ? Fit.REJECTED
         : fitUnmapped(object, path(), entry.getValue());
   }
 
   /**
+   * Finds the entry's field in the mapping, and tests the value against it. Each dot in the name,
+   * if it has any, leads into an inner object.
+   *
    * @param name the entry's name, or the part of it that remains after some dots
    */
-  private Fit follow(Field object, String name, Map.Entry<String, Value> entry) {
+  private Fit fitDottedName(Field object, String name, Map.Entry<String, Value> entry) {
     Field field = object.inner.get(name);
     if (field != null) {
       return fitMapped(field, entry);
@@ -208,11 +236,12 @@ public final class FittedDocument {
     Field outer = dot < 0 ? null : object.inner.get(name.substring(0, dot));
     if (outer == null) {
       List<String> steps = path().stream().flatMap(it -> Stream.of(it.split("\\.", -1))).toList();
-      // The server creates the objects of a name with dots even for a null.
+      // For the name "a.b", the server maps an object a even if the value is null. So test an
+      // object instead of the value.
       return fitUnmapped(object, steps, dot < 0 ? entry.getValue() : new Value.Fields());
     }
     return switch (outer.type) {
-      case "object" -> follow(outer, name.substring(dot + 1), entry);
+      case "object" -> fitDottedName(outer, name.substring(dot + 1), entry);
       case "disabled" -> Fit.INDEXED;
       default -> Fit.REJECTED;
     };
@@ -262,7 +291,8 @@ public final class FittedDocument {
       return Fit.REJECTED;
     }
     if (value instanceof Value.Items(List<Value> all)) {
-      // OpenSearch applies the limit for nested objects to nested arrays too.
+      // OpenSearch applies its depth limit for objects to arrays inside arrays too. The difference
+      // of the two sizes is the number of arrays around this value.
       if (place.size() > mapping.maxDepth && place.size() - path().size() >= mapping.maxDepth - 1) {
         return Fit.REJECTED;
       }
@@ -308,6 +338,10 @@ public final class FittedDocument {
     };
   }
 
+  /**
+   * Predicts what happens to a value whose field is not in the mapping. Sets {@code hasNewFields}
+   * if Millrace may add that field.
+   */
   private Fit fitUnmapped(Field object, List<String> path, Value value) {
     Field.NewFields rule = StoredDocument.newFields(object, path);
     boolean serverMaps = rule == Field.NewFields.MILLRACE_OR_SERVER;

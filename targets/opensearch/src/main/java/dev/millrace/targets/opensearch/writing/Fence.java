@@ -20,8 +20,9 @@ import tools.jackson.databind.node.ObjectNode;
  */
 final class Fence {
   /**
-   * The lowest version. An index may have been filled by the tool monstache, which uses MongoDB's
-   * cluster times as versions. This value is higher than those until the year 2033.
+   * The lowest external version that Millrace writes. It must exceed the versions of existing
+   * documents. The tool Monstache, which may have filled the index, uses MongoDB's cluster times as
+   * versions, and they stay below this value until the year 2033.
    */
   private static final long FIRST_VERSION = 0x78L << 56;
 
@@ -38,43 +39,47 @@ final class Fence {
   private final String index;
 
   /** Throws if this instance is no longer the leader. */
-  private final Runnable requireTerm;
+  private final Runnable requireLeader;
 
   private String alias = "";
   private long epoch;
+
+  /** The number of calls of {@code write} in this epoch. */
   private long writes;
 
-  Fence(Indexes indexes, Index index, Runnable requireTerm) {
+  Fence(Indexes indexes, Index index, Runnable requireLeader) {
     this.indexes = indexes;
     this.index = index.name();
-    this.requireTerm = requireTerm;
-    take(index, 0);
+    this.requireLeader = requireLeader;
+    beginEpoch(index, 0);
   }
 
   /**
    * Replaces the aliases of earlier writers with a new one, and only then checks that this instance
    * is still the leader. If it is, any newer leader will read the aliases after this change, and so
    * will remove this alias.
+   *
+   * @param aboveEpoch the new epoch is higher than this number, and than the index's current epoch
    */
-  private void take(Index present, long aboveEpoch) {
-    long next = Math.max(present.epoch(), aboveEpoch) + 1;
+  private void beginEpoch(Index current, long aboveEpoch) {
+    long next = Math.max(current.epoch(), aboveEpoch) + 1;
     if (next > LAST_EPOCH) {
       throw Indexes.unsuitable(
           index, "another program has given a document the highest possible _version");
     }
     List<ObjectNode> actions = new ArrayList<>();
-    present.writerAliases().forEach(it -> actions.add(Indexes.alias("remove", present, it)));
-    actions.add(Indexes.alias("add", present, present.writerAlias(next)));
+    current.writerAliases().forEach(it -> actions.add(Indexes.alias("remove", current, it)));
+    actions.add(Indexes.alias("add", current, current.writerAlias(next)));
     indexes.changeAliases(index, actions);
-    requireTerm.run();
-    alias = present.writerAlias(next);
+    requireLeader.run();
+    alias = current.writerAlias(next);
     epoch = next;
     writes = 0;
   }
 
   /** Whether the index still has this connection's alias. */
-  boolean holds(Index present) {
-    return present.aliases().has(alias);
+  boolean holds(Index current) {
+    return current.aliases().has(alias);
   }
 
   /**
@@ -84,8 +89,9 @@ final class Fence {
    * @return the reasons for rejected documents, by key
    */
   Map<String, String> write(Consumer<Bulk> items) {
+    // Begin a new epoch when the counter no longer fits its bits.
     if (++writes >> COUNTER_BITS > 0) {
-      take(indexes.require(index), epoch);
+      beginEpoch(indexes.require(index), epoch);
     }
     for (int i = 0; i < ATTEMPTS; i++) {
       try (Bulk bulk =
@@ -98,8 +104,9 @@ final class Fence {
         }
         // A stored document has a higher version: another program has updated it, or the last
         // writer's alias was lost, so that the epochs began again. Retry in a higher epoch.
-        requireTerm.run();
-        take(indexes.require(index), (outcome.higherVersion() - FIRST_VERSION) >> COUNTER_BITS);
+        requireLeader.run();
+        beginEpoch(
+            indexes.require(index), (outcome.higherVersion() - FIRST_VERSION) >> COUNTER_BITS);
       }
     }
     throw SearchFailures.changed("another process keeps writing to index " + index);

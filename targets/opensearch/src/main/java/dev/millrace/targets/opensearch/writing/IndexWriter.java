@@ -25,37 +25,56 @@ import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/** Writes rows to one index, and maps their new fields first. */
+/**
+ * Writes rows to one index, and first adds their new fields to its mapping.
+ *
+ * <p>A <em>row</em> is the JSON of a MongoDB document, or its deletion. Its <em>key</em> is the
+ * {@code _id} as text, and its <em>version</em> is a text that sorts in the order of the changes.
+ * To <em>fit</em> a document is to move the values that the mapping would reject into a field that
+ * is not indexed.
+ */
 final class IndexWriter {
 
   private final Indexes indexes;
   private final FieldMapper fields;
+
+  /** Sends the bulk requests, and keeps former leaders from writing to the index. */
   private final Fence fence;
+
   private Index index;
   private Mapping mapping;
   private DocumentIds ids;
 
-  /** Whether each document gets a hash of its JSON, because the server may alter the document. */
+  /**
+   * Whether each document is stored with a hash of its original JSON. This is needed if the server
+   * may alter documents, as an ingest pipeline does, so that they cannot be compared with
+   * MongoDB's.
+   */
   private boolean needsHashes;
 
+  /**
+   * Whether the current {@code write} may still extend the mapping. One extension covers all its
+   * rows.
+   */
   private boolean mayAddFields;
 
   /**
-   * What became of some rows, by key.
+   * The outcome of a write. Both maps use the rows' keys.
    *
+   * @param rejections the server's reason for each rejected document
    * @param missedFields for each written document, the fields whose values searches will not find
    */
   record Written(Map<String, String> rejections, Map<String, List<String>> missedFields) {}
 
   IndexWriter(
-      Indexes indexes, Index found, DocumentIds ids, DeclaredTypes source, Runnable requireTerm) {
+      Indexes indexes, Index found, DocumentIds ids, DeclaredTypes source, Runnable requireLeader) {
     this.indexes = indexes;
     this.ids = found.ids(ids);
     this.fields = new FieldMapper(indexes, source);
     this.index = indexes.prepare(found);
     this.mapping = index.mapping();
     this.needsHashes = index.rewritesDocuments();
-    this.fence = new Fence(indexes, index, requireTerm);
+    this.fence = new Fence(indexes, index, requireLeader);
   }
 
   Index index() {
@@ -76,7 +95,10 @@ final class IndexWriter {
     return new Documents(indexes.client(), index.name(), ids);
   }
 
-  /** Reads the index's definition again, and requires that this name still leads to it. */
+  /**
+   * Reads the index's mapping and settings again. Throws if the name or alias now refers to another
+   * index, or if another process has taken over the index.
+   */
   void reload(String name) {
     Index present = indexes.require(name);
     if (!fence.holds(present)) {
@@ -90,16 +112,17 @@ final class IndexWriter {
   }
 
   Written write(Namespace collection, Map<String, Row> rows) {
+    // Adding fields also chooses the format of the document ids.
     if (awaitsIds() && !rows.isEmpty()) {
       addFields(collection, rows);
     }
-    // Map no fields for the temporary collection of MongoDB's $out. They are mapped when it is
-    // renamed, and its documents are copied to the final index.
+    // Map no fields for the temporary collection of MongoDB's $out. When MongoDB renames that
+    // collection, Millrace copies its documents to the final index, and maps the fields there.
     mayAddFields = !PrivateFields.isTemporary(collection);
-    Map<String, List<String>> missingFields = new HashMap<>();
+    Map<String, List<String>> missedFields = new HashMap<>();
     Map<String, Row> unmapped = new LinkedHashMap<>();
     Map<String, String> rejections =
-        fence.write(bulk -> send(collection, rows, bulk, missingFields, unmapped));
+        fence.write(bulk -> send(collection, rows, bulk, missedFields, unmapped));
     if (!unmapped.isEmpty()) {
       // These documents had unmapped fields, which the server may now have mapped by a dynamic
       // template, with types that do not suit all values. If the mapping has changed, fit the
@@ -109,19 +132,24 @@ final class IndexWriter {
       if (!before.equals(index.mappings())) {
         rejections.keySet().removeAll(unmapped.keySet());
         rejections.putAll(
-            fence.write(bulk -> send(collection, unmapped, bulk, missingFields, new HashMap<>())));
+            fence.write(bulk -> send(collection, unmapped, bulk, missedFields, new HashMap<>())));
       }
     }
-    retryWithoutRefusedValues(rows, rejections, missingFields);
-    return new Written(
-        rejections, PrivateFields.isTemporary(collection) ? Map.of() : missingFields);
+    retryWithoutRefusedValues(rows, rejections, missedFields);
+    return new Written(rejections, PrivateFields.isTemporary(collection) ? Map.of() : missedFields);
   }
 
+  /**
+   * Adds the rows to the bulk request.
+   *
+   * @param missedFields receives, by key, the fields whose values searches will not find
+   * @param unmapped receives the rows that still have unmapped fields
+   */
   private void send(
       Namespace collection,
       Map<String, Row> rows,
       Bulk bulk,
-      Map<String, List<String>> missingFields,
+      Map<String, List<String>> missedFields,
       Map<String, Row> unmapped) {
 
     rows.forEach((key, row) -> {
@@ -138,7 +166,7 @@ final class IndexWriter {
       if (document.hasNewFields()) {
         unmapped.put(key, row);
       }
-      put(bulk, key, put, document, missingFields);
+      put(bulk, key, put, document, missedFields);
     });
   }
 
@@ -147,11 +175,11 @@ final class IndexWriter {
       String key,
       Row.Put row,
       FittedDocument document,
-      Map<String, List<String>> missingFields) {
+      Map<String, List<String>> missedFields) {
     if (needsHashes) {
       document.set(StoredDocument.HASH, StoredDocument.hash(row.json()));
     }
-    missingFields.put(key, document.missedFields());
+    missedFields.put(key, document.missedFields());
     bulk.put(key, ids.of(key), document.source());
   }
 
@@ -163,7 +191,7 @@ final class IndexWriter {
   private void retryWithoutRefusedValues(
       Map<String, Row> rows,
       Map<String, String> rejections,
-      Map<String, List<String>> missingFields) {
+      Map<String, List<String>> missedFields) {
     Map<String, Set<List<String>>> refused = new HashMap<>();
     while (true) {
       Map<String, Row.Put> again = new HashMap<>();
@@ -182,7 +210,7 @@ final class IndexWriter {
       rejections.putAll(
           fence.write(bulk ->
               again.forEach(
-                  (key, row) -> put(bulk, key, row, fitted(key, row, refused), missingFields))));
+                  (key, row) -> put(bulk, key, row, fitted(key, row, refused), missedFields))));
     }
   }
 
@@ -208,6 +236,10 @@ final class IndexWriter {
     remove(Documents.all(), UnaryOperator.identity());
   }
 
+  /**
+   * Deletes the stale rows: those whose old versions show, after a snapshot or a drop, that their
+   * documents no longer exist in MongoDB.
+   */
   void removeStale(StaleRows stale) {
     remove(
         Documents.olderThan(stale.version(), stale.includesVersion()),
@@ -215,9 +247,10 @@ final class IndexWriter {
   }
 
   /**
-   * Reads the current version of each hit, and returns those that are really stale. A search can
-   * return an outdated state of a document. The earlier check against MongoDB does not rule that
-   * out, because it used the hits of a separate search.
+   * Reads the current version of each hit, and returns the hits that are really stale. A search can
+   * return an outdated state of a document, and deleting that document would lose data. Millrace
+   * looks up some stale keys in MongoDB before {@code removeStale}, but that check is not enough,
+   * because its keys come from a separate search.
    */
   private List<Documents.Hit> stillStale(List<Documents.Hit> hits, StaleRows stale) {
     Map<String, String> versions = documents().presentVersions(hits);
@@ -235,7 +268,11 @@ final class IndexWriter {
     indexes.refresh(index.name());
   }
 
-  /** Reads the documents with these keys as rows, a few megabytes at a time. */
+  /**
+   * Reads the documents with these keys as rows, a few megabytes at a time.
+   *
+   * @param version converts a document's stored version to the version that its row gets
+   */
   void readRows(
       List<String> keys, UnaryOperator<String> version, Consumer<Map<String, Row>> pages) {
     documents()

@@ -33,7 +33,8 @@ record RecordIndex(Indexes indexes, String name) {
         Json.of("{'mappings': {'dynamic': false, 'properties': %s}}", StoredDocument.ownFields());
     // Hide the index from searches of all indexes. Give it a replica only if there is a second
     // node, so that a single node's health stays green. Turn off ingest pipelines, which a user's
-    // template could add. Hosted services may refuse these settings, so fall back on none.
+    // template could add. Hosted services may refuse these settings. Indexes.create then returns
+    // the reason, and a second attempt creates the index without settings.
     ObjectNode preferred =
         definition
             .deepCopy()
@@ -52,6 +53,10 @@ record RecordIndex(Indexes indexes, String name) {
     }
   }
 
+  /**
+   * Stores or deletes a record for each row, unless the stored record has a newer version. Reports
+   * a row that is too large to the batch as rejected.
+   */
   void write(RowBatch batch) {
     batch
         .rows()
@@ -76,8 +81,9 @@ record RecordIndex(Indexes indexes, String name) {
   /**
    * Reads a record and replaces it. It does both again if another process has written in between.
    *
-   * @param replacement returns empty to leave the record as it is
-   * @return the server's reason if the record is too large
+   * @param replacement gets the stored record, and returns the new content, a {@code Row.Gone} to
+   *     delete the record, or empty to leave it as it is
+   * @return the server's reason if the record is too large; empty on success
    */
   Optional<String> change(
       String key,
@@ -95,6 +101,10 @@ record RecordIndex(Indexes indexes, String name) {
     }
   }
 
+  /**
+   * Sends one write or delete, on the condition that the record is still as in {@code stored}.
+   * Returns the error if the record has changed (status 409) or is too large.
+   */
   private Optional<ServerError> attempt(
       SearchClient.Call call, String key, Optional<Documents.Found> stored, Row row) {
     if (stored.isEmpty() && row instanceof Row.Gone) {

@@ -28,9 +28,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Stores a pipeline's term and checkpoint as one record of the index {@code millrace_state}, and
- * the audit's progress as a record for each collection. These documents are saved separately from
- * the batches of changes.
+ * Stores a pipeline's term and checkpoint (its resume position) as one document of the index {@code
+ * millrace_state}, and the audit's progress as one document for each collection. These documents,
+ * called <em>records</em>, are saved separately from the batches of changes.
  *
  * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. The
  * <em>audit</em> is the comparison of source and target that runs in the background.
@@ -40,11 +40,14 @@ public final class SearchPositions implements AdoptingStore {
 
   private final RecordIndex index;
   private final String pipeline;
+
+  /** The id of the record with the term and the checkpoint. */
   private final String key;
+
   private final String auditPrefix;
 
   /** The term that this store has begun or resumed. */
-  private volatile Term held = Term.NONE;
+  private volatile Term ownTerm = Term.NONE;
 
   /** Closing the store closes the client of {@code indexes}. */
   public SearchPositions(Indexes indexes, String name, String pipeline) {
@@ -54,16 +57,23 @@ public final class SearchPositions implements AdoptingStore {
     this.auditPrefix = "audit-" + RowKey.sha256(pipeline) + "-";
   }
 
+  /**
+   * Begins a new term for the instance {@code owner}, and returns it with the stored checkpoint.
+   */
   @Override
   public Begun begin(Owner owner) {
     return beginAfter(NEVER_RAN, owner);
   }
 
-  /** Begins a new term, after merging this store's state with that of an earlier store. */
+  /**
+   * Like {@code begin}, for a pipeline that used to store its position elsewhere.
+   *
+   * @param earlier the state in the former store, which is merged with the state in this index
+   */
   @Override
   public Begun beginAfter(Stored earlier, Owner owner) {
     index.create();
-    return hold(
+    return enterTerm(
         update(own -> {
           Stored last = MovedStore.merge(own, earlier);
           return new Stored(last.term().next(), last.checkpoint(), Optional.of(owner));
@@ -72,18 +82,22 @@ public final class SearchPositions implements AdoptingStore {
 
   @Override
   public Begun resume(Term term) {
-    return hold(require(term, stateOf(find(key))));
+    return enterTerm(requireTerm(term, stateOf(find(key))));
   }
 
-  private Begun hold(Stored state) {
-    held = state.term();
+  private Begun enterTerm(Stored state) {
+    ownTerm = state.term();
     return new Begun(state.term(), state.checkpoint());
   }
 
+  /**
+   * Saves the checkpoint, unless a later one is stored. Always returns empty, because only a store
+   * in MongoDB can return the cluster time of its write.
+   */
   @Override
   public Optional<BsonTimestamp> save(Checkpoint checkpoint) {
     update(it ->
-        require(checkpoint.term(), it)
+        requireTerm(checkpoint.term(), it)
                 .checkpoint()
                 .filter(stored -> stored.supersedes(checkpoint))
                 .isPresent()
@@ -97,12 +111,17 @@ public final class SearchPositions implements AdoptingStore {
     return Optional.of(stateOf(find(key))).filter(it -> !it.equals(NEVER_RAN));
   }
 
+  /** Records that the term's instance has shut down. Does nothing if another term is stored. */
   @Override
   public void release(Term term) {
     update(it -> it.term().equals(term) ? new Stored(term, it.checkpoint(), Optional.empty()) : it);
   }
 
-  private Stored require(Term term, Stored stored) {
+  /**
+   * Returns the stored state if it has this term, and throws if not. A higher stored term means
+   * that another instance has taken over. A lower one means that the index was emptied or restored.
+   */
+  private Stored requireTerm(Term term, Stored stored) {
     if (stored.term().equals(term)) {
       return stored;
     }
@@ -113,9 +132,10 @@ public final class SearchPositions implements AdoptingStore {
           stored.term());
     }
     String lost = Messages.INDEX_LOST_POSITION.text(index.name(), pipeline);
-    // If the pipeline is running in this term, throw a transient error, so that it restarts. The
-    // restart opens a new store, which then reports the loss with the second error.
-    throw term.equals(held)
+    // If the pipeline is running in this term, throw the transient error TARGET_BEHIND, so that it
+    // restarts. The restart opens a new store, which has no ownTerm yet, and so reports the lost
+    // position with the error RESET.
+    throw term.equals(ownTerm)
         ? Failure.transientFailure(TARGET_BEHIND, lost, null)
         : new MillraceException(new Failure.Fenced(RESET, lost, stored.term()), null);
   }
@@ -157,6 +177,7 @@ public final class SearchPositions implements AdoptingStore {
     try {
       index.documents().get(List.of(record), found::add);
     } catch (MillraceException e) {
+      // A missing index causes the error CHANGED. Here it only means that there is no record.
       if (!e.failure().code().equals(SearchFailures.CHANGED) || hasIndex()) {
         throw e;
       }
@@ -175,6 +196,7 @@ public final class SearchPositions implements AdoptingStore {
             fields.put("pipeline", pipeline).put("format", Format.FIRST)));
   }
 
+  /** Parses a record. Throws if a newer Millrace has stored it in an unknown format. */
   private JsonNode fieldsOf(Documents.Found found) {
     JsonNode fields = Json.MAPPER.readTree(found.document().restore(found.key()));
     Format.demand(
@@ -238,9 +260,10 @@ public final class SearchPositions implements AdoptingStore {
     return texts;
   }
 
+  /** Stores {@code text} as the audit's progress for the collection. Null deletes that record. */
   @Override
   public void saveAudit(Term term, Namespace collection, @Nullable String text) {
-    require(term, stateOf(find(key)));
+    requireTerm(term, stateOf(find(key)));
     Row row =
         text == null
             ? new Row.Gone(RowVersion.afterAll(term.number()))

@@ -45,6 +45,12 @@ import tools.jackson.databind.node.ObjectNode;
 /**
  * Implements {@link TableStorage} with one OpenSearch or Elasticsearch index for each table. It
  * connects at its first use.
+ *
+ * <p>A <em>table</em> holds the documents (<em>rows</em>) of one collection. Tables with
+ * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead. A
+ * row's <em>version</em> is a text that sorts in the order of the changes. A row is <em>stale</em>
+ * if its old version shows, after a snapshot or a drop, that its document no longer exists in
+ * MongoDB.
  */
 public final class SearchStorage implements TableStorage, UserTables, RecoveringSink {
   /**
@@ -59,27 +65,34 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   private final IndexNames names;
   private final DocumentIds ids;
 
-  /** The setting {@code sink.native}, which affects the mapping and document ids of new indexes. */
+  /**
+   * The setting {@code sink.native}: whether new indexes use document ids as the application writes
+   * them, and map geographic points and vectors as such.
+   */
   private final boolean isNative;
 
+  /** What MongoDB knows about the fields of each collection. It helps to choose their mappings. */
   private final DeclaredTypes source;
+
   private final SearchClient client;
   private final Indexes indexes;
-  private final Map<String, SearchTable> open = new HashMap<>();
+  private final Map<String, SearchTable> openTables = new HashMap<>();
+
+  /** For each table, the reader that {@code readKeys} continues with at its next call. */
   private final Map<String, KeyPages> keyPages = new HashMap<>();
 
   /** The tables that were written since their last refresh. */
-  private final Set<String> written = new HashSet<>();
+  private final Set<String> needRefresh = new HashSet<>();
 
   /**
    * The tables whose indexes this storage has opened, or found to be Millrace's own. If such an
    * index disappears, it must not silently be created again, because the new one would lack the
    * rows.
    */
-  private final Set<String> intact = new HashSet<>();
+  private final Set<String> mustExist = new HashSet<>();
 
   /** Throws if this instance is no longer the leader. */
-  private Runnable requireTerm = () -> {};
+  private Runnable requireLeader = () -> {};
 
   public SearchStorage(
       Cluster cluster, IndexNames names, DocumentIds ids, boolean isNative, DeclaredTypes source) {
@@ -144,6 +157,7 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     return Duration.ofSeconds(1);
   }
 
+  /** Sets the policy that chooses the remedy for an error, such as a retry or a new connection. */
   @Override
   public void escalateWith(Escalation escalation) {
     client.escalateWith(escalation);
@@ -160,14 +174,15 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     return Set.of(SearchFailures.BLOCKED, SearchFailures.PRIVILEGE).contains(failure.code());
   }
 
+  /** Runs the writes of several tables in turns: one runs while the others wait for the server. */
   @Override
   public void runTogether(List<Runnable> writes) {
     client.turns().run(writes);
   }
 
   @Override
-  public void takeOver(Runnable termCheck) {
-    requireTerm = termCheck;
+  public void takeOver(Runnable leaderCheck) {
+    requireLeader = leaderCheck;
   }
 
   @Override
@@ -178,16 +193,17 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   }
 
   /**
-   * Tests each index separately. One that fails the request, as for a missing privilege, counts as
-   * existing, so that the error later affects only its own collection.
+   * Returns a test of whether a table exists, which sends one request for each index. If the
+   * request fails for that index alone, as for a missing privilege, the table counts as existing.
+   * The error then recurs when the table is used, where it affects only one collection.
    */
   @Override
   public Predicate<String> existingTables() {
-    return table -> unlessBlamed(() -> !indexes.findAll(names.index(table)).isEmpty(), true);
+    return table -> ignoringIndexError(() -> !indexes.findAll(names.index(table)).isEmpty(), true);
   }
 
   /** Returns the request's result, or {@code otherwise} if its error is attributed to one index. */
-  private static boolean unlessBlamed(BooleanSupplier request, boolean otherwise) {
+  private static boolean ignoringIndexError(BooleanSupplier request, boolean otherwise) {
     try {
       return request.getAsBoolean();
     } catch (MillraceException e) {
@@ -200,14 +216,15 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
 
   /**
    * Whether another program has replaced the index. Millrace adds a numbered alias to each index
-   * that it writes to, so an index without one (epoch 0) is not the original.
+   * that it writes to, and {@code epoch()} returns that number. An index without such an alias has
+   * epoch 0, and is not the original.
    */
   @Override
   public boolean isReplaced(String table) {
     boolean isReplaced =
-        unlessBlamed(() -> indexes.require(names.index(table)).epoch() == 0, false);
+        ignoringIndexError(() -> indexes.require(names.index(table)).epoch() == 0, false);
     if (!isReplaced) {
-      intact.add(table);
+      mustExist.add(table);
     }
     return isReplaced;
   }
@@ -220,18 +237,18 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
       return;
     }
     Optional<Index> found = indexes.find(name);
-    if (intact.contains(table) && found.filter(it -> it.epoch() > 0).isEmpty()) {
+    if (mustExist.contains(table) && found.filter(it -> it.epoch() > 0).isEmpty()) {
       throw SearchFailures.changed("index %s was deleted or replaced".formatted(name));
     }
     Index index = found.orElseGet(() -> create(table));
-    open.put(
+    openTables.put(
         table,
         new SearchTable(
             name,
             isNative(table) ? indexes.makeNativeIfNew(index) : index,
             indexes,
-            it -> new IndexWriter(indexes, it, ids, source, requireTerm)));
-    intact.add(table);
+            it -> new IndexWriter(indexes, it, ids, source, requireLeader)));
+    mustExist.add(table);
   }
 
   private boolean isNative(String table) {
@@ -241,11 +258,13 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   private Index create(String table) {
     String name = names.index(table);
     String definition = PrivateFields.isTableOfTemporary(table) ? UNCHANGED_DOCUMENTS : "{}";
+    // The mark in the mapping's _meta later shows that Millrace has created this index.
     ObjectNode body = Indexes.marked(Json.of(definition));
     Optional<String> refusal =
         isNative(table) ? indexes.createForVectors(name, body) : indexes.create(name, body);
     if (refusal.filter(it -> it.contains("[excludes]")).isPresent()) {
-      // Elastic's serverless projects refuse this parameter. So no template can have it there.
+      // Elastic's serverless projects refuse _source.excludes. No user's template can set it there
+      // either, so there is nothing to override. Try again without it.
       body.withObjectProperty("mappings").remove("_source");
       refusal = indexes.create(name, body);
     }
@@ -256,14 +275,14 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   }
 
   private SearchTable opened(String table) {
-    return Objects.requireNonNull(open.get(table), "the table was not created");
+    return Objects.requireNonNull(openTables.get(table), "the table was not created");
   }
 
   @Override
   public void dropTable(String table) {
-    open.remove(table);
-    written.remove(table);
-    intact.remove(table);
+    openTables.remove(table);
+    needRefresh.remove(table);
+    mustExist.remove(table);
     new IndexRebuild(indexes, names.index(table)).cancel();
     indexes.find(names.index(table)).ifPresent(indexes::delete);
   }
@@ -283,11 +302,15 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     if (TableEntry.isReserved(table)) {
       new RecordIndex(indexes, names.index(table)).write(batch);
     } else {
-      written.add(table);
+      needRefresh.add(table);
       opened(table).write(batch);
     }
   }
 
+  /**
+   * Passes on the keys of the stale rows, except those that must stay ({@code spared}). Returns
+   * true, which tells the caller that it need not read all rows to find them.
+   */
   @Override
   public boolean readStaleKeys(String table, StaleRows stale, Consumer<String> keys) {
     opened(table)
@@ -303,6 +326,7 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     return true;
   }
 
+  /** Deletes the stale rows. Returns true, so that the caller does not delete them itself. */
   @Override
   public boolean removeStaleRows(String table, StaleRows stale) {
     opened(table).removeStale(stale);
@@ -314,6 +338,7 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     opened(table).beginSnapshot(version);
   }
 
+  /** Returns true if the snapshot has filled a new index that replaces the table's old one. */
   @Override
   public boolean endSnapshot(String table, String version) {
     return opened(table).endSnapshot(version);
@@ -325,12 +350,12 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
    */
   @Override
   public void makeVisible() {
-    for (String table : written) {
+    for (String table : needRefresh) {
       Index index = opened(table).live().index();
       if (!index.settings().has("index.refresh_interval")) {
         // A broken index must not hold up the others. Ignore the error: the next write to that
         // index reports it.
-        unlessBlamed(
+        ignoringIndexError(
             () -> {
               indexes.refresh(index.name());
               return true;
@@ -338,7 +363,7 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
             false);
       }
     }
-    written.clear();
+    needRefresh.clear();
   }
 
   @Override
@@ -361,8 +386,9 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   }
 
   /**
-   * Whether a user has created or customized the index. Never true for a temporary collection of
-   * {@code $out}, even if a dynamic template has added fields to its index.
+   * Implements {@code UserTables}: whether a user has created or customized the index. Never true
+   * for a temporary collection of {@code $out}, even if a dynamic template has added fields to its
+   * index.
    */
   @Override
   public boolean contains(String table) {
@@ -376,14 +402,19 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     return documents(table).count() > 0;
   }
 
+  /** Deletes all documents, but keeps the index with its mapping and settings. */
   @Override
   public void empty(String table) {
-    intact.remove(table);
+    mustExist.remove(table);
     createTable(table);
     opened(table).removeAll();
-    intact.remove(table);
+    mustExist.remove(table);
   }
 
+  /**
+   * Reads all rows of table {@code from} in pages, and gives them this version. The caller writes
+   * them to table {@code to}.
+   */
   @Override
   public void readForCopy(
       String from, String to, String version, Consumer<Map<String, Row>> pages) {

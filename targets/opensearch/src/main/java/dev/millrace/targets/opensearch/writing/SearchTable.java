@@ -29,20 +29,28 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The index of one collection and, during a rebuild, the one that is to replace it.
+ * The index of one collection and, during a rebuild, the index that is to replace it.
  *
- * <p>Users search the <em>live</em> index. A <em>rebuild</em> fills a new index from a snapshot,
- * for example to change the mapping. Meanwhile each change is written to both.
+ * <p>Users search the <em>live</em> index. A <em>rebuild</em> fills a new index, the <em>next</em>
+ * one, from a snapshot of the collection, for example to change the mapping. Meanwhile each change
+ * is written to both.
+ *
+ * <p>A <em>row</em> is a document or its deletion. Its <em>version</em> is a text that sorts in the
+ * order of the changes in MongoDB. A snapshot has a version too: a row with a lower version was
+ * written before that snapshot.
  */
 final class SearchTable {
   private static final Logger LOG = LoggerFactory.getLogger(SearchTable.class);
 
-  /** How soon a write notices a changed mapping, or a name that leads to another index. */
+  /**
+   * After this time, a write first reads the index's definition again, to notice if a user has
+   * changed the mapping or moved the alias to another index.
+   */
   private static final Duration RELOAD_AFTER = Duration.ofSeconds(10);
 
   private final String name;
   private final IndexRebuild rebuild;
-  private final Function<Index, IndexWriter> writers;
+  private final Function<Index, IndexWriter> writerFactory;
   private IndexWriter live;
 
   /** Writes to the index that a rebuild fills; null if there is no rebuild. */
@@ -60,14 +68,15 @@ final class SearchTable {
   /**
    * @param name the index or alias that users search
    */
-  SearchTable(String name, Index index, Indexes indexes, Function<Index, IndexWriter> writers) {
+  SearchTable(
+      String name, Index index, Indexes indexes, Function<Index, IndexWriter> writerFactory) {
     this.name = name;
     this.rebuild = new IndexRebuild(indexes, name);
-    this.writers = writers;
-    this.live = writers.apply(index);
+    this.writerFactory = writerFactory;
+    this.live = writerFactory.apply(index);
     this.highestVersion = live.refreshed().highestVersion();
     rebuild.filling().ifPresent(this::openNext);
-    completePostponed();
+    retryPostponedSwitch();
   }
 
   IndexWriter live() {
@@ -76,16 +85,20 @@ final class SearchTable {
 
   void write(RowBatch batch) {
     collection = batch.collection();
+    // A "refreshed" row was read from MongoDB again, at a user's request or to retry a rejected
+    // document. The user may just have corrected the mapping for it.
     if (System.nanoTime() - loadedNanos > RELOAD_AFTER.toNanos()
         || batch.rows().keySet().stream().anyMatch(batch::isRefreshed)) {
       reload();
     }
     Map<String, Row> rows = withoutOutdated(batch);
     IndexWriter.Written written = live.write(collection, rows);
-    inNext(it -> writeNext(it, rows, written.rejections().keySet()));
+    inNextIndex(it -> writeNext(it, rows, written.rejections().keySet()));
     written.rejections().forEach(batch::reject);
     for (String key : rows.keySet()) {
       if (!written.rejections().containsKey(key)) {
+        // Report the fields whose values searches will miss. The batch returns those that were not
+        // reported before, and only they get a warning.
         List<String> fields = written.missedFields().getOrDefault(key, List.of());
         batch
             .reportMissingValues(
@@ -97,17 +110,17 @@ final class SearchTable {
   }
 
   /** Tries again to switch searches to a rebuilt index, if a backup has delayed that switch. */
-  private void completePostponed() {
+  private void retryPostponedSwitch() {
     IndexWriter waiting = next;
     if (waiting != null
         && IndexRebuild.isPostponed(waiting.index())
         && rebuild.swap(waiting.index())) {
-      use(waiting);
+      makeLive(waiting);
     }
   }
 
   private void reload() {
-    completePostponed();
+    retryPostponedSwitch();
     live.reload(name);
     loadedNanos = System.nanoTime();
   }
@@ -142,14 +155,16 @@ final class SearchTable {
 
   void removeAll() {
     live.removeAll();
-    inNext(IndexWriter::removeAll);
+    inNextIndex(IndexWriter::removeAll);
   }
 
+  /** Deletes the rows whose old versions show that their documents no longer exist in MongoDB. */
   void removeStale(StaleRows stale) {
     live.removeStale(stale);
-    inNext(it -> it.removeStale(stale));
+    inNextIndex(it -> it.removeStale(stale));
   }
 
+  /** If a rebuild was requested, begins to fill its index with this snapshot. */
   void beginSnapshot(String version) {
     reload();
     next = null;
@@ -161,7 +176,7 @@ final class SearchTable {
    * replaced the live one, or will do so when a running backup has ended.
    */
   boolean endSnapshot(String version) {
-    inNext(it -> copyKeptRows(it, version));
+    inNextIndex(it -> copyKeptRows(it, version));
     IndexWriter filled = next;
     if (filled == null || !rebuild.isFilledBy(filled.index(), version)) {
       return false;
@@ -173,7 +188,7 @@ final class SearchTable {
     }
     live.reload(name);
     if (rebuild.replace(live.index(), filled.index().name())) {
-      use(filled);
+      makeLive(filled);
     } else {
       filled.reload(filled.index().name());
       LOG.info(
@@ -184,7 +199,7 @@ final class SearchTable {
     return true;
   }
 
-  private void use(IndexWriter filled) {
+  private void makeLive(IndexWriter filled) {
     live = filled;
     next = null;
     LOG.info("the rebuild of {} is complete: searches use index {}", name, filled.index().name());
@@ -213,9 +228,9 @@ final class SearchTable {
   }
 
   /**
-   * Copies the rows that the snapshot did not write from the live index to the new one. These are
-   * the rows of deleted documents that the settings keep, and the last accepted states of documents
-   * that are now rejected.
+   * Copies rows from the live index to the new one if the snapshot did not write them. There are
+   * two such cases: MongoDB has deleted the document, but the settings keep its row; or the index
+   * rejects the current document, and so still has an older state of it.
    */
   private void copyKeptRows(IndexWriter into, String version) {
     live.refreshed()
@@ -223,12 +238,18 @@ final class SearchTable {
             Documents.olderThan(version, false),
             hits -> {
               List<String> keys = new ArrayList<>(hits.stream().map(Documents.Hit::key).toList());
-              // The new index may have accepted a state that the live one has rejected.
+              // Skip the documents that the new index already has. It may have accepted a newer
+              // state that the live index has rejected.
               into.documents().versions(keys).forEach(it -> keys.remove(it.key()));
               live.readRows(keys, it -> it, rows -> writeNext(into, rows, Set.of()));
             });
   }
 
+  /**
+   * Writes rows to the new index. If it rejects a document that the live index has accepted, this
+   * throws an error that names the new index as the cause ({@code Blame}), so that the rebuild is
+   * abandoned.
+   */
   private void writeNext(IndexWriter into, Map<String, Row> rows, Set<String> rejectedByLive) {
     into.write(collection, rows)
         .rejections()
@@ -244,13 +265,13 @@ final class SearchTable {
   }
 
   private void openNext(Index index) {
-    orAbandon(index, () -> next = writers.apply(index));
+    runOrAbandon(index, () -> next = writerFactory.apply(index));
   }
 
-  private void inNext(Consumer<IndexWriter> work) {
+  private void inNextIndex(Consumer<IndexWriter> work) {
     IndexWriter filling = next;
     if (filling != null) {
-      orAbandon(filling.index(), () -> work.accept(filling));
+      runOrAbandon(filling.index(), () -> work.accept(filling));
     }
   }
 
@@ -258,7 +279,7 @@ final class SearchTable {
    * Runs work on the new index. If that index causes an error, this abandons the rebuild instead of
    * throwing, so that writes to the live index continue.
    */
-  private void orAbandon(Index filling, Runnable work) {
+  private void runOrAbandon(Index filling, Runnable work) {
     try {
       work.run();
     } catch (MillraceException e) {

@@ -9,24 +9,27 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Ends a transaction on which the server neither answers nor works. It serves the connections that
- * the engine may not watch, such as those of commands and of the audit (the background comparison
- * of source and target). Thread-safe.
+ * Aborts a connection if, during a transaction, the server neither answers nor works on a
+ * statement. Without it, the caller could wait forever.
+ *
+ * <p>A running pipeline detects by itself that its sink hangs. This guard is for other connections,
+ * such as those of command-line commands and of the audit (the background comparison of source and
+ * target). Thread-safe.
  */
 public final class SilenceGuard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilenceGuard.class);
 
-  private final Supplier<PostgresSession> sessions;
+  private final Supplier<PostgresSession> currentSession;
   private final String database;
   private final CountDownLatch closed = new CountDownLatch(1);
 
   /** Counts the beginnings and ends of transactions, so it is odd during one. */
-  private final AtomicLong phase = new AtomicLong();
+  private final AtomicLong beginsAndEnds = new AtomicLong();
 
   private volatile boolean hasAborted;
 
-  public SilenceGuard(Supplier<PostgresSession> sessions, String database) {
-    this.sessions = sessions;
+  public SilenceGuard(Supplier<PostgresSession> currentSession, String database) {
+    this.currentSession = currentSession;
     this.database = database;
   }
 
@@ -35,12 +38,13 @@ public final class SilenceGuard implements AutoCloseable {
     Thread.ofVirtual().name("millrace-postgres-guard").start(() -> watch(timeout));
   }
 
+  /** Runs a transaction. The guard watches the connection only during such a call. */
   public <T> T during(Supplier<T> transaction) {
-    phase.incrementAndGet();
+    beginsAndEnds.incrementAndGet();
     try {
       return transaction.get();
     } finally {
-      phase.incrementAndGet();
+      beginsAndEnds.incrementAndGet();
     }
   }
 
@@ -52,14 +56,15 @@ public final class SilenceGuard implements AutoCloseable {
     try {
       for (long before = 0;
           !hasAborted && !closed.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-          before = phase.get()) {
-        PostgresSession session = sessions.get();
-        if (before % 2 == 0 || phase.get() != before || session.hadTraffic(timeout)) {
+          before = beginsAndEnds.get()) {
+        PostgresSession session = currentSession.get();
+        // Look closer only if one transaction was open for the whole wait, without any traffic.
+        if (before % 2 == 0 || beginsAndEnds.get() != before || session.hadTraffic(timeout)) {
           continue;
         }
         if (session.isMakingProgress(timeout)) {
           LOG.warn("{}: waiting for a slow statement, which pg_stat_activity shows", database);
-        } else if (phase.get() == before) {
+        } else if (beginsAndEnds.get() == before) {
           hasAborted = true;
           session.abort();
         }

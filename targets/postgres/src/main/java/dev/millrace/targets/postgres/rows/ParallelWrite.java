@@ -23,19 +23,21 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Divides the snapshot rows of one table into shares, and writes them in parallel: in the batch's
- * own ("main") transaction, and in "side" transactions on additional connections. These commit
- * before the main one continues. targets/postgres/DESIGN.md explains why this is safe.
+ * own ("main") transaction, and in "side" transactions on additional connections. The side
+ * transactions commit before the main one continues. targets/postgres/DESIGN.md explains why this
+ * is safe.
  *
- * <p>A side transaction takes a share only when it has its locks, and the batch writes the shares
- * that are left. So the batch never waits for a login, or for a pooler's free session.
+ * <p>A side transaction takes a share only when it has its locks, and the main transaction writes
+ * the shares that are left. So the batch never waits for a side connection to log in, or to get a
+ * session from a pooler.
  */
 final class ParallelWrite {
   /** The minimum size of a share of the rows. A smaller one is not worth a transaction. */
   private static final int MIN_BYTES = 128 << 10;
 
   /**
-   * How often the waiting main transaction sends a query, because {@code StalledSessions} ends one
-   * that is idle for a second.
+   * How often a waiting transaction sends a query. If it were idle for a second, another instance
+   * could take it for frozen and end its session (see {@code StalledSessions}).
    */
   private static final long HEARTBEAT_MILLIS = 400;
 
@@ -46,7 +48,14 @@ final class ParallelWrite {
   private final Dialect dialect;
   private final String pipeline;
   private final TableShape table;
+
+  /**
+   * Chooses the values of the column {@code changed_at}. Users poll for rows above the highest
+   * value that they have seen, so each commit must use higher values than all earlier commits. The
+   * clock reserves some "early" times, below those of the main transaction, for side transactions.
+   */
   private final ChangeClock clock;
+
   private final SideConnections sides;
   private final Writer writer;
 
@@ -54,17 +63,20 @@ final class ParallelWrite {
    * The key of an advisory lock that the main transaction holds, so that side transactions can see
    * that it is still open.
    */
-  private final long token = ThreadLocalRandom.current().nextLong();
+  private final long mainLockKey = ThreadLocalRandom.current().nextLong();
 
+  /** The shares that no transaction has begun to write. */
   private final Queue<RowColumns> untaken = new ConcurrentLinkedQueue<>();
-  private final Queue<RowColumns> failed = new ConcurrentLinkedQueue<>();
+
+  private final Queue<RowColumns> failedShares = new ConcurrentLinkedQueue<>();
   private final BlockingQueue<Outcome> outcomes = new LinkedBlockingQueue<>();
 
   /**
    * Completes when all side transactions that have taken a share have ended; with {@code UNKNOWN}
    * if any has that outcome. Guarded by {@code untaken}.
    */
-  private CompletableFuture<Outcome> takers = CompletableFuture.completedFuture(Outcome.COMMITTED);
+  private CompletableFuture<Outcome> allSidesEnded =
+      CompletableFuture.completedFuture(Outcome.COMMITTED);
 
   /** Writes rows in the open transaction of a connection. Several threads call it at once. */
   @FunctionalInterface
@@ -109,26 +121,26 @@ final class ParallelWrite {
       writer.write(main, rows);
       return;
     }
-    Queries.any(main, "SELECT pg_advisory_xact_lock(?::bigint)", Long.toString(token));
-    List<SideConnection> taken = sides.take(main, wanted);
-    untaken.addAll(rows.divided(taken.size() + 1));
-    int onSides = untaken.size();
-    for (SideConnection side : taken) {
+    Queries.any(main, "SELECT pg_advisory_xact_lock(?::bigint)", Long.toString(mainLockKey));
+    List<SideConnection> sideConnections = sides.take(main, wanted);
+    untaken.addAll(rows.divided(sideConnections.size() + 1));
+    int sharesOnSides = untaken.size();
+    for (SideConnection side : sideConnections) {
       Thread.ofVirtual().name("millrace-" + pipeline + "-side").start(new SideTransaction(side));
     }
     try {
       for (RowColumns share = untaken.poll(); share != null; share = untaken.poll()) {
-        onSides--;
+        sharesOnSides--;
         writer.write(main, share);
       }
     } finally {
       while (untaken.poll() != null) {
-        onSides--;
+        sharesOnSides--;
       }
-      await(onSides);
+      await(sharesOnSides);
     }
     // Repeat failed shares on the main connection, where the sink can handle their errors.
-    for (RowColumns share : failed) {
+    for (RowColumns share : failedShares) {
       writer.write(main, share);
     }
   }
@@ -168,9 +180,10 @@ final class ParallelWrite {
   }
 
   /**
-   * Aborts the main connection, so that the sink restarts. A retry on the same connection would be
-   * unsafe, because a side transaction may still commit. A new start waits for that transaction
-   * when it locks the pipeline's row in {@code millrace_state} to take over from older writers.
+   * Aborts the main connection, so that the sink restarts, and returns the error to throw. A retry
+   * on the same connection would be unsafe, because a side transaction may still commit. A restart
+   * is safe: it locks the pipeline's row in {@code millrace_state}, and so waits until the side
+   * transactions have released their locks on that row.
    */
   private SQLException disconnect() throws SQLException {
     main.abort(Runnable::run);
@@ -182,7 +195,10 @@ final class ParallelWrite {
     private final CompletableFuture<Outcome> ended = new CompletableFuture<>();
     private @Nullable RowColumns share;
     private Outcome outcome = Outcome.NOT_COMMITTED;
+
+    /** Whether this transaction has locked the pipeline's row in {@code millrace_state}. */
     private boolean hasStateLock;
+
     private boolean isMainTransactionOpen;
 
     SideTransaction(SideConnection side) {
@@ -204,13 +220,14 @@ final class ParallelWrite {
         ended.complete(outcome);
         if (share != null) {
           if (outcome == Outcome.NOT_COMMITTED) {
-            failed.add(share);
+            failedShares.add(share);
           }
           outcomes.add(outcome);
         }
       }
     }
 
+    /** Takes a share, if it can, and writes it. The result is always true, and is not used. */
     private boolean writeShare(Connection connection) throws SQLException {
       lock(connection);
       long changedAt;
@@ -221,18 +238,22 @@ final class ParallelWrite {
           return true;
         }
         changedAt = clock.reserveEarly();
-        previous = takers;
-        takers =
+        previous = allSidesEnded;
+        allSidesEnded =
             ended.thenCombine(
                 previous, (own, earlier) -> earlier == Outcome.UNKNOWN ? earlier : own);
       }
       writer.write(connection, share.changedAt(changedAt));
       awaitTurn(connection, previous);
+      // COMMIT follows. If it fails, the server may or may not have committed the rows.
       outcome = Outcome.UNKNOWN;
       return true;
     }
 
-    /** Waits until no rows with a lower {@code changed_at} can become visible any more. */
+    /**
+     * Waits until the side transactions that took their shares earlier have ended. Their rows have
+     * a lower {@code changed_at}, and so must become visible first.
+     */
     private void awaitTurn(Connection connection, CompletableFuture<Outcome> previous)
         throws SQLException {
       Outcome earlier;
@@ -250,8 +271,8 @@ final class ParallelWrite {
     }
 
     /**
-     * Takes the locks without waiting. The server does not know that the batch waits for this
-     * transaction, so it could not detect a deadlock.
+     * Takes the locks without waiting for them. Waiting could cause a deadlock that the server
+     * cannot detect, because it does not know that the main transaction waits for this one.
      */
     private void lock(Connection connection) throws SQLException {
       StatementQueue queue = StatementQueue.of(connection);
@@ -273,7 +294,7 @@ final class ParallelWrite {
         queue.addQuery(
             "SELECT NOT pg_try_advisory_xact_lock_shared(?::bigint)",
             row -> isMainTransactionOpen = row.getBoolean(1),
-            Long.toString(token));
+            Long.toString(mainLockKey));
       });
     }
   }

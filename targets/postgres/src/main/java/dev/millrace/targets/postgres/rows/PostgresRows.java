@@ -112,7 +112,7 @@ public final class PostgresRows implements RowWriter {
     return "UPDATE %s AS held SET %s%s FROM %s WHERE held.id = u.id%s"
         .formatted(
             table,
-            RowTimes.markAssignments(
+            RowTimes.softDeleteAssignments(
                 fields.isPresent(), "u.deleted_at::timestamptz", "u.changed_at::timestamptz"),
             columns.versioned() ? ", version = u.version" : "",
             rows,
@@ -164,7 +164,7 @@ public final class PostgresRows implements RowWriter {
   @Override
   public Set<String> unchanged(Map<String, Row.Put> rows) throws SQLException {
     RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"), clock::of);
-    FieldValues uncounted = values.uncounted();
+    FieldValues uncounted = values.withSeparateCounts();
     rows.forEach((id, put) -> add(puts, id, put, null, uncounted));
     return givenRows()
         .findUnchanged(connection, dialect.dml(), table, 1, parameters(connection, puts))

@@ -23,19 +23,25 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes the rows of a snapshot with {@code COPY}, for which the server fills whole pages and logs
- * them together. {@code COPY} cannot replace a row, so it gets only new ones. Once a {@code COPY}
- * has failed for any reason, this class leaves all rows to the caller's upserts, which report the
- * error if it remains. Thread-safe.
+ * Writes the rows of a snapshot with {@code COPY}. That is faster than upserts, because the server
+ * fills whole pages and writes their rows to the write-ahead log together. {@code COPY} cannot
+ * replace a row, so it is used only for new rows. Once a {@code COPY} has failed for any reason,
+ * this class leaves all rows to the caller's upserts, which fail too if the cause persists.
+ * Thread-safe.
  */
 final class SnapshotCopy {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCopy.class);
 
   private final String table;
   private final TableShape shape;
+
+  /** The columns that each hold one field of the documents; empty if the table has none. */
   private final List<FieldColumn> fields;
 
-  /** The types that the columns are expected to have, by their names. */
+  /**
+   * The expected type of each column, by column name, in the order in which {@code COPY} gets the
+   * values.
+   */
   private final Map<String, String> types = new LinkedHashMap<>();
 
   private volatile boolean hasFailed;
@@ -55,6 +61,8 @@ final class SnapshotCopy {
     }
     if (shape.fields().isPresent()) {
       types.put("changed_at", "timestamptz");
+      // This column lists the fields whose values do not fit their columns. "_text" is the name of
+      // text[] in pg_type.
       types.put("_mismatches", "_text");
     }
   }
@@ -76,7 +84,10 @@ final class SnapshotCopy {
     return columns.entrySet().containsAll(types.entrySet());
   }
 
-  /** Writes the snapshot rows that the table lacks, and returns all other rows. */
+  /**
+   * Writes the rows that come from a snapshot and are not yet in the table. Returns all other rows,
+   * which the caller must upsert.
+   */
   RowColumns writeNew(Connection connection, RowColumns rows) throws SQLException {
     if (hasFailed) {
       return rows;
@@ -88,8 +99,10 @@ final class SnapshotCopy {
     ArrayParameters ids = new ArrayParameters(connection);
     ids.addTexts(rows.ids);
     StatementQueue queue = StatementQueue.of(connection);
+    // hold() sends both statements in one round trip.
     queue.hold(() -> {
-      // Use a subquery, because for a join the planner could choose to read the whole table.
+      // Find the rows that the table already has. Use a subquery, because for a join the planner
+      // could choose to read the whole table.
       queue.addQuery(
           "SELECT u.n FROM unnest(?::text[]) WITH ORDINALITY AS u(id, n) WHERE (SELECT true FROM %s AS held WHERE held.id = u.id LIMIT 1)"
               .formatted(table),
@@ -102,9 +115,8 @@ final class SnapshotCopy {
         copy(connection, rows.where(copied::get));
       }
     } catch (SQLException e) {
-      // Undo the COPY, so that the caller can upsert all rows instead. If COPY failed because the
-      // connection is lost, this rollback throws, so the failure is not mistaken for a rejected
-      // row.
+      // Undo the COPY, so that the caller can upsert all rows instead. If the connection is lost,
+      // this rollback throws too, and the caller gets that error.
       Queries.execute(connection, "ROLLBACK TO millrace_copy");
       LOG.debug(
           "table {} gets upserts, because COPY failed with SQLSTATE {}", table, e.getSQLState());
@@ -117,7 +129,7 @@ final class SnapshotCopy {
 
   private void copy(Connection connection, RowColumns rows) throws SQLException {
     List<String> instants = rows.instants();
-    Map<String, byte[]> times = new HashMap<>();
+    Map<String, byte[]> encodedTimes = new HashMap<>();
     String names =
         types.keySet().stream().map(Identifiers::quote).collect(Collectors.joining(", "));
     String sql = "COPY %s (%s) FROM STDIN (FORMAT binary)".formatted(table, names);
@@ -135,7 +147,7 @@ final class SnapshotCopy {
         if (shape.fields().isPresent()) {
           addFields(
               rows.fields.get(row),
-              times.computeIfAbsent(instants.get(row), BinaryValues::time),
+              encodedTimes.computeIfAbsent(instants.get(row), BinaryValues::time),
               out);
         }
       }
@@ -148,9 +160,8 @@ final class SnapshotCopy {
       add(fields.get(column).type(), row.stored()[column], out);
     }
     out.value(changedAt);
-    String missingFields = row.mismatches();
-    out.value(
-        missingFields == null ? null : BinaryValues.texts(FieldValues.fieldNames(missingFields)));
+    String mismatches = row.mismatches();
+    out.value(mismatches == null ? null : BinaryValues.texts(FieldValues.fieldNames(mismatches)));
   }
 
   private static void add(ColumnType type, @Nullable Object stored, CopyRows out) {

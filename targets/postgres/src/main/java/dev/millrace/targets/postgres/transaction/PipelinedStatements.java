@@ -26,29 +26,51 @@ import org.postgresql.jdbc.PreferQueryMode;
  * every 255 parts ({@code QueryExecutorImpl.sendQuery}). After an error the server skips the
  * remaining parts, and the driver sends no more. Nothing outlasts the transaction, so this also
  * works through a pooler.
+ *
+ * <p>To <em>hold</em> statements is to queue them instead of running each at once. This class does
+ * so while a task runs in {@code hold}.
  */
 public final class PipelinedStatements implements StatementQueue {
   /** The driver's limit for one JDBC statement. */
   private static final int MAX_PARAMETERS = 65_535;
 
   /**
-   * Queued statements are sent after this time. The code that queues them may wait for sample
-   * documents from MongoDB, for one table after another. Without traffic meanwhile, PostgreSQL
-   * would end the session for being idle in a transaction.
+   * If nothing was sent for this long, adding a statement first sends the queue. The code that adds
+   * statements can be slow, as when it waits for sample documents from MongoDB for many tables.
+   * Without traffic meanwhile, PostgreSQL would end the session for being idle in a transaction.
    */
   private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final SideConnections sides;
+
+  /**
+   * A proxy of {@code driver}. Its interface {@code Owner} adds the method {@code queue()}, by
+   * which code that has only the connection finds this object.
+   */
   private final Connection connection;
+
+  /** Runs each statement at once, for the times when statements are not held. */
   private final StatementQueue immediate;
+
   private final boolean canHold;
   private final List<Queued> queued = new ArrayList<>();
+
+  /** The real connection of the JDBC driver. */
   private Connection driver;
+
   private PgConnection session;
   private int parameterCount;
   private boolean isHolding;
-  private @Nullable Lockstep tasks;
+
+  /**
+   * Runs the tasks of {@code together} in turns, and switches whenever one waits for the server.
+   * Null outside {@code together}.
+   */
+  private @Nullable Lockstep lockstep;
+
+  /** Collects the statements during {@code record}; null at other times. */
   private @Nullable List<Queued> recorded;
+
   private long lastSentNanos;
 
   @SuppressWarnings("ArrayRecordComponent") // never compared
@@ -86,6 +108,7 @@ public final class PipelinedStatements implements StatementQueue {
     driver = next;
   }
 
+  /** Handles each method call on the proxy {@code connection}. */
   private @Nullable Object call(Method method, @Nullable Object[] arguments) throws Throwable {
     if (method.getName().equals("queue")) {
       return this;
@@ -159,16 +182,17 @@ public final class PipelinedStatements implements StatementQueue {
   }
 
   /**
-   * While statements are queued, the update's result is not known yet, so this returns true. The
-   * queued SQL divides by zero if it finds no row, so that the server skips the later statements.
+   * Adds an UPDATE, and returns whether it has found a row. While statements are held, the result
+   * is not known yet, so this returns true. The queued SQL then divides by zero if it finds no row,
+   * so that the transaction fails and the server skips the later statements.
    */
   @Override
   public boolean addUpdateOfRow(String sql, @Nullable Object... parameters) throws SQLException {
     if (!isHolding) {
       return immediate.addUpdateOfRow(sql, parameters);
     }
-    String failing = "WITH found AS (" + sql + " RETURNING 1) SELECT 1 / count(*) FROM found";
-    addQuery(failing, row -> {}, parameters);
+    String failsIfNoRow = "WITH found AS (" + sql + " RETURNING 1) SELECT 1 / count(*) FROM found";
+    addQuery(failsIfNoRow, row -> {}, parameters);
     return true;
   }
 
@@ -195,10 +219,11 @@ public final class PipelinedStatements implements StatementQueue {
         && session.getTransactionState() != TransactionState.IDLE;
   }
 
+  /** Returns when the statements that were added so far have run. */
   @Override
   public void await() throws SQLException {
-    if (isHolding && tasks != null) {
-      tasks.awaitRoundTrip();
+    if (isHolding && lockstep != null) {
+      lockstep.awaitRoundTrip();
     } else {
       send();
     }
@@ -217,7 +242,7 @@ public final class PipelinedStatements implements StatementQueue {
   /** Whether the caller is one of several tasks that share round trips. */
   @Override
   public boolean isShared() {
-    return isHolding && tasks != null;
+    return isHolding && lockstep != null;
   }
 
   /**
@@ -246,11 +271,9 @@ public final class PipelinedStatements implements StatementQueue {
   public void alone(Task task) throws SQLException {
     send();
     boolean wasHolding = isHolding;
-    // Detach the Lockstep, which switches between tasks whenever one waits for the server, so that
-    // no other task runs until this one ends, even if this one queues statements and waits for
-    // their results.
-    Lockstep others = tasks;
-    tasks = null;
+    // Detach the Lockstep, or it would switch to another task if this one waits for the server.
+    Lockstep detached = lockstep;
+    lockstep = null;
     List<Queued> recording = recorded;
     recorded = null;
     isHolding = false;
@@ -258,7 +281,7 @@ public final class PipelinedStatements implements StatementQueue {
       task.run();
     } finally {
       isHolding = wasHolding;
-      tasks = others;
+      lockstep = detached;
       recorded = recording;
       lastSentNanos = System.nanoTime();
     }
@@ -267,17 +290,17 @@ public final class PipelinedStatements implements StatementQueue {
   /** Runs the task for each item. The runs take turns, and share their round trips. */
   @Override
   public <T> void together(Collection<T> items, TaskFor<T> task) throws SQLException {
-    if (!canHold || tasks != null || items.size() < 2) {
+    if (!canHold || lockstep != null || items.size() < 2) {
       StatementQueue.super.together(items, task);
       return;
     }
     Lockstep all =
         new Lockstep(items.stream().<Task>map(item -> () -> task.run(item)).toList(), this::send);
-    tasks = all;
+    lockstep = all;
     try {
       hold(all::run);
     } finally {
-      tasks = null;
+      lockstep = null;
     }
   }
 

@@ -9,46 +9,53 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A queue that limits how often the same work for a view is repeated. An <em>item</em> names the
- * work, such as the id of a document whose rows must be computed. After an item is done, it pauses
- * for a time that grows with the duration of its query. If it is offered several times during that
- * pause, it is done only once afterwards. Not thread-safe.
+ * A queue that limits how often the same work for a MongoDB view is repeated. An <em>item</em>
+ * names the work, such as the id of a document whose rows must be computed. After an item is done,
+ * the queue does not return it during a pause that grows with the duration of its query. If the
+ * item is offered several times during that pause, it is done only once afterwards. Not
+ * thread-safe.
  */
-final class Brake<T> {
+final class ThrottledQueue<T> {
   /**
-   * One query serves several items, and a total pause is computed from its duration. It is unknown
-   * which item was slow, so up to this limit each item pauses as if it alone had caused that
-   * duration. An item pauses longer only if its equal share of the total exceeds this limit.
+   * The longest pause that an item gets for the work of other items. One query serves several
+   * items, and it is unknown which of them was slow. So each item gets the pause for the whole
+   * query, but only up to this limit. The pause is longer only if the query's pause, divided by the
+   * number of items, still exceeds this limit.
    */
-  private static final long SHARED_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(2);
+  private static final long SHORT_PAUSE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 
   private static final long LONGEST_PAUSE_NANOS = TimeUnit.MINUTES.toNanos(4);
 
   /**
-   * The factor by which a short pause exceeds {@link ViewRules#pauseNanos}. Several items can
-   * change all the time, and the load of their queries adds up.
+   * Pauses below {@code SHORT_PAUSE_LIMIT_NANOS} are this many times as long as {@link
+   * ViewRules#pauseNanos} requires. That method limits the load of one repeated query, but several
+   * items may change constantly, and the load of their queries adds up.
    */
-  private static final int BUSY_ITEMS = 4;
+  private static final int SHORT_PAUSE_FACTOR = 4;
 
   private final ViewRules rules;
 
-  /** Each item with the cluster time of its oldest event. */
+  /** The items to do, each with the cluster time of the oldest change event that requires it. */
   private final Map<T, Long> waiting = new LinkedHashMap<>();
 
   private final Map<T, Long> pausedUntil = new HashMap<>();
 
   /** The size of {@code pausedUntil} after expired pauses were last removed. */
-  private int pausedAfterCleaning;
+  private int sizeAfterCleanup;
 
-  Brake(ViewRules rules) {
+  ThrottledQueue(ViewRules rules) {
     this.rules = rules;
   }
 
+  /** Queues an item that a change event at cluster time {@code since} requires. */
   void offer(T item, long since) {
     waiting.merge(item, since, KeyChanges::earlier);
   }
 
-  /** Returns the first items whose pause is over. They keep waiting until they are done. */
+  /**
+   * Returns up to {@code count} waiting items that are not paused. They stay in the queue until
+   * they are passed to {@code done}.
+   */
   List<T> due(int count) {
     long now = rules.nanoTime();
     return waiting.keySet().stream()
@@ -58,18 +65,22 @@ final class Brake<T> {
   }
 
   /**
+   * Removes these items from the queue, and starts their pause.
+   *
    * @param workNanos how long MongoDB has worked for these items together
    */
   void done(List<T> items, long workNanos) {
     long now = rules.nanoTime();
-    if (pausedUntil.size() > 2 * pausedAfterCleaning) {
+    if (pausedUntil.size() > 2 * sizeAfterCleanup) {
       pausedUntil.values().removeIf(until -> now - until >= 0);
-      pausedAfterCleaning = pausedUntil.size();
+      sizeAfterCleanup = pausedUntil.size();
     }
     long total = rules.pauseNanos(workNanos);
     long share = total / Math.max(1, items.size());
     long pause =
-        Math.min(BUSY_ITEMS * total, Math.clamp(share, SHARED_PAUSE_NANOS, LONGEST_PAUSE_NANOS));
+        Math.min(
+            SHORT_PAUSE_FACTOR * total,
+            Math.clamp(share, SHORT_PAUSE_LIMIT_NANOS, LONGEST_PAUSE_NANOS));
     for (T item : items) {
       waiting.remove(item);
       pausedUntil.put(item, now + pause);
