@@ -15,6 +15,9 @@ import java.util.Map;
  *
  * <p>A document has at most one dead letter, with the version of the rejected change. A
  * <em>version</em> is a text that sorts in the order of the changes in MongoDB.
+ *
+ * <p>An implementation of {@link #page} must also accept limits above {@link #PAGE}. Millrace loads
+ * all dead letters in larger pages, and regards a page that is not full as the last one.
  */
 @Unlisted
 public interface DeadLetterRecords extends DeadLetterStore {

@@ -50,7 +50,14 @@ public interface TableStorage extends AutoCloseable {
    */
   void renameTable(String from, String to) throws Exception;
 
-  /** Stores and deletes rows, not necessarily atomically. Must fail if the table is missing. */
+  /**
+   * Stores and deletes rows, not necessarily atomically. Must fail if the table is missing.
+   *
+   * <p>An existing row may be replaced or deleted only if {@link RowBatch#replaces} returns true
+   * for its version. Otherwise the storage must skip that change without an error. This check keeps
+   * a repeated change from undoing a newer one, and a former leader from overwriting the state that
+   * a newer leader has stored.
+   */
   void writeRows(String table, RowBatch batch) throws Exception;
 
   /**

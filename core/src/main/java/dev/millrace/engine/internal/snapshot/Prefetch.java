@@ -242,8 +242,11 @@ final class Prefetch {
         }
         for (RangeSnapshot range : each.ranges()) {
           if (range.canOpenWindow()) {
-            return hasRoom(each.chunkBytes(context.memory()))
-                && requestChunk(each, listingEntry, range);
+            if (!hasRoom(each.chunkBytes(context.memory()))) {
+              return false;
+            }
+            requestChunk(each, listingEntry, range);
+            return true;
           }
         }
       }
@@ -344,8 +347,8 @@ final class Prefetch {
     return held;
   }
 
-  /** Requests the next chunk of a range, or adds it to {@code smallReads}. Always returns true. */
-  private boolean requestChunk(
+  /** Requests the next chunk of a range, or adds it to {@code smallReads}. */
+  private void requestChunk(
       CollectionSnapshot collection, Entry.Copyable listingEntry, RangeSnapshot range) {
     long openedAt = rules.readFrom(watermarks);
     boolean exact = listingEntry.exact() && !range.inexact;
@@ -368,7 +371,7 @@ final class Prefetch {
     Read read = new Read(window, chunk, collection.end);
     if (!collection.sharesReader()) {
       submit(List.of(read));
-      return true;
+      return;
     }
     int smallReadBytes = smallReads.stream().mapToInt(it -> it.window().expectedBytes).sum();
     if (smallReads.size() == SMALL_CHUNKS_PER_REQUEST
@@ -376,7 +379,6 @@ final class Prefetch {
       submitSmall();
     }
     smallReads.add(read);
-    return true;
   }
 
   private void submitSmall() {

@@ -136,8 +136,7 @@ public final class ColumnRewrite {
     // Copy Millrace's commit id from the summary of the current Iceberg snapshot to the new
     // snapshot. If another program wrote the current snapshot, the id is empty. It must stay
     // empty, so that Millrace's next commit still checks whether that program has changed rows.
-    String label = TableLabel.COMMIT.key();
-    delta.set(label, table.currentSnapshot().summary().getOrDefault(label, "")).commit();
+    TableLabel.withSameRows(delta, table).commit();
   }
 
   private void changeSchema(List<ColumnChange> changes, List<ColumnChange> replaced) {
