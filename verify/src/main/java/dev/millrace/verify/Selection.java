@@ -52,13 +52,7 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
       if (listing.collections().get(namespace) instanceof Entry.Copyable) {
         continue;
       }
-      CollectionCopy known = copy.collections().get(namespace);
-      boolean isLeft =
-          known != null
-              && (listing.isLeftToScans(namespace, known)
-                  || (known.status() == CollectionCopy.Status.LEFT
-                      && listing.hasWithoutStream(namespace)));
-      if (!source.follows(namespace) || isLeft) {
+      if (!source.follows(namespace) || holdsViewOrTimeSeries(listing, copy, namespace)) {
         notIncluded.add(namespace.toString());
       } else if (drops) {
         gone.add(namespace);
@@ -70,6 +64,17 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
     say(progress, "not compared, because this pipeline does not include them: ", notIncluded);
     say(progress, "not compared, because they were dropped and their rows are kept: ", kept);
     return new Selection(followed, gone, pending.size());
+  }
+
+  /**
+   * Whether the rows with this name may come from a view or a time series that this pipeline leaves
+   * out. Another pipeline may write them, so a repair must not delete them. False if this pipeline
+   * still has a record of a former collection with that name, because the rows are then its own.
+   */
+  private static boolean holdsViewOrTimeSeries(Listing listing, CopyState copy, Namespace name) {
+    CollectionCopy known = copy.collections().get(name);
+    return listing.hasWithoutStream(name)
+        && (known == null || known.uuid() == null || listing.isLeftToScans(name, known));
   }
 
   /** Whether the collection's snapshot is incomplete, or the collections are not listed yet. */

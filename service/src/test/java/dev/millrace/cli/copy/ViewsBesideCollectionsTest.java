@@ -104,6 +104,27 @@ class ViewsBesideCollectionsTest extends CopyFixture {
         .contains("did not write: users.");
   }
 
+  @Test
+  void verifyLeavesTheTablesOfViewsAndTimeSeriesToTheirPipelines() throws Exception {
+    source.runCommand(Document.parse("{create: 'readings', timeseries: {timeField: 'at'}}"));
+    source.getCollection("readings").insertOne(Document.parse("{_id: 1, at: {$date: 0}}"));
+    copied();
+    copied("--views", "some_users");
+    copied("--collections", "readings", "--scan", "--pipeline", "scans");
+    source.getCollection("users").deleteMany(new Document("name", "Ada"));
+    source.getCollection("readings").deleteMany(new Document());
+
+    Ran verify = run("verify", "--repair");
+
+    assertThat(verify.err())
+        .contains(
+            "does not include them: %1$s.readings, %1$s.some_users".formatted(database),
+            "3 collections");
+    assertThat(verify.code()).isZero();
+    assertThat(sql("SELECT name FROM some_users")).containsExactly("Ada");
+    assertThat(sql("SELECT id FROM readings")).containsExactly("1");
+  }
+
   /** A new snapshot would repair the changed row. */
   private void assertResumes(String views) throws Exception {
     sql("UPDATE some_users SET name = 'changed by hand'");
