@@ -125,6 +125,30 @@ class ViewsBesideCollectionsTest extends CopyFixture {
     assertThat(sql("SELECT id FROM readings")).containsExactly("1");
   }
 
+  @Test
+  void theTableOfADroppedViewStaysUntilACollectionTakesItsName() throws Exception {
+    copied();
+    copied("--views", "some_users");
+    source.getCollection("some_users").drop();
+    createViews();
+
+    copied();
+    assertThat(sql("SELECT name FROM some_users")).containsExactly("Ada");
+
+    try (RunningProgram collections = follow()) {
+      source.getCollection("some_users").drop();
+      source.getCollection("users").insertOne(document(3, "Grace"));
+      await().atMost(Patience.LIMIT).until(() -> sql("SELECT id FROM users").size() == 3);
+      assertThat(sql("SELECT name FROM some_users")).containsExactly("Ada");
+
+      source.getCollection("some_users").insertOne(document(7, "Edsger"));
+      await()
+          .atMost(Patience.LIMIT)
+          .until(() -> sql("SELECT name FROM some_users").equals(List.of("Edsger")));
+      assertThat(collections.supervisors().getFirst().state().name()).isEqualTo("running");
+    }
+  }
+
   /** A new snapshot would repair the changed row. */
   private void assertResumes(String views) throws Exception {
     sql("UPDATE some_users SET name = 'changed by hand'");

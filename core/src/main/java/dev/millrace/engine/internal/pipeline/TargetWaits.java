@@ -5,12 +5,14 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
+import dev.millrace.sink.TableSink;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 
 /** Measures how long the calls of a sink and a checkpoint store have been waiting. Thread-safe. */
 final class TargetWaits {
@@ -49,13 +51,13 @@ final class TargetWaits {
 
   /**
    * Measures every method of an interface. It uses a proxy, so that methods that are added later
-   * are measured too. A {@link SweepingSink} stays one.
+   * are measured too. A {@link SweepingSink} or a {@link TableSink} stays one.
    */
   <T> T measuring(Class<T> type, T inner) {
     Class<?>[] interfaces =
-        inner instanceof SweepingSink
-            ? new Class<?>[] {type, SweepingSink.class}
-            : new Class<?>[] {type};
+        Stream.of(type, SweepingSink.class, TableSink.class)
+            .filter(it -> it.isInstance(inner))
+            .toArray(Class<?>[]::new);
     return type.cast(
         Proxy.newProxyInstance(
             type.getClassLoader(),

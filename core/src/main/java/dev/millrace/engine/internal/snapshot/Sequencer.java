@@ -265,7 +265,10 @@ public final class Sequencer {
     // while suspended. The collection gets a new snapshot afterwards.
     boolean overtakesGap =
         event instanceof Change.Created && progress.gap(event.namespace()) != null;
-    if (getsNoTable || overtakesGap || !keptRows.delivers(event.event())) {
+    if (getsNoTable
+        || overtakesGap
+        || snapshotter.wouldDropForeignTable(event)
+        || !keptRows.delivers(event.event())) {
       taken(event);
       return null;
     }

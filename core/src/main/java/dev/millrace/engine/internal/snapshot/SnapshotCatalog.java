@@ -451,6 +451,7 @@ final class SnapshotCatalog {
   void beforeEvent(Change.Streamed change) {
     newName(change).filter(followed).ifPresent(this::warnIfRowsAreForeign);
     if (change instanceof Change.Dropped dropped) {
+      noteTableOfDroppedView(dropped);
       dropped
           .renamedTo()
           .ifPresent(to -> commitPoints.withdraw("collection " + to + " needs a snapshot"));
@@ -464,6 +465,36 @@ final class SnapshotCatalog {
       commitPoints.withdraw(
           "collection %s was renamed to %s".formatted(change.namespace(), renamed.to()));
     }
+  }
+
+  /**
+   * Records that the target has a table for a dropped view or time series, although this pipeline
+   * has left it out. The record keeps the table from being dropped, and lets a later collection of
+   * that name replace its rows.
+   */
+  private void noteTableOfDroppedView(Change.Dropped drop) {
+    CollectionSnapshot it = progress.find(drop.namespace());
+    if (it != null
+        && it.copy().status() == Status.NOT_COPYABLE
+        && isDropOfView(drop)
+        && context.sink().hasTable(it.namespace)) {
+      progress.become(it.namespace, CollectionCopy.found());
+    }
+  }
+
+  /**
+   * Whether this event drops a view or a time series whose table this pipeline did not write. The
+   * target must not get the event, because the pipeline that writes the table would not notice its
+   * loss. Call it after {@link #beforeEvent}.
+   */
+  boolean wouldDropForeignTable(Change.Streamed change) {
+    CollectionSnapshot it = progress.find(change.namespace());
+    return it != null && it.copy().isFound() && isDropOfView(change);
+  }
+
+  /** Unlike a collection, a view has no UUID. MongoDB presents a time series as a view. */
+  private static boolean isDropOfView(Change.Streamed change) {
+    return change instanceof Change.Dropped && change.event().collectionUuid().isEmpty();
   }
 
   /** Returns the name that a replicated collection gets with this event. */
@@ -515,6 +546,7 @@ final class SnapshotCatalog {
     unreported.reported(name);
     switch (change) {
       case Change.Created created -> created(created);
+      case Change.Dropped dropped when wouldDropForeignTable(dropped) -> {}
       case Change.Dropped dropped -> {
         dropped(name, event);
         dropped

@@ -324,6 +324,11 @@ final class Snapshotter {
     }
   }
 
+  /** See {@link SnapshotCatalog#wouldDropForeignTable}. */
+  boolean wouldDropForeignTable(Change.Streamed change) {
+    return catalog.wouldDropForeignTable(change);
+  }
+
   private void reportWhatIsLeftOut(Change.Created created) {
     Change.Created.Contents contents = created.contents();
     if (contents == Change.Created.Contents.NOT_REPLICATED) {
