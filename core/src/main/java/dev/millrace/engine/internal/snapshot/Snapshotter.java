@@ -309,7 +309,7 @@ final class Snapshotter {
   /** Called before an event about a whole collection is emitted. */
   void beforeEvent(Change.Streamed change) {
     if (progress.isActive()) {
-      catalog.beforeEvent(change);
+      catalog.events().beforeEvent(change);
     }
     if (change instanceof Change.Created created) {
       reportWhatIsLeftOut(created);
@@ -324,9 +324,9 @@ final class Snapshotter {
     }
   }
 
-  /** See {@link SnapshotCatalog#wouldDropForeignTable}. */
+  /** See {@link CatalogEvents#wouldDropForeignTable}. */
   boolean wouldDropForeignTable(Change.Streamed change) {
-    return catalog.wouldDropForeignTable(change);
+    return catalog.events().wouldDropForeignTable(change);
   }
 
   private void reportWhatIsLeftOut(Change.Created created) {
@@ -349,7 +349,7 @@ final class Snapshotter {
       return;
     }
     if (!(change instanceof Change.OnDocument one)) {
-      catalog.afterEvent(change);
+      catalog.events().afterEvent(change);
       return;
     }
     afterChange(one, change.event().clusterTime(), change instanceof Change.Upsert);

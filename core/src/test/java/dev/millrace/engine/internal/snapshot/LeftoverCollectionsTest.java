@@ -65,8 +65,10 @@ class LeftoverCollectionsTest {
         .contains("MR-SINK-LEFTOVER", "leftover.old", "DELETE");
     assertThat(context.announcements().isEmpty()).isTrue();
 
-    catalog.afterEvent(
-        new Change.Created(CatalogFixture.event(Operation.CREATE, OLD, new UUID(0, 1), 3)));
+    catalog
+        .events()
+        .afterEvent(
+            new Change.Created(CatalogFixture.event(Operation.CREATE, OLD, new UUID(0, 1), 3)));
     assertThat(context.progress().pending())
         .singleElement()
         .matches(it -> it.copy().replaces(), "ends with a sweep");
@@ -77,7 +79,7 @@ class LeftoverCollectionsTest {
     Change.Created created =
         new Change.Created(CatalogFixture.event(Operation.CREATE, OLD, new UUID(0, 1), 3));
 
-    catalog.beforeEvent(created);
+    catalog.events().beforeEvent(created);
 
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)

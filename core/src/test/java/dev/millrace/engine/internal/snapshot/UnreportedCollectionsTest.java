@@ -68,7 +68,7 @@ class UnreportedCollectionsTest {
   @Test
   void leavesACollectionToTheEventThatCreatesIt() {
     list(FIRST, 5);
-    catalog.afterEvent(new Change.Created(event(Operation.CREATE, 4)));
+    catalog.events().afterEvent(new Change.Created(event(Operation.CREATE, 4)));
     streamReaches(6);
     assertThat(catalog.takeListingWanted()).isFalse();
     list(FIRST, 7);
@@ -79,7 +79,7 @@ class UnreportedCollectionsTest {
   void believesNoListingThatADropHasOvertaken() {
     list(FIRST, 5);
     streamReaches(6);
-    catalog.afterEvent(new Change.Dropped(event(Operation.DROP, 8)));
+    catalog.events().afterEvent(new Change.Dropped(event(Operation.DROP, 8)));
     list(FIRST, 7);
     assertThat(getsSnapshot()).isFalse();
 

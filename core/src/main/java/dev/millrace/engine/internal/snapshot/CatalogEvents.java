@@ -1,0 +1,327 @@
+package dev.millrace.engine.internal.snapshot;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.Event;
+import dev.millrace.model.Generation;
+import dev.millrace.model.KeyRange;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource.Entry;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Begins and cancels snapshots when the change stream reports that a collection was created,
+ * dropped or renamed. {@link SnapshotCatalog} lists the rules, and applies those for a
+ * <em>listing</em>: a query for the collections that the source has.
+ *
+ * <p>To <em>emit</em> an event is to put it into a batch for the target. A <em>commit point</em>
+ * reports a cluster time at which the target equals the source, and the <em>barrier</em> is the
+ * earliest time that it may have. A <em>sweep</em> removes the rows that are older than a snapshot.
+ * A <em>generation</em> is the id and start time of one snapshot.
+ *
+ * <p>A {@code CollectionCopy} is the snapshot progress of one collection. {@code isFound} means
+ * that a collection is known only from its rows in the target, and {@code LEFT} that the pipeline
+ * no longer follows it.
+ */
+final class CatalogEvents {
+  private static final Logger LOG = LoggerFactory.getLogger(SnapshotCatalog.class);
+
+  private final SnapshotCatalog catalog;
+  private final SnapshotContext context;
+  private final SnapshotProgress progress;
+  private final CommitPoints commitPoints;
+  private final Predicate<Namespace> followed;
+  private final UnreportedCollections unreported;
+
+  CatalogEvents(
+      SnapshotCatalog catalog,
+      SnapshotContext context,
+      CommitPoints commitPoints,
+      Predicate<Namespace> followed,
+      UnreportedCollections unreported) {
+    this.catalog = catalog;
+    this.context = context;
+    this.progress = context.progress();
+    this.commitPoints = commitPoints;
+    this.followed = followed;
+    this.unreported = unreported;
+  }
+
+  /** Withdraws the commit point before an event that makes a collection incomplete. */
+  void beforeEvent(Change.Streamed change) {
+    newName(change).filter(followed).ifPresent(this::warnIfRowsAreForeign);
+    if (change instanceof Change.Dropped dropped) {
+      noteTableOfDroppedView(dropped);
+      dropped
+          .renamedTo()
+          .ifPresent(to -> commitPoints.withdraw("collection " + to + " needs a snapshot"));
+    }
+    if (change instanceof Change.Created created && needsSnapshot(created)) {
+      commitPoints.withdraw("collection " + change.namespace() + " needs a snapshot");
+    }
+    if (change instanceof Change.Renamed renamed
+        && followed.test(renamed.to())
+        && !renameMovesAllRows(renamed)) {
+      commitPoints.withdraw(
+          "collection %s was renamed to %s".formatted(change.namespace(), renamed.to()));
+    }
+  }
+
+  /**
+   * Records that the target has a table for a dropped view or time series, although this pipeline
+   * has left it out. The record keeps the table from being dropped, and lets a later collection of
+   * that name replace its rows.
+   */
+  private void noteTableOfDroppedView(Change.Dropped drop) {
+    CollectionSnapshot it = progress.find(drop.namespace());
+    if (it != null
+        && it.copy().status() == Status.NOT_COPYABLE
+        && isDropOfView(drop)
+        && context.sink().hasTable(it.namespace)) {
+      progress.become(it.namespace, CollectionCopy.found());
+    }
+  }
+
+  /**
+   * Whether this event drops a view or a time series whose table this pipeline did not write. The
+   * target must not get the event, because the pipeline that writes the table would not notice its
+   * loss. Call it after {@link #beforeEvent}.
+   */
+  boolean wouldDropForeignTable(Change.Streamed change) {
+    CollectionSnapshot it = progress.find(change.namespace());
+    return it != null && it.copy().isFound() && isDropOfView(change);
+  }
+
+  /** Unlike a collection, a view has no UUID. MongoDB presents a time series as a view. */
+  private static boolean isDropOfView(Change.Streamed change) {
+    return change instanceof Change.Dropped && change.event().collectionUuid().isEmpty();
+  }
+
+  /** Returns the name that a replicated collection gets with this event. */
+  private static Optional<Namespace> newName(Change.Streamed change) {
+    return switch (change) {
+      case Change.Created it when it.contents() != Change.Created.Contents.NOT_REPLICATED ->
+          Optional.of(it.namespace());
+      case Change.Renamed it -> Optional.of(it.to());
+      case Change.Dropped it -> it.renamedTo();
+      default -> Optional.empty();
+    };
+  }
+
+  /**
+   * Warns if a new collection takes over a table whose rows this pipeline did not write. The target
+   * cannot give this warning, because it regards the table as the pipeline's own after the first
+   * insert.
+   */
+  private void warnIfRowsAreForeign(Namespace name) {
+    CollectionSnapshot it = progress.find(name);
+    if (it != null && it.copy().isFound() && !context.sink().keptRows().any()) {
+      LOG.warn(
+          "MR-SINK-LEFTOVER: unless the target is MongoDB, Millrace DELETES the documents of {} that the target had before this pipeline, because the source now has a collection with that name. If you need them, exclude the collection, and restore deleted ones from a backup of the target",
+          name);
+    }
+  }
+
+  /**
+   * Whether a renamed collection needs no snapshot, because the target has all its rows under the
+   * previous name and moves them to the new one. False if those rows come from a collection with
+   * another UUID, as when the resume position was set back to before the rename.
+   */
+  private boolean renameMovesAllRows(Change.Renamed renamed) {
+    CollectionSnapshot from = progress.find(renamed.namespace());
+    UUID renamedUuid = renamed.event().collectionUuid().orElse(null);
+    return context.sink().movesRenamed()
+        && from != null
+        && from.copy().status() == Status.DONE
+        && (renamedUuid == null
+            || from.copy().uuid() == null
+            || renamedUuid.equals(from.copy().uuid()))
+        && followed.test(renamed.namespace());
+  }
+
+  /** Updates the catalog after an event about a whole collection was emitted. */
+  void afterEvent(Change.Streamed change) {
+    Namespace name = change.namespace();
+    Event event = change.event();
+    unreported.reported(name);
+    switch (change) {
+      case Change.Created created -> created(created);
+      case Change.Dropped dropped when wouldDropForeignTable(dropped) -> {}
+      case Change.Dropped dropped -> {
+        dropped(name, event);
+        dropped
+            .renamedTo()
+            .filter(followed)
+            .ifPresent(to -> onAppearedWithDocuments(to, event, false));
+      }
+      case Change.Renamed renamed -> {
+        boolean targetHasAllRows = renameMovesAllRows(renamed);
+        CollectionSnapshot from = progress.find(name);
+        boolean movesRows = targetHasAllRows && from != null && from.copy().hasDelivered();
+        if (followed.test(name)) {
+          markNoSnapshotNeeded(name, event, null);
+        }
+        if (followed.test(renamed.to())) {
+          onAppearedWithDocuments(renamed.to(), event, targetHasAllRows);
+          if (movesRows) {
+            progress.filled(renamed.to());
+          }
+        } else {
+          progress.become(renamed.to(), CollectionCopy.left(generationOf(event)));
+        }
+      }
+      case Change.DatabaseDropped gone -> {
+        for (CollectionSnapshot each : List.copyOf(progress.all())) {
+          if (each.namespace.database().equals(name.database())) {
+            markNoSnapshotNeeded(each.namespace, event, null);
+          }
+        }
+      }
+      case Change.OnDocument one -> {}
+    }
+  }
+
+  private boolean needsSnapshot(Change.Created created) {
+    return followed.test(created.namespace())
+        && switch (created.contents()) {
+          case UNREPORTED -> true;
+          // MongoDB also reports a creation if a collection moves to another shard with its
+          // documents. Before the first listing, an unknown name may be such a collection, so it
+          // needs a snapshot.
+          case EMPTY_OR_MOVED -> !progress.isListed() && progress.find(created.namespace()) == null;
+          case EMPTY, NOT_REPLICATED -> false;
+        };
+  }
+
+  private void created(Change.Created created) {
+    Namespace name = created.namespace();
+    if (needsSnapshot(created)) {
+      onAppearedWithDocuments(name, created.event(), false);
+    } else if (created.contents() != Change.Created.Contents.NOT_REPLICATED) {
+      createdEmpty(name, created.event());
+    } else if (followed.test(name) && progress.find(name) == null) {
+      catalog.markNotCopyable(name, SnapshotCatalog.NO_STREAM);
+    }
+  }
+
+  private void createdEmpty(Namespace name, Event event) {
+    UUID uuid = event.collectionUuid().orElse(null);
+    CollectionSnapshot it = progress.find(name);
+    if (uuid == null || !followed.test(name)) {
+      return;
+    }
+    if (it != null && (it.copy().status() == Status.LEFT || isMissingUnexplained(it))) {
+      progress.become(name, CollectionCopy.pending(null, generationOf(event), true));
+      catalog.wantListing();
+    } else if (it == null || !it.copy().isPending()) {
+      markNoSnapshotNeeded(name, event, uuid);
+    } else if (it.copy().uuid() != null && !uuid.equals(it.copy().uuid())) {
+      restartSnapshot(it, uuid, event);
+    }
+  }
+
+  /**
+   * Whether the collection awaits a snapshot, but was missing from a listing without a drop or
+   * rename event, as after the oplog has lost the resume position. If it is created again, another
+   * listing is needed, because a listing that is already running may not show the new collection.
+   */
+  private static boolean isMissingUnexplained(CollectionSnapshot it) {
+    return it.copy().isPending() && it.copy().uuid() == null && it.isMissing();
+  }
+
+  private void dropped(Namespace name, Event event) {
+    CollectionSnapshot it = progress.find(name);
+    UUID gone = event.collectionUuid().orElse(null);
+    boolean readsNewerCollection =
+        it != null
+            && it.copy().isPending()
+            && it.copy().uuid() != null
+            && gone != null
+            && !gone.equals(it.copy().uuid());
+    if (it != null && readsNewerCollection) {
+      // The event drops an earlier collection of this name, but the snapshot already reads the
+      // newer one. The drop also removes the rows that the snapshot has delivered, so start it
+      // again.
+      restartSnapshot(it, it.copy().uuid(), event);
+    } else if (followed.test(name)) {
+      markNoSnapshotNeeded(name, event, null);
+    }
+  }
+
+  /**
+   * Whether to ignore this create, drop or rename event here, and leave it to {@link CatchUp}. True
+   * if the collection still lacks changes that it missed while suspended, and the settings withhold
+   * this kind of event from the target. The table then keeps its rows, and still needs those
+   * changes. {@code CatchUp} delivers them, and requests a snapshot when it reaches this event.
+   */
+  private boolean isLeftToCatchUp(Namespace name, Event event) {
+    return progress.gap(name) != null && !context.sink().keptRows().delivers(event);
+  }
+
+  /**
+   * Cancels any snapshot of the collection with this name, because change events deliver all its
+   * documents from here on.
+   *
+   * @param uuid the collection's UUID after the event; null if it no longer exists or is unknown
+   */
+  private void markNoSnapshotNeeded(Namespace name, Event event, @Nullable UUID uuid) {
+    if (isLeftToCatchUp(name, event)) {
+      return;
+    }
+    if (uuid == null && progress.isListed()) {
+      progress.forget(name);
+    } else {
+      progress.become(name, CollectionCopy.empty(uuid, generationOf(event)));
+    }
+    progress.raiseBarrier(event.clusterTime());
+  }
+
+  private void restartSnapshot(CollectionSnapshot it, @Nullable UUID uuid, Event event) {
+    Entry.Copyable facts = it.facts();
+    CollectionCopy next =
+        new CollectionCopy(
+            uuid,
+            generationOf(event),
+            Status.PENDING,
+            it.copy().replaces(),
+            "",
+            List.of(KeyRange.ALL),
+            0,
+            it.copy().estimated());
+    CollectionSnapshot now = progress.become(it.namespace, next);
+    if (facts != null && facts.uuid().equals(uuid)) {
+      now.markPresent(facts);
+    }
+    progress.raiseBarrier(event.clusterTime());
+  }
+
+  /**
+   * Handles a collection that appears under this name and already has documents, as after a rename.
+   * No insert events report them, so it needs a snapshot unless the target has their rows.
+   */
+  private void onAppearedWithDocuments(Namespace name, Event event, boolean targetHasAllRows) {
+    if (isLeftToCatchUp(name, event)) {
+      return;
+    }
+    UUID uuid = event.collectionUuid().orElse(null);
+    if (targetHasAllRows) {
+      markNoSnapshotNeeded(name, event, uuid);
+      return;
+    }
+    // The target may have stale rows, so the snapshot ends with a sweep.
+    progress.become(name, CollectionCopy.pending(null, generationOf(event), true));
+    progress.raiseBarrier(event.clusterTime());
+    catalog.wantListing();
+  }
+
+  private static Generation generationOf(Event event) {
+    return new Generation(event.position().data(), event.clusterTime());
+  }
+}
