@@ -97,7 +97,7 @@ final class GroupQueries {
         bytes += RawValue.of(batch.getLast()).length();
       }
       List<RawValue> found = new ArrayList<>();
-      orThrowLostTrail(() -> aggregations.onDocuments(batch, key.stages(), found::add));
+      orAffectedRowsUnknown(() -> aggregations.onDocuments(batch, key.stages(), found::add));
       found.stream()
           .map(it -> group(ExactBson.document(it)))
           .forEach(it -> groups.put(CanonicalKey.of(it.id()), it));
@@ -185,7 +185,7 @@ final class GroupQueries {
     RowIds ids = aggregations.rowIds(view);
     List<RowIds.Identified> rows = new ArrayList<>();
     long readAt =
-        orThrowLostTrail(() ->
+        orAffectedRowsUnknown(() ->
                 aggregations.after(
                     after,
                     concern -> {
@@ -232,7 +232,7 @@ final class GroupQueries {
    * which the whole view is read. Only that read shows whether the view itself fails, or just this
    * query.
    */
-  private static <T> T orThrowLostTrail(Supplier<T> query) {
+  private static <T> T orAffectedRowsUnknown(Supplier<T> query) {
     try {
       return query.get();
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
