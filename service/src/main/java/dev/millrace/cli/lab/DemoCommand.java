@@ -1,5 +1,6 @@
 package dev.millrace.cli.lab;
 
+import dev.millrace.cli.common.Advice;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -157,7 +158,7 @@ public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--servers-only",
       description = {
-        "Start the servers, print the commands that run Millrace on them, and wait. Default: off."
+        "Start the servers, print the commands that run Millrace on them, and wait. The source is empty, unless --preload fills it with the shop. Default: off."
       })
   private boolean serversOnly;
 
@@ -234,7 +235,7 @@ public final class DemoCommand implements Callable<Integer> {
       throw CommandFailure.usage("--documents: found " + documents + "; expected a number above 0");
     }
     int all = documents == 0 ? 1_000 : documents;
-    if (preload > all) {
+    if (preload > all && !preloadsOnly()) {
       throw CommandFailure.usage(
           "--preload: expected at most %d, the number of documents".formatted(all));
     }
@@ -252,6 +253,11 @@ public final class DemoCommand implements Callable<Integer> {
         !rest || target.canStoreRest(), "--rest", targets.names(DemoTargetType::canStoreRest));
     try (OrderlyEnd end = OrderlyEnd.open();
         DemoServers servers = servers(target)) {
+      if (preloadsOnly()) {
+        try (Demo demo = new Demo(servers, work(), console.err())) {
+          demo.preload();
+        }
+      }
       if (startsOnlyServers()) {
         return printAddressesAndWait(servers);
       }
@@ -263,6 +269,11 @@ public final class DemoCommand implements Callable<Integer> {
 
   private boolean startsOnlyServers() {
     return serversOnly || standalone || uninitiated;
+  }
+
+  /** Whether the demo fills the source, and leaves the replication to the user. */
+  private boolean preloadsOnly() {
+    return serversOnly && !uninitiated && preload > 0;
   }
 
   private DemoTargetType target() {
@@ -331,31 +342,35 @@ public final class DemoCommand implements Callable<Integer> {
             mongo,
             shardCount(),
             stepDowns(),
-            !awkward && !startsOnlyServers(),
+            !awkward && (!startsOnlyServers() || preloadsOnly()),
             rest),
         console.err()::println);
   }
 
   /** Prints the servers' addresses as shell variables, and waits until the process is stopped. */
   private int printAddressesAndWait(DemoServers servers) throws InterruptedException {
-    servers.exports().forEach(console.out()::println);
+    for (String line : servers.exports()) {
+      console.out().println(line.replace("./millrace ", Advice.program() + " "));
+    }
     console.out().flush();
     console.err().println("the servers are running; Ctrl-C stops them and removes their data");
     new CountDownLatch(1).await();
     return ExitCode.OK;
   }
 
+  private DemoWork work() {
+    return new DemoWork(
+        seed,
+        documents,
+        preload >= 0 ? preload : (documents == 0 ? 1_000 : documents) / 2,
+        rate >= 0 ? rate : exit ? 0 : 1_000,
+        exit,
+        kill,
+        awkward);
+  }
+
   private int run(DemoServers servers, OrderlyEnd end) throws Exception {
-    DemoWork work =
-        new DemoWork(
-            seed,
-            documents,
-            preload >= 0 ? preload : (documents == 0 ? 1_000 : documents) / 2,
-            rate >= 0 ? rate : exit ? 0 : 1_000,
-            exit,
-            kill,
-            awkward);
-    try (Demo demo = new Demo(servers, work, console.err())) {
+    try (Demo demo = new Demo(servers, work(), console.err())) {
       end.onSignal(demo::stop);
       demo.preload();
       if (demo.isStopped() || !replicate(servers, demo)) {
