@@ -390,7 +390,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- The next three build the Javadoc and source jars of core and writer, in the profile checks.
+        <!-- The next three build the Javadoc and source jars of core and writer, in the profile release.
              The Javadoc is made from a copy of the files that core/src/api/types.txt lists, so it shows no others. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -470,6 +470,26 @@
               <goals>
                 <goal>jar-no-fork</goal>
               </goals>
+            </execution>
+          </executions>
+        </plugin>
+        <!-- Writes target/bom.json of service and connect, in the profile release. It lists the libraries that they ship. -->
+        <plugin>
+          <groupId>org.cyclonedx</groupId>
+          <artifactId>cyclonedx-maven-plugin</artifactId>
+          <version>2.9.3</version>
+          <executions>
+            <execution>
+              <phase>package</phase>
+              <goals>
+                <goal>makeBom</goal>
+              </goals>
+              <configuration>
+                <projectType>application</projectType>
+                <outputFormat>json</outputFormat>
+                <includeProvidedScope>false</includeProvidedScope>
+                <skipAttach>true</skipAttach>
+              </configuration>
             </execution>
           </executions>
         </plugin>
@@ -700,7 +720,7 @@
       </build>
     </profile>
     <!-- What a contributor's code must pass, and a user need not wait for: warnings, Error Prone, NullAway and the
-         format. core and writer add the check of their API, and their Javadoc and source jars.
+         format. core and writer add the check of their API.
          Maven itself must run on JDK 21 or newer; ./try and .ci/run see to that. -->
     <profile>
       <id>checks</id>

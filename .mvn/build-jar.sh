@@ -10,13 +10,23 @@ show_progress() {
   done
 }
 
-# Builds service/target/millrace.jar of the checkout in the current folder.
-build_jar() {
-  local log=$PWD/service/target/build.log
+# Prints the commit for `--version`, or nothing outside a clone. Git's default length differs between clones.
+short_commit() {
+  git rev-parse --short=8 HEAD 2>/dev/null || true
+}
+
+# quiet_maven LOG ARGUMENT... runs Maven in the current folder, and shows only its progress and its errors.
+quiet_maven() {
+  local log=$1
   mkdir -p "${log%/*}"
-  if ! mvn -B -Dstyle.color=never -Dmaven.test.skip "-Dcommit=$(git rev-parse --short HEAD 2>/dev/null)" -pl service -am package 2>&1 | tee "$log" | show_progress; then
+  if ! mvn -B -Dstyle.color=never "${@:2}" 2>&1 | tee "$log" | show_progress; then
     grep -v -e '^\[INFO\]' -e 'JAR will be empty' "$log" >&2 || true
     say "MR-BUILD: the build failed: see the errors of Maven above, or its whole output in $log"
     return 1
   fi
+}
+
+# Builds service/target/millrace.jar of the checkout in the current folder.
+build_jar() {
+  quiet_maven "$PWD/service/target/build.log" -Dmaven.test.skip "-Dcommit=$(short_commit)" -pl service -am package
 }

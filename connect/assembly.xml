@@ -29,6 +29,8 @@
         <include>connect/README.md</include>
         <include>connect/docs/*</include>
         <include>*/DESIGN.md</include>
+        <include>core/src/api/types.txt</include>
+        <include>core/src/api/overview.html</include>
         <include>targets/*/*.md</include>
         <include>examples/*/pom.xml</include>
         <include>examples/*/src/**</include>
@@ -38,11 +40,6 @@
     </fileSet>
   </fileSets>
   <dependencySets>
-    <dependencySet>
-      <excludes>
-        <!-- The worker has its own, and sets up its log with it. -->
-        <exclude>org.slf4j:slf4j-api</exclude>
-      </excludes>
-    </dependencySet>
+    <dependencySet/>
   </dependencySets>
 </assembly>

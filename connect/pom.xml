@@ -52,6 +52,12 @@
       <artifactId>connect-api</artifactId>
       <scope>provided</scope>
     </dependency>
+    <!-- The worker has its own, and sets up its log with it. -->
+    <dependency>
+      <groupId>org.slf4j</groupId>
+      <artifactId>slf4j-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-core</artifactId>
@@ -120,7 +126,7 @@
             </goals>
             <configuration>
               <includedScopes>compile,runtime</includedScopes>
-              <excludedGroups>dev\.millrace|org\.slf4j</excludedGroups>
+              <excludedGroups>dev\.millrace</excludedGroups>
               <failOnMissing>true</failOnMissing>
               <force>true</force>
               <fileTemplate>${project.basedir}/../package/notice.ftl</fileTemplate>
@@ -202,4 +208,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The bill of materials. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -3,7 +3,7 @@
 FROM maven:3.9-eclipse-temurin-25 AS build
 WORKDIR /source
 COPY . .
-RUN if [ -f pom.xml ]; then package/build && cd package/target; fi \
+RUN if [ -f pom.xml ]; then package/build --packages && cd package/target; fi \
  && mkdir /millrace \
  && tar -C /millrace --strip-components=1 --no-same-owner -xzf millrace-*-linux-*.tar.gz
 

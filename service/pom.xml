@@ -376,4 +376,19 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- The bill of materials. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.cyclonedx</groupId>
+            <artifactId>cyclonedx-maven-plugin</artifactId>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -55,7 +55,7 @@ jobs:
       - name: Start CrateDB
         run: |
           docker run --detach --name cratedb --publish 127.0.0.1:4200:4200 --env CRATE_HEAP_SIZE=2g crate/crate:${{ matrix.version }} \
-            -Cdiscovery.type=single-node -Ccluster.routing.allocation.disk.threshold_enabled=false
+            -Cdiscovery.type=single-node -Cudc.enabled=false -Ccluster.routing.allocation.disk.threshold_enabled=false
           curl --fail --silent --retry 60 --retry-delay 2 --retry-all-errors "$CRATEDB_URL"
       - run: ./try crate
       - run: docker logs cratedb

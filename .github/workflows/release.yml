@@ -13,10 +13,11 @@ jobs:
     strategy:
       matrix:
         include:
-          - {arch: amd64, runner: ubuntu-24.04}
-          - {arch: arm64, runner: ubuntu-24.04-arm}
+          - {arch: amd64, runner: ubuntu-24.04, options: ""}
+          # The other files are the same on every architecture.
+          - {arch: arm64, runner: ubuntu-24.04-arm, options: --packages}
     runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
         with:
@@ -31,7 +32,7 @@ jobs:
           distribution: temurin
           java-version: "25"
           cache: maven
-      - run: package/build
+      - run: package/build ${{ matrix.options }}
       - name: Build the image
         run: |
           docker build -f package/Dockerfile -t "millrace:$VERSION" package/target
@@ -41,12 +42,11 @@ jobs:
       # The tests download their servers only for this architecture.
       - run: package/test --archive
         if: matrix.arch == 'amd64'
-      - name: Pack the chart and the connector
-        if: matrix.arch == 'amd64'
+      - name: Add the image to the checksums of this architecture
+        working-directory: package/target
         run: |
-          helm package package/helm --destination package/target
-          mvn -B -DskipTests -pl connect -am package
-          cp connect/target/*.zip package/target/
+          sha256sum -- image-* >>SHA256SUMS
+          mv SHA256SUMS "${{ matrix.arch }}.sha256"
       - uses: actions/upload-artifact@v4
         with:
           name: packages-${{ matrix.arch }}
@@ -84,5 +84,7 @@ jobs:
           GH_TOKEN: ${{ github.token }}
           GH_REPO: ${{ github.repository }}
         run: |
-          sha256sum -- *millrace* >SHA256SUMS
+          cat ./*.sha256 >SHA256SUMS
+          rm ./*.sha256
+          sha256sum --check SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ./*

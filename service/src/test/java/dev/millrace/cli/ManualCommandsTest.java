@@ -19,7 +19,8 @@ import picocli.CommandLine.ParameterException;
 /** The program's parser accepts the commands that the manual shows. None of them is run. */
 class ManualCommandsTest {
   private static final Pattern SHELL_BLOCK = Pattern.compile("(?s)```shell\n(.*?)```");
-  private static final Pattern IN_SHELL = Pattern.compile("(?:\\./millrace|millracectl) (.*)");
+  private static final Pattern IN_SHELL =
+      Pattern.compile("(?m)(?:\\./millrace|^millrace|millracectl) (.*)");
   private static final Pattern IN_SENTENCE = Pattern.compile("`(?:\\./)?millrace\\s([^`]+)`");
   private static final Pattern WORD = Pattern.compile("(?:'[^']*'|\"[^\"]*\"|\\S)+");
 

@@ -69,6 +69,31 @@ public final class ShippedProgram {
     return new Program(folder, command);
   }
 
+  /**
+   * Starts a Bash script that has {@code millrace} and the programs in {@code tools} on its path.
+   * The first command that fails ends it.
+   */
+  Program shell(Path tools, String script) throws IOException {
+    return new Program(
+        folder,
+        List.of(
+            "env",
+            "PATH=%s:%s:%s".formatted(home, tools, System.getenv("PATH")),
+            // The demo finds its servers in the cache. A class archive there would outlive this
+            // test.
+            "XDG_CACHE_HOME="
+                + System.getenv()
+                    .getOrDefault("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"),
+            "JAVA_OPTS=-XX:-AutoCreateSharedArchive " + String.join(" ", runtimeOptions),
+            "XDG_STATE_HOME=" + folder.resolve("state"),
+            "bash",
+            "-e",
+            "-o",
+            "pipefail",
+            "-c",
+            script));
+  }
+
   /** Starts a class of the tests on the same runtime. */
   Program java(Class<?> main) throws IOException {
     List<String> command = new ArrayList<>(runtimeOptions);

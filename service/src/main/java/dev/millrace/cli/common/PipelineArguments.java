@@ -173,6 +173,7 @@ public final class PipelineArguments {
     CommandLine line = new CommandLine(command);
     List<String> footer = new ArrayList<>(List.of("", "Addresses of targets:"));
     footer.addAll(TargetChoice.examples());
+    footer.add(FileFormats.OVERVIEW);
     footer.addAll(List.of(line.getCommandSpec().usageMessage().footer()));
     line.getCommandSpec().usageMessage().footer(footer.toArray(String[]::new));
     return line;

@@ -40,11 +40,7 @@ record TargetChoice(TargetType type, TargetAddress address) {
     }
     // Neither message shows the address, which may contain a password.
     if (found.isEmpty()) {
-      throw CommandFailure.usage(
-          "TARGET is %s. Write it like one of these:%n%s"
-              .formatted(
-                  address.isEmpty() ? "empty" : "not the address of a known target",
-                  String.join("\n", examples())));
+      throw CommandFailure.usage(FileFormats.adviceFor(address).orElseGet(() -> unknown(address)));
     }
     if (found.size() > 1) {
       throw CommandFailure.usage(
@@ -52,6 +48,14 @@ record TargetChoice(TargetType type, TargetAddress address) {
               .formatted(found.stream().map(it -> it.type().name() + ":").toList()));
     }
     return found.getFirst();
+  }
+
+  private static String unknown(String address) {
+    return "TARGET is %s. Write it like one of these:%n%s%n%s"
+        .formatted(
+            address.isEmpty() ? "empty" : "not the address of a known target",
+            String.join("\n", examples()),
+            FileFormats.OVERVIEW);
   }
 
   /** One line for each type of target. */

@@ -19,7 +19,9 @@ import tools.jackson.dataformat.yaml.YAMLMapper;
  * Runs Helm on the chart. It sees no variable or file of the user, and so none of their clusters.
  */
 final class Helm {
-  private static final Path CHART = Path.of("../package/helm").toAbsolutePath().normalize();
+  /** {@code package/test} sets the property to the packed chart. */
+  private static final Path CHART =
+      Path.of(System.getProperty("millrace.chart", "../package/helm")).toAbsolutePath().normalize();
 
   private final Path folder;
 

@@ -43,7 +43,8 @@ final class SkipReport {
               "they need a nats-server before 2.12.1: set NATS_SERVER_OLD"),
           new Expected("no promtool", "they need promtool: put it on PATH, or run apt-get update"),
           new Expected("no PgBouncer", "they need PgBouncer: install pgbouncer"),
-          new Expected("hasBrowser", "they need a browser: install chromium"));
+          new Expected("no psql or jq", "they need psql and jq: install postgresql-client and jq"),
+new Expected("hasBrowser", "they need a browser: install chromium"));
 
   private static final Expected WITHOUT_SERVERS =
       new Expected("servers=skip|property .servers", "they need servers: leave out -Dservers=skip");

@@ -1,0 +1,94 @@
+package dev.millrace.packaging;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.millrace.lab.SearchServer;
+import dev.millrace.targets.opensearch.LiveSearch;
+import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Program;
+import dev.millrace.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The examples of the README and of the page about files run as printed, and have the output that
+ * the pages show.
+ */
+@NeedsServers
+@SystemTest
+class ManualExamplesTest {
+  @TempDir Path folder;
+  @TempDir Path tools;
+  private ShippedProgram shipped;
+  private final Deque<Program> running = new ArrayDeque<>();
+
+  /** The lines that the reader pastes from the output of the demo. */
+  private final StringBuilder exports = new StringBuilder();
+
+  @BeforeEach
+  void install() throws IOException {
+    shipped = new ShippedProgram(folder);
+    try (Program search = shipped.shell(tools, "command -v psql && command -v jq")) {
+      assumeTrue(search.awaitExit() == 0, "no psql or jq here");
+    }
+    DuckDb.installIn(tools);
+  }
+
+  @AfterEach
+  void stop() {
+    running.forEach(Program::close);
+  }
+
+  @Test
+  void eachExampleHasTheOutputThatItsPageShows() throws IOException {
+    try (LiveSearch search = new LiveSearch(SearchServer.Product.OPENSEARCH)) {
+      String searchAddress =
+          "opensearch: --set url=%s --set prefix=%s".formatted(search.url, search.prefix);
+      for (String page : List.of("README.md", "docs/getting-started/files.md")) {
+        List<ShellExample> examples = ShellExample.in(page);
+        assertThat(examples).anyMatch(it -> !it.shownOutput().isEmpty());
+        for (ShellExample example : examples) {
+          String script =
+              exports + example.commands().replace("opensearch://localhost:9200", searchAddress);
+          example.assertShownIn(example.runsUntilStopped() ? start(script) : run(script));
+        }
+      }
+      // A pipeline that still runs would create its indexes again after they are deleted.
+      stop();
+    }
+  }
+
+  private String run(String script) throws IOException {
+    try (Program shell = shipped.shell(tools, script)) {
+      assertThat(shell.awaitExit()).as(() -> script + shell.output()).isZero();
+      return shell.output();
+    }
+  }
+
+  /** Returns when the command says how to stop it, which it does as soon as it is ready. */
+  private String start(String script) throws IOException {
+    // Millrace replaces the shell, so that it gets the signal that stops it.
+    Program shell = shipped.shell(tools, script.replaceFirst("(?m)^millrace ", "exec millrace "));
+    running.push(shell);
+    await()
+        .atMost(Duration.ofMinutes(5))
+        .until(() -> !shell.isAlive() || shell.output().contains("Ctrl-C"));
+    assertThat(shell.isAlive()).as(() -> script + shell.output()).isTrue();
+    shell
+        .output()
+        .lines()
+        .filter(it -> it.startsWith("export "))
+        .forEach(it -> exports.append(it).append('\n'));
+    return shell.output();
+  }
+}
