@@ -527,7 +527,7 @@
         <artifactId>maven-clean-plugin</artifactId>
         <executions>
           <execution>
-            <id>obsolete-services</id>
+            <id>obsolete-files</id>
             <inherited>false</inherited>
             <phase>initialize</phase>
             <goals>
@@ -541,6 +541,18 @@
                   <includes>
                     <include>*/target/classes/META-INF/services/dev.millrace.lab.DemoTargetType</include>
                   </includes>
+                </fileset>
+                <!-- Scripts and the manual find these two files by a pattern, which must not match another version too. -->
+                <fileset>
+                  <directory>${project.basedir}</directory>
+                  <includes>
+                    <include>bench/target/millrace-bench-*.jar</include>
+                    <include>connect/target/millrace-connect-*.zip</include>
+                  </includes>
+                  <excludes>
+                    <exclude>*/target/*-${project.version}.*</exclude>
+                    <exclude>*/target/*-tests.jar</exclude>
+                  </excludes>
                 </fileset>
               </filesets>
             </configuration>
