@@ -473,7 +473,7 @@
             </execution>
           </executions>
         </plugin>
-        <!-- Writes target/bom.json of service and connect, in the profile release. It lists the libraries that they ship. -->
+        <!-- Writes target/bom.json of service and connect, in the profile release. It lists the libraries that they need at run time. -->
         <plugin>
           <groupId>org.cyclonedx</groupId>
           <artifactId>cyclonedx-maven-plugin</artifactId>

@@ -40,6 +40,11 @@
     </fileSet>
   </fileSets>
   <dependencySets>
-    <dependencySet/>
+    <dependencySet>
+      <excludes>
+        <!-- The worker has its own, and sets up its log with it. -->
+        <exclude>org.slf4j:slf4j-api</exclude>
+      </excludes>
+    </dependencySet>
   </dependencySets>
 </assembly>

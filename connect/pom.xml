@@ -52,12 +52,6 @@
       <artifactId>connect-api</artifactId>
       <scope>provided</scope>
     </dependency>
-    <!-- The worker has its own, and sets up its log with it. -->
-    <dependency>
-      <groupId>org.slf4j</groupId>
-      <artifactId>slf4j-api</artifactId>
-      <scope>provided</scope>
-    </dependency>
     <dependency>
       <groupId>dev.millrace</groupId>
       <artifactId>millrace-core</artifactId>
@@ -126,7 +120,7 @@
             </goals>
             <configuration>
               <includedScopes>compile,runtime</includedScopes>
-              <excludedGroups>dev\.millrace</excludedGroups>
+              <excludedGroups>dev\.millrace|org\.slf4j</excludedGroups>
               <failOnMissing>true</failOnMissing>
               <force>true</force>
               <fileTemplate>${project.basedir}/../package/notice.ftl</fileTemplate>
