@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.MongoNamespace;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoCollection;
+import dev.millrace.internal.exact.TimedSource;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Lockstep;
 import dev.millrace.lab.TcpProxy;
@@ -18,6 +19,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,6 +99,27 @@ class ConcurrentLookupTest {
       assertThat(decodeWithin(2, readAll(source)))
           .hasSize(2 * COLLECTIONS)
           .allMatch(Change.Upsert.class::isInstance);
+    }
+  }
+
+  /** If the backlog needed a second lookup, the first one would have found {@code n: 1}. */
+  @Test
+  @SystemTest
+  void aBacklogOfVeryManyCollectionsIsLookedUpAsOfOneTime() {
+    List<MongoCollection<BsonDocument>> collections =
+        IntStream.range(0, 110)
+            .mapToObj(i -> r.in("c" + i).withWriteConcern(WriteConcern.W1))
+            .toList();
+    collections.forEach(it -> it.insertOne(doc("{_id: 1}")));
+    try (Source source = r.now()) {
+      TimedSource.timesOf(source).orElseThrow().skipToPresent();
+      collections.forEach(it -> it.updateOne(doc("{}"), doc("{$set: {n: 1}}")));
+      collections.forEach(it -> it.updateOne(doc("{}"), doc("{$set: {n: 2}}")));
+
+      assertThat(decode(readAll(source)))
+          .map(it -> ((Change.Upsert) it).document().toDocument())
+          .hasSize(2 * collections.size())
+          .containsOnly(doc("{_id: 1, n: 2}"));
     }
   }
 

@@ -80,6 +80,16 @@ class MongoRoundTripsTest {
   }
 
   @Test
+  void limitsTheCollectionsOfABatchThatWaitsForTheRestOfALookup() {
+    Parcel batch = sink.newParcel();
+    for (int count = 1; count <= 200; count++) {
+      batch.add(source.delete(new Namespace("shop", "c" + count), new BsonInt32(1)));
+      assertThat(batch.isFull()).isEqualTo(count >= 100);
+      assertThat(batch.isOverfull()).isEqualTo(count == 200);
+    }
+  }
+
+  @Test
   void findsItsCollectionsTogetherAfterAStart() {
     deliver(updates(1, "a"));
     sink.close();

@@ -3,31 +3,26 @@ package dev.millrace.source.mongo.internal.lookup;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Operation;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
-import java.util.HashSet;
-import java.util.Set;
-import java.util.UUID;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Chooses where a <em>window</em> ends: a series of consecutive change events whose documents are
  * all looked up as of the last update among them. The engine puts a whole window into one batch for
  * the target. So a window must not extend across a place at which a batch has to end.
  *
+ * <p>The number of collections does not end a window. Each window needs one query for each of its
+ * collections, so short windows would multiply the queries. A target that cannot take so many
+ * collections ends its batch early, and marks that commit as not exact.
+ *
  * <p>A <em>commit point</em> reports a cluster time at which the target equals the source.
  */
 final class WindowEnd {
-  /**
-   * Limits the collections of a window. In a target's transaction, each collection takes locks or
-   * round trips.
-   */
-  private static final int MAX_COLLECTIONS = 100;
 
   private final long previousTime;
-  private final Set<@Nullable UUID> collections = new HashSet<>();
 
   /**
-   * Whether the window has included the first event of a server's reply, at or before the window's
-   * first update. If false, the window began in the middle of a reply.
+   * Whether the window counts as beginning at the start of a server's reply. Events before the
+   * window's first update need no lookup, so it is enough if a reply starts with one of them, or
+   * with that update.
    */
   private boolean beganWithReply;
 
@@ -62,12 +57,11 @@ final class WindowEnd {
     if (event.splitAt != 0 || (operation != null && !operation.isOnDocument())) {
       return true;
     }
-    collections.add(event.collection());
-    // The events of a source transaction share one cluster time, so end only where the time
-    // changes. If lastUpdateTime equals previousTime, the previous window ended inside a
-    // transaction, and this window ends with that transaction. A batch should end inside neither a
-    // window nor a transaction, which is impossible if every window ends inside a transaction.
-    return event.clusterTime() != lastUpdateTime
-        && (lastUpdateTime == previousTime || collections.size() >= MAX_COLLECTIONS);
+
+    // The events of a source transaction share one cluster time. So if lastUpdateTime equals
+    // previousTime, the previous window ended inside a transaction, and its batch must wait for the
+    // rest. End this window as soon as the time changes, which is the end of that transaction.
+    // Otherwise this window could end inside another transaction, and the batch would keep growing.
+    return lastUpdateTime == previousTime && event.clusterTime() != lastUpdateTime;
   }
 }

@@ -166,6 +166,11 @@ public final class MongoBatch extends CountingParcel {
   }
 
   @Override
+  public boolean isOverfull() {
+    return super.isOverfull() || parts.getLast().edits().size() >= 2 * MAX_COLLECTIONS;
+  }
+
+  @Override
   public Delivery send(Checkpoint through) {
     if (parts.size() > 1 && parts.getLast().isEmpty()) {
       parts.removeLast();
