@@ -8,7 +8,6 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ClusterType;
 import dev.millrace.model.ClusterTime;
-import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.CollectionEnd;
@@ -26,16 +25,11 @@ import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
-import dev.millrace.source.mongo.internal.lookup.SharedIds;
-import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import dev.millrace.source.mongo.internal.protocol.IdOrder;
-import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
-import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -47,14 +41,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,20 +66,9 @@ public final class MongoSnapshotSource implements CopySource {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(30);
   private static final Duration SHORT_COMMAND_TIMEOUT = Duration.ofSeconds(10);
 
-  private static final Set<Integer> GONE =
-      Set.of(
-          361, // CollectionUUIDMismatch
-          175, // QueryPlanKilled: dropped or renamed while it was read
-          26); // NamespaceNotFound
-
-  /**
-   * MongoDB's error code for equal lower and upper index bounds, as for a range of ids that begins
-   * after MaxKey. Such a range is treated as empty.
-   */
-  private static final int NOTHING_BETWEEN = 51175;
-
   private final MongoClient client;
   private final DocumentReads reads;
+  private final SnapshotQueries queries;
   private final ConcurrentRequests requests;
   private final OplogReader oplog;
   private final Scope scope;
@@ -111,8 +92,6 @@ public final class MongoSnapshotSource implements CopySource {
    */
   private volatile Map<UUID, Long> completeSince = Map.of();
 
-  private final SharedIds sharedIds = new SharedIds();
-
   private volatile boolean closed;
 
   /** Connects on first use. */
@@ -126,6 +105,7 @@ public final class MongoSnapshotSource implements CopySource {
     this.client =
         MongoClients.connect(options.uri(), times.limit(readTimeout).plusSeconds(15), times);
     this.reads = DocumentReads.ofSnapshots(client, options);
+    this.queries = new SnapshotQueries(client, reads, options, this::isSharded);
     this.requests = new ConcurrentRequests(client, options.uri());
     this.oplog =
         new OplogReader(
@@ -380,7 +360,7 @@ public final class MongoSnapshotSource implements CopySource {
         "reading " + of.namespace(),
         session -> {
           try {
-            return rows(
+            return queries.read(
                 session,
                 whole,
                 ReadCommands.lastId(whole, ids, limitMillis(SHORT_COMMAND_TIMEOUT)),
@@ -407,7 +387,7 @@ public final class MongoSnapshotSource implements CopySource {
         "reading " + chunk.namespace(),
         session -> {
           Outcome read =
-              rows(
+              queries.read(
                   session,
                   chunk,
                   ReadCommands.read(chunk, subset, limitMillis(readTimeout)),
@@ -417,7 +397,7 @@ public final class MongoSnapshotSource implements CopySource {
                   && rows.count() == 0
                   && ReadCommands.endsBeforeGreatest(chunk.span());
           return greatestIsLeft
-              ? rows(
+              ? queries.read(
                   session,
                   chunk,
                   ReadCommands.greatest(chunk, subset, limitMillis(readTimeout)),
@@ -436,124 +416,7 @@ public final class MongoSnapshotSource implements CopySource {
     Subset subset = options.rules().ofSnapshot(options.subset(), namespace);
     return call(
         "looking up documents of " + namespace,
-        session -> {
-          RawReply reply;
-          try {
-            boolean oneByOne =
-                wanted.ids().size() > 1 && IdQuery.shouldReadOneByOne(client, namespace);
-            reply =
-                reads.run(
-                    namespace.database(),
-                    session,
-                    ReadCommands.byIds(wanted, subset, oneByOne, limitMillis(readTimeout)));
-          } catch (MongoCommandException e) {
-            return refusal(namespace, wanted.at(), wanted.exact(), e);
-          }
-          if (reply.cursorId != 0) {
-            reads.close(namespace, session, reply.cursorId);
-          }
-          ReplyRows rows = rows(namespace, reply, wanted.ids().size() + 1, null);
-          // Check at which time the server has read. If the collection did not exist at the
-          // requested time, the server reads at the present instead.
-          boolean asOf = wanted.exact() && reply.atClusterTime == wanted.at();
-          return new Outcome.Rows(
-              rows,
-              rows.count(),
-              null,
-              reply.cursorId == 0,
-              asOf ? wanted.at() : reply.readAt(),
-              reply.bytes.length);
-        });
-  }
-
-  private Outcome rows(ClientSession session, Chunk chunk, BsonDocument command, boolean greatest) {
-
-    RawReply reply;
-    try {
-      reply = reads.run(chunk.namespace().database(), session, command);
-    } catch (MongoCommandException e) {
-      return refusal(chunk.namespace(), chunk.at(), chunk.exact(), e);
-    }
-    if (chunk.exact() && reply.atClusterTime != chunk.at()) {
-      // The collection did not exist at the requested time. The server then returns no error, but
-      // reads at another time.
-      return new Outcome.Gone(reply.operationTime().getValue());
-    }
-    ReplyRows rows = rows(chunk.namespace(), reply, ReadCommands.rows(chunk), chunk.span().after());
-    if (reply.cursorId != 0) {
-      reads.close(chunk.namespace(), session, reply.cursorId);
-    }
-    BsonValue after = chunk.span().after();
-    if (after != null
-        && rows.count() == 0
-        && rows.sent() > 0
-        && (reply.cursorId != 0 || rows.sent() == ReadCommands.rows(chunk))
-        && !greatest) {
-      // A read starts at the last document of the previous read, and this reply had room for no
-      // other. Read again without that document, or the snapshot would not advance.
-      return rows(session, chunk, ReadCommands.without(after, command), false);
-    }
-    List<BsonValue> shared = new ArrayList<>();
-    if (isSharded()) {
-      rows.leaveOutRepeats(id -> {
-        sharedIds.found(chunk.namespace(), id);
-        shared.add(ExactBson.value(id));
-      });
-    }
-
-    // The range of ids has ended only if the reply reached neither the row limit nor the size
-    // limit. An open cursor means that it reached the size limit.
-    boolean ended = reply.cursorId == 0 && rows.sent() < ReadCommands.rows(chunk);
-    return new Outcome.Rows(
-        rows,
-        rows.count(),
-        rows.last(),
-        greatest || (ended && !ReadCommands.endsBeforeGreatest(chunk.span())),
-        chunk.exact() ? chunk.at() : reply.readAt(),
-        reply.bytes.length,
-        shared);
-  }
-
-  private ReplyRows rows(
-      Namespace namespace, RawReply reply, int maxRows, @Nullable BsonValue after) {
-    PrivateFieldRewriter privateFields = options.newRewriter();
-    return new ReplyRows(
-        reply,
-        maxRows,
-        after,
-        privateFields == null
-            ? UnaryOperator.identity()
-            : document -> privateFields.document(namespace, document));
-  }
-
-  private Outcome refusal(
-      Namespace namespace, long at, boolean exact, MongoCommandException refused) {
-    MongoCommandException e = options.redacted(refused, namespace);
-    int code = e.getErrorCode();
-    if (MongoFailures.isNotAtThatTime(e)) {
-      return new Outcome.NotAtThatTime();
-    }
-    if (GONE.contains(code)) {
-      return new Outcome.Gone(replyTime(e, at));
-    }
-    if (code == NOTHING_BETWEEN) {
-      long readAt = exact ? at : replyTime(e, at);
-      return new Outcome.Rows(List.of(), 0, null, true, readAt, 0);
-    }
-    if (code == MongoFailures.UNAUTHORIZED) {
-      return new Outcome.Refused(
-          "the MongoDB user may not read this collection (code 13): grant the role `read` on database %s, or the action `find`"
-              .formatted(namespace.database()));
-    }
-    if (MongoFailures.isTransient(e)) {
-      throw e;
-    }
-    return new Outcome.Refused(MongoFailures.of(e, "reading " + namespace).failure().message());
-  }
-
-  private static long replyTime(MongoCommandException e, long at) {
-    BsonTimestamp replyTime = e.getResponse().getTimestamp("operationTime", new BsonTimestamp(0));
-    return ClusterTime.later(replyTime.getValue(), at);
+        session -> queries.find(session, wanted, subset, limitMillis(readTimeout)));
   }
 
   @Override
