@@ -50,11 +50,11 @@ public final class ConfigSchema {
   private static ObjectNode sink() {
     ObjectNode sink = object().put("type", "object");
     sink.putArray("required").add("type");
-    ObjectNode name = object().put("type", "string").put("pattern", names(TargetTypes.all()));
+    ObjectNode name = object().put("type", "string").put("pattern", namePattern(TargetTypes.all()));
     sink.putObject("properties")
         .set(
             "type",
-            anyOf(single(TargetTypes.all().stream().map(TargetType::name).toList(), name))
+            anyOf(scalarForms(TargetTypes.all().stream().map(TargetType::name).toList(), name))
                 .put("description", "The target: " + TargetTypes.titles() + "."));
     ArrayNode byType = sink.putArray("allOf");
     for (TargetType type : TargetTypes.all()) {
@@ -64,7 +64,7 @@ public final class ConfigSchema {
           .putObject("properties")
           .putObject("type")
           .put("type", "string")
-          .put("pattern", names(List.of(type)));
+          .put("pattern", namePattern(List.of(type)));
       ObjectNode settings = mapping(ReaderProbe.of(type));
       settings.withObjectProperty("properties").putObject("type");
       byType.addObject().set("if", condition).set("then", settings);
@@ -72,43 +72,48 @@ public final class ConfigSchema {
     return sink;
   }
 
-  private static String names(List<TargetType> types) {
+  private static String namePattern(List<TargetType> types) {
     return ValueRule.anyCase(
         types.stream()
             .flatMap(type -> Stream.concat(Stream.of(type.name()), type.otherNames().stream()))
             .toList());
   }
 
-  private static ObjectNode place(Outline place, boolean isRequired) {
+  /**
+   * Returns the schema of one key's value.
+   *
+   * @param outline the forms that the value can have: a mapping, a list or a scalar
+   */
+  private static ObjectNode schemaOfKey(Outline outline, boolean isRequired) {
     List<ObjectNode> forms = new ArrayList<>();
-    if (place.isMapping) {
-      forms.add(mapping(place));
+    if (outline.isMapping) {
+      forms.add(mapping(outline));
       if (!isRequired) {
         // A key without a value counts as absent.
         forms.getFirst().putArray("type").add("object").add("null");
       }
     }
-    if (place.isAnyList) {
+    if (outline.isAnyList) {
       forms.add(listOf(object()));
     }
-    if (place.element != null && !place.isListOfValues) {
-      forms.add(listOf(mapping(place.element)).put("minItems", isRequired ? 1 : 0));
+    if (outline.element != null && !outline.isListOfValues) {
+      forms.add(listOf(mapping(outline.element)).put("minItems", isRequired ? 1 : 0));
     }
-    if (place.value != null) {
-      List<ObjectNode> single = single(place.value.words(), place.value.schema());
-      if (place.isListOfValues) {
-        List<ObjectNode> elements = new ArrayList<>(single);
-        if (place.element != null) {
-          elements.add(mapping(place.element));
+    if (outline.value != null) {
+      List<ObjectNode> scalars = scalarForms(outline.value.words(), outline.value.schema());
+      if (outline.isListOfValues) {
+        List<ObjectNode> elements = new ArrayList<>(scalars);
+        if (outline.element != null) {
+          elements.add(mapping(outline.element));
         }
         forms.add(listOf(anyOf(elements)).put("minItems", 1));
         // A list can also be written as one comma-separated string.
         forms.add(object().put("type", "string").put("pattern", ","));
       }
-      forms.addAll(single);
+      forms.addAll(scalars);
     }
     ObjectNode schema = anyOf(forms);
-    String description = description(place);
+    String description = description(outline);
     return description.isEmpty() ? schema : schema.put("description", description);
   }
 
@@ -116,14 +121,14 @@ public final class ConfigSchema {
     ObjectNode schema = object().put("type", "object");
     outline.keys.forEach((key, inner) -> {
       if (!key.equals(ReaderProbe.ANY_KEY)) {
-        schema.withObjectProperty("properties").set(key, place(inner, outline.requires(key)));
+        schema.withObjectProperty("properties").set(key, schemaOfKey(inner, outline.requires(key)));
       }
       if (outline.requires(key)) {
         schema.withArrayProperty("required").add(key);
       }
     });
     if (outline.takesAnyKey) {
-      schema.set("additionalProperties", place(outline.key(ReaderProbe.ANY_KEY), false));
+      schema.set("additionalProperties", schemaOfKey(outline.key(ReaderProbe.ANY_KEY), false));
     } else if (outline.refusesOtherKeys()) {
       schema.put("additionalProperties", false);
     }
@@ -131,11 +136,12 @@ public final class ConfigSchema {
   }
 
   /**
-   * Returns the schemas of the ways to write a scalar value.
+   * Returns the schemas of the ways to write a scalar value: literally, as a reference to an
+   * environment variable, or as a reference to a file.
    *
    * @param words the values that an editor suggests
    */
-  private static List<ObjectNode> single(List<String> words, ObjectNode written) {
+  private static List<ObjectNode> scalarForms(List<String> words, ObjectNode literalSchema) {
     List<ObjectNode> forms = new ArrayList<>();
     if (!words.isEmpty()) {
       forms.add(object());
@@ -147,22 +153,22 @@ public final class ConfigSchema {
         }
       }
     }
-    forms.add(written);
+    forms.add(literalSchema);
     forms.add(object().put("$ref", "#/definitions/variable"));
     forms.add(object().put("$ref", "#/definitions/file"));
     return forms;
   }
 
-  private static String description(Outline place) {
+  private static String description(Outline outline) {
     List<String> lines = new ArrayList<>();
-    if (place.setting != null) {
-      lines.add(place.setting.description());
-      if (!place.setting.defaultText().isEmpty()) {
-        lines.add("Default: " + place.setting.defaultText());
+    if (outline.setting != null) {
+      lines.add(outline.setting.description());
+      if (!outline.setting.defaultText().isEmpty()) {
+        lines.add("Default: " + outline.setting.defaultText());
       }
     }
-    if (place.value != null) {
-      lines.add("Expected: " + place.value.expected());
+    if (outline.value != null) {
+      lines.add("Expected: " + outline.value.expected());
     }
     // Remove the links of a description: they are relative, and work only in the manual.
     return LINK.matcher(String.join("\n", lines)).replaceAll("$1").strip();

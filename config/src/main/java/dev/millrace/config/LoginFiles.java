@@ -14,13 +14,17 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that a pipeline's logins come from. They can be read again without the configuration
- * file, which may have edits that are not meant to apply yet. Immutable.
+ * The files that a pipeline's logins (credentials, such as user names and passwords) come from.
+ * These files can be read again without the configuration file, which may have edits that are not
+ * meant to apply yet. Immutable.
  */
 public final class LoginFiles {
   static final LoginFiles NONE = new LoginFiles(Map.of(), (values, problems) -> Optional.empty());
 
-  /** All values that came from files, including those that are not part of a login. */
+  /**
+   * The values of all settings that came from files, by the setting's key. Includes settings that
+   * are not part of a login.
+   */
   private final Map<String, Value> values;
 
   private final Reader reader;
@@ -54,10 +58,10 @@ public final class LoginFiles {
   }
 
   /**
-   * Returns the pipeline with the login that the files contain for this server. Empty if that has
-   * not changed, or cannot be used.
+   * Returns the pipeline's configuration with the login that the files now contain for this server.
+   * Empty if that login has not changed, or cannot be used.
    *
-   * @param unusable receives the reasons, which contain no secret
+   * @param unusable receives the reasons why the login cannot be used. They contain no secret
    */
   public Optional<PipelineConfig> readAgain(Server server, Consumer<ConfigProblem> unusable) {
     Problems problems = new Problems();
@@ -92,8 +96,8 @@ public final class LoginFiles {
   }
 
   /**
-   * The path of each file. Equality ignores the contents, because the settings of source and target
-   * include them.
+   * The path of each file, by the setting's key. {@code equals} compares only these paths. The
+   * files' contents are part of the settings of source and target, and are compared there.
    */
   private Map<String, Path> paths() {
     return values.entrySet().stream()

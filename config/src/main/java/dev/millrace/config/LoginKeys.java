@@ -8,8 +8,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Recognizes logins by their keys, for all targets alike. Only a login may change without a reload:
- * another address, schema or {@code hash_key} would change or delete rows.
+ * Recognizes the configuration keys that hold a login (credentials), such as {@code
+ * source.password}, for the source and all kinds of target. A running pipeline may adopt a changed
+ * login by itself. Every other change requires {@code millrace reload}, because another address,
+ * schema or {@code hash_key} would change or delete rows.
  */
 final class LoginKeys {
   private static final Pattern OF_SOURCE =
@@ -26,7 +28,7 @@ final class LoginKeys {
 
   private LoginKeys() {}
 
-  /** Whether the key has a login for this server, alone or in an address. */
+  /** Whether this key's value is part of the server's login, or an address that may contain it. */
   static boolean isLogin(String key, Server server) {
     boolean ofSource = OF_SOURCE.matcher(key).matches();
     return switch (server) {
@@ -47,6 +49,7 @@ final class LoginKeys {
     return ADDRESS.matcher(key).matches();
   }
 
+  /** Whether a key or URL option names a part of a login, such as the user or the password. */
   static boolean isPart(String name) {
     return Passwords.isSecretName(name) || OTHER_PART.matcher(name).matches();
   }

@@ -12,14 +12,16 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Computes a {@link PipelineDigest}. Commands compare it with that of an instance of another
- * version, so the digest of an existing file must never change.
+ * Computes a {@link PipelineDigest}: hashes of a pipeline's settings, without secrets. A command
+ * compares its digest with that of a running Millrace process, to learn whether both have the same
+ * pipeline. That process may run another release, so every release must compute the same digest for
+ * the same configuration file.
  */
 final class PipelineDigester {
   private static final int DIGEST_BYTES = 8;
 
   /** The keys that say where a target is, for all targets alike. */
-  private static final Pattern PLACE =
+  private static final Pattern TARGET_LOCATION =
       Pattern.compile(
           "sink\\.(type|ur[il]s?|servers|file|warehouse|catalog\\.uri|schema|namespaces?|database"
               + "|prefix|stream|topic|table)([.\\[].*)?");
@@ -28,35 +30,41 @@ final class PipelineDigester {
   private static final Pattern USER = Pattern.compile("(source|sink)\\.user");
 
   /**
-   * The keys that tune a process or name its local files. A user's shell often lacks the variables
-   * for them, so their text counts as it is written.
+   * The keys that tune a process or name its local files. Their values are hashed as written,
+   * without resolving environment variables, because the shell in which a user runs a command often
+   * lacks the variables of the running process.
    */
-  private static final Pattern OF_PROCESS =
+  private static final Pattern PROCESS_SETTING =
       Pattern.compile("(limits|copy|audit|source\\.scan_limit|sink\\.tls)\\b.*|.*_(file|folder)");
 
   /** Matches a login up to its last {@code @}, because a password may contain one. */
   private static final Pattern LOGIN = Pattern.compile("(^|://)([^/?]*)@");
 
   /** The options of an address that select data. The others are logins, files and timeouts. */
-  private static final Pattern PLACE_OPTION =
+  private static final Pattern LOCATION_OPTION =
       Pattern.compile("(?i)(host|hostaddr|port|dbname|currentSchema|options)=.*");
 
   private final List<String> target = new ArrayList<>();
   private final List<String> settings = new ArrayList<>();
+
+  /**
+   * The values that can differ between two processes that read the same file: user names, and the
+   * working directory if the target has a relative path.
+   */
   private final List<String> context = new ArrayList<>();
 
   /**
-   * One scalar of a pipeline's text.
+   * One scalar value of a pipeline in the configuration file.
    *
    * @param key its path in the pipeline, such as {@code sink.urls[0]}
-   * @param resolved with the values of variables and files in place of references to them
-   * @param isSecret whether its reader hides it in messages
+   * @param resolved the value after its references to variables and files were resolved
+   * @param isSecret whether the value is a secret, which messages must not show
    */
   record Value(String key, String written, String resolved, boolean isSecret) {}
 
   private PipelineDigester() {}
 
-  /** For a pipeline that has no text. */
+  /** Hashes only the source, for a pipeline that has no configuration file. */
   static PipelineDigest ofSource(PipelineConfig pipeline) {
     return new PipelineDigest(pipeline.name(), source(pipeline.source()), "", "", "");
   }
@@ -80,7 +88,7 @@ final class PipelineDigester {
   private void add(Value value) {
     String key = value.key();
     String text = value.resolved();
-    List<String> part = PLACE.matcher(key).matches() ? target : settings;
+    List<String> part = TARGET_LOCATION.matcher(key).matches() ? target : settings;
     if (USER.matcher(key).matches()) {
       context.add(key + "=" + text);
     } else if (LoginKeys.isAddress(key)) {
@@ -89,15 +97,18 @@ final class PipelineDigester {
         part.add(key + "=" + withoutLogin(text));
       }
     } else if (!value.isSecret() && !LoginKeys.isPart(key) && !key.equals("source.database")) {
-      boolean isOfProcess = OF_PROCESS.matcher(key).matches();
-      part.add(key + "=" + Passwords.hidden(isOfProcess ? value.written() : text));
+      boolean isProcessSetting = PROCESS_SETTING.matcher(key).matches();
+      part.add(key + "=" + Passwords.hidden(isProcessSetting ? value.written() : text));
     }
     if (PATH.matcher(key).matches() && !text.startsWith("/") && !text.contains(":")) {
       context.add(key + "=" + Path.of("").toAbsolutePath());
     }
   }
 
-  /** A login without a colon may be a token, so it does not count as a user. */
+  /**
+   * Returns the user name of each {@code user:password@} in an address. Skips a login without a
+   * colon, because it may be a secret token.
+   */
   private static List<String> users(String address) {
     return LOGIN
         .matcher(address)
@@ -111,11 +122,11 @@ final class PipelineDigester {
   private static String withoutLogin(String address) {
     List<String> parts = List.of(LOGIN.matcher(address).replaceAll("$1").split("[?&]", -1));
     List<String> kept = new ArrayList<>(List.of(parts.getFirst().replaceFirst("/$", "")));
-    parts.stream().skip(1).filter(PLACE_OPTION.asMatchPredicate()).sorted().forEach(kept::add);
+    parts.stream().skip(1).filter(LOCATION_OPTION.asMatchPredicate()).sorted().forEach(kept::add);
     return String.join("&", kept);
   }
 
-  /** The order of the lines does not matter. */
+  /** Returns a hash of the lines that does not depend on their order. */
   static String hash(List<String> lines) {
     try {
       MessageDigest digest = MessageDigest.getInstance("SHA-256");

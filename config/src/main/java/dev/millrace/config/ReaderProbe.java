@@ -10,9 +10,11 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Discovers all configuration keys by running the reading code on generated files. Some keys are
- * read only if another one is a mapping, a list or a certain word, so it tries each key in each of
- * these forms.
+ * Discovers all configuration keys. It runs the code that reads the configuration on generated
+ * samples, and records in an {@code Outline} (a tree of keys) which keys that code asks for.
+ *
+ * <p>Some keys are read only if the value of another key is a mapping, a list or a certain word. So
+ * this class gives each discovered key a value in each of these forms.
  */
 final class ReaderProbe {
   /** A sample key for mappings whose keys the user chooses, such as collection names. */
@@ -20,8 +22,11 @@ final class ReaderProbe {
 
   private final ObjectNode sample;
   private final Consumer<Section> reader;
+
+  /** The path of the one key whose value is not varied, such as {@code .type}. */
   private final String fixedKey;
-  private final Outline whole = new Outline();
+
+  private final Outline rootOutline = new Outline();
 
   private ReaderProbe(ObjectNode sample, String fixedKey, Consumer<Section> reader) {
     this.sample = sample;
@@ -51,8 +56,8 @@ final class ReaderProbe {
 
   private Outline outline() {
     read();
-    explore("", sample, whole);
-    return whole;
+    explore("", sample, rootOutline);
+    return rootOutline;
   }
 
   private void explore(String path, ObjectNode mapping, Outline outline) {
@@ -88,6 +93,7 @@ final class ReaderProbe {
   }
 
   private void read() {
-    reader.accept(new Section("", sample, new Problems(), new VariableReferences(Map.of()), whole));
+    reader.accept(
+        new Section("", sample, new Problems(), new VariableReferences(Map.of()), rootOutline));
   }
 }

@@ -32,9 +32,16 @@ final class Section implements Settings {
   private final @Nullable JsonNode node;
   private final Problems problems;
   private final VariableReferences references;
+
+  /** The keys that the caller has asked for, and so supports. */
   private final Set<String> known = new LinkedHashSet<>();
+
+  /** The required keys that were reported as missing. */
   private final Set<String> missed = new HashSet<>();
+
+  /** Records which keys are read, and how. The JSON Schema is generated from it. */
   private final Outline outline;
+
   private final FileValues files;
 
   /**
@@ -73,7 +80,7 @@ final class Section implements Settings {
     this.references = references;
   }
 
-  /** The values that this pipeline has read from other files so far. */
+  /** The values of a pipeline's settings that were read through {@code {file: PATH}} so far. */
   FileValues files() {
     return files;
   }
@@ -83,7 +90,10 @@ final class Section implements Settings {
     return new Section(path, node, found, references, new Outline(), values);
   }
 
-  /** Lists all scalars in this mapping of a pipeline, after it was read. */
+  /**
+   * Lists all scalar values in a pipeline's mapping, including nested ones, for a digest of its
+   * configuration. Call it after reading the keys, because only that shows which values are secret.
+   */
   List<PipelineDigester.Value> scalars() {
     List<PipelineDigester.Value> all = new ArrayList<>();
     if (node != null) {
@@ -100,7 +110,7 @@ final class Section implements Settings {
       all.add(new PipelineDigester.Value(key, at.toString(), text, known.isSecret));
     } else if (at.isObject()) {
       for (String name : at.propertyNames()) {
-        // A secret's mapping can only name its file, which is no setting either.
+        // A mapping under a secret key can only be {file: PATH}. Treat that path as secret too.
         Outline inner = known.keys.getOrDefault(name, known.isSecret ? known : new Outline());
         addScalars(key.isEmpty() ? name : key + "." + name, at.get(name), inner, all);
       }
@@ -130,6 +140,7 @@ final class Section implements Settings {
     return hasUnoffered(key);
   }
 
+  /** As {@code has}, but keeps the key out of the JSON Schema and of suggestions in messages. */
   @Override
   public boolean hasUnoffered(String key) {
     return node != null && node.has(key);
@@ -153,6 +164,7 @@ final class Section implements Settings {
     return (path.isEmpty() ? "" : path + ".") + Passwords.hidden(key);
   }
 
+  /** Reports an error in the configuration. For a missing key, {@code found} is "nothing". */
   @Override
   public void fault(String key, String found, String expected) {
     if (found.equals("nothing")) {

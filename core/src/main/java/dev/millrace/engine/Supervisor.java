@@ -193,8 +193,8 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * The progress of the snapshots. While the pipeline is not running, it is that of this leader's
-   * last run.
+   * The progress of the snapshots. While the pipeline is not running, this returns the progress at
+   * the end of this leader's last run.
    */
   public CopyView copy() {
     Pipeline pipeline = running;

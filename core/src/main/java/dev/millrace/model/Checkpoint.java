@@ -110,7 +110,10 @@ public record Checkpoint(
     return new Checkpoint(position, term, deployment, scope, mark, copy, settings, landmark, next);
   }
 
-  /** Whether a target that has accepted everything up to here is in a state that the source had. */
+  /**
+   * Whether the target, with all changes up to this checkpoint, equals the source as it was at one
+   * moment.
+   */
   public boolean isExact() {
     return exactness != null && exactness.isExact() && copy.consistent() && !copy.isAnyPending();
   }

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  *     snapshot has copied no document
  * @param behindSince the cluster time since which the table has been out of date; 0 if none is
  *     recorded. It is recorded if the resume position does not show the table's lag: while a
- *     snapshot is pending, and for a MongoDB view that has its own lag
+ *     snapshot is pending, and for a MongoDB view whose rows lag behind the change stream
  * @param wasComplete whether the table has all changes before {@code behindSince}
  * @param claimsTable whether the next snapshot may replace rows that the pipeline did not write,
  *     which is allowed at the pipeline's first start and with {@code --overwrite}

@@ -13,9 +13,9 @@ import java.util.Set;
  * One operation of a batch on the target's tables. Steps are applied in order.
  *
  * <p>The <em>version</em> of a row or step ({@link RowVersion}) is a text that sorts by the cluster
- * time of the event or read that caused it. A step leaves rows of a newer version unchanged, except
- * that drops and renames affect all rows. A <em>dead letter</em> is the stored record of a document
- * that the target has rejected.
+ * time of the event or read that caused it. A step leaves rows of a newer version unchanged. The
+ * exceptions are drops, renames, and refreshed documents (see {@code Rows}). A <em>dead letter</em>
+ * is the stored record of a document that the target has rejected.
  */
 @Unlisted
 public sealed interface TableStep {

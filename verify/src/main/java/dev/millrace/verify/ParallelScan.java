@@ -162,7 +162,9 @@ final class ParallelScan implements AutoCloseable {
      */
     private final FixedEnd end = new FixedEnd();
 
+    /** The current phase: comparing the documents, or looking for rows without a document. */
     private Progress.Part part = Progress.Part.DOCUMENTS;
+
     private int openSteps;
 
     /** The number of documents or rows that the current {@code part} has checked. */

@@ -222,6 +222,7 @@ public final class RangeComparison implements AutoCloseable {
    * Compares the range that begins at {@code from}. A pass first goes through the documents, and
    * compares each with its row. It then goes through the rows, to find those without a document.
    *
+   * @param end the document and the row at which the pass stops, so that it does not chase inserts
    * @return empty if the source has replaced or dropped the collection
    * @throws MillraceException if the source refuses the read
    */
@@ -275,7 +276,8 @@ public final class RangeComparison implements AutoCloseable {
   }
 
   /**
-   * Returns where the pass continues: at the next documents, or after the last page at the rows.
+   * Returns where the pass continues after this page of documents: at the next document, or, if
+   * this was the last page, at the table's first row.
    */
   private static Optional<Place> after(Outcome.Rows page) {
     return Optional.of(

@@ -142,14 +142,12 @@ final class Recheck {
             checkpoint.position().isOfScan()
                 ? ClusterTime.NONE
                 : ClusterTime.later(checkpoint.position().clusterTime(), notBefore),
-            rounds >= ROUNDS_BEFORE_PAST);
+            /* hashesExtraRows= */ rounds >= ROUNDS_BEFORE_PAST);
     if (differences.isEmpty()) {
       return Map.of();
     }
     explainLag(differences, behind);
     long until = source.now();
-    // Reading the change stream gets a new time limit of its own, because reading large rows may
-    // already have used up all of "wait".
     Optional<ChangedRows> changed = changed(checkpoint, until, differences, suspects);
     if (changed.isEmpty()) {
       unsettled.addAll(differences.keySet());
@@ -233,6 +231,7 @@ final class Recheck {
       Map<RowId, HashComparison.Differs> rows,
       Map<RowId, BsonValue> ids) {
     try {
+      // Start a new time limit, because reading large rows may have used up the limit of settle().
       return ChangedRows.between(checkpoint, until, parts, rows, ids, new Backoff(wait));
     } catch (MillraceException e) {
       if (!(e.failure() instanceof Failure.PositionLost)) {

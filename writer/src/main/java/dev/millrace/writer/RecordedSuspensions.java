@@ -14,9 +14,9 @@ import org.jspecify.annotations.Nullable;
  * snapshot can then repair the table.
  *
  * <p>The superclass ends a suspension when that snapshot begins. That is unsafe here, because the
- * checkpoint is saved later and elsewhere: after a crash, neither a suspension nor the checkpoint
- * might show that the table needs a snapshot. So this class keeps the suspension stored until the
- * snapshot is complete, and a restart begins the snapshot again.
+ * checkpoint is saved later and elsewhere: a crash in between would leave no record that the table
+ * needs a snapshot. So this class keeps the suspension stored until the snapshot is complete, and a
+ * restart begins the snapshot again.
  */
 final class RecordedSuspensions extends StoredSuspensions<Records, RuntimeException> {
   /** Millrace's own records in the target, which include the suspensions. */

@@ -122,7 +122,8 @@ final class StorageSink extends TableWriter {
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     String id = thread.call(() -> takeOver(term, stored.map(Checkpoint::mark).orElse("")));
     dataId = Optional.of(id);
-    // If tables have vanished from the target, the returned checkpoint asks for their snapshots.
+    // review() returns the collections whose tables are missing, and leftOut() marks their
+    // snapshots as pending in the checkpoint.
     return stored.map(checkpoint ->
         new MissingTables(storage.name(), errorCode("TABLE-GONE"))
             .leftOut(

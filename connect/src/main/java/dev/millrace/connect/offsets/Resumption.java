@@ -85,7 +85,7 @@ public record Resumption(
    *     assigned to a task earlier
    * @param isCatchAll whether this is the catch-all task, which follows all unassigned collections
    * @param scope what the task follows, in the format of {@link dev.millrace.source.Source#scope}
-   * @param pointers the stored pointer of each collection that has its own
+   * @param pointers the pointers that were stored for individual collections
    * @param catchAll the pointer of the last catch-all task
    * @param runs the stored runs, by id
    */

@@ -37,6 +37,8 @@ public final class CheckpointUpdate {
       return literal(next.toDocument());
     }
     CheckpointDelta delta = CheckpointDelta.between(base.get(), next);
+    // The delta's parts are the scope and each collection's snapshot progress, if they have
+    // changed. Its head has all other fields, such as the resume position.
     BsonDocument head = delta.head().toDocument();
     BsonDocument collections = delta.parts().clone();
     BsonValue scope = collections.remove(CheckpointDelta.SCOPE);

@@ -64,9 +64,10 @@ public final class Continuity {
   }
 
   /**
-   * Whether a checkpoint store may overwrite {@code stored} with {@code next}. The sink writes the
-   * same checkpoint record with each batch, so {@code stored} may be the newer of the two. If
-   * neither supersedes the other, {@code next} must differ, and must not have a lower batch number.
+   * Whether a checkpoint store may overwrite {@code stored} with {@code next}. The sink also
+   * overwrites the stored checkpoint, with each batch, so {@code stored} may be the newer of the
+   * two. If neither supersedes the other, {@code next} must differ, and must not have a lower batch
+   * number.
    */
   public static boolean mayReplace(Checkpoint next, Checkpoint stored) {
     return next.supersedes(stored)

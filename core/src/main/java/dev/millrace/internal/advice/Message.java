@@ -3,17 +3,22 @@ package dev.millrace.internal.advice;
 import java.util.List;
 
 /**
- * A text with the values that decide how its advice is printed.
+ * A message for the user, split into plain text and the Millrace commands that it names. The
+ * command-line tool can then add arguments to a suggested command, so that it works as printed:
+ * {@code millrace snapshot} becomes {@code millrace snapshot -f shop.yaml -p orders}.
  *
  * @param parts the whole text, in order
- * @param settings the settings that it refers to, each as a key, or as a key with its value
- * @param pipelines the names of the pipelines that it is about
+ * @param settings the settings that the message mentions, each as a key, or as a key with its value
+ * @param pipelines the names of the pipelines that the message is about
  */
 public record Message(List<Part> parts, List<String> settings, List<String> pipelines) {
 
   /** A piece of the text. */
   public sealed interface Part permits Words, Command {
-    /** Returns the piece as it is stored and transmitted, without the user's arguments. */
+    /**
+     * Returns the piece as it is stored and transmitted, before arguments such as {@code -f
+     * shop.yaml} are added.
+     */
     String text();
   }
 

@@ -7,11 +7,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The wording of a message, and beside it the values that belong into it.
+ * The wording of a message, with a slot for each command or name in it. For example, "Continue it
+ * with %s and its file" has one slot, for the command {@code millrace run}.
  *
- * <p>Failures, findings, the log and the HTTP API carry only strings. A template therefore both
- * writes its text and finds it again. Both directions use the same wording, so the values that come
- * back do not depend on that wording.
+ * <p>The command line completes each command that a message advises, for example with the user's
+ * configuration file. For that it must know the message's commands, settings and pipelines. But
+ * errors, the log and the HTTP API carry only strings. So a template works in both directions:
+ * {@code text} writes the string, and {@code findIn} recognizes that string and recovers the values
+ * of its slots.
  */
 public final class MessageTemplate {
 
@@ -24,7 +27,7 @@ public final class MessageTemplate {
     PIPELINE("([\\w-]+)"),
     /** The key of a setting. The text has it in backticks. */
     SETTING("`([\\w.]+)`"),
-    /** Another name without spaces. It has no effect on the advice. */
+    /** Any other name without spaces. It does not affect how commands are printed. */
     NAME("([^\\s`]+)");
 
     private final String regex;
@@ -48,8 +51,8 @@ public final class MessageTemplate {
   private final Pattern pattern;
 
   /**
-   * @param wording has one {@code %s} for each slot. It must not occur in other messages, which
-   *     would get the values of this one.
+   * @param wording the text, with one {@code %s} for each slot. No other message may contain this
+   *     text, or {@code findIn} would mistake that message for this one
    */
   public MessageTemplate(String wording, List<Slot> slots) {
     this.words = List.of(wording.split("%s", -1));
@@ -65,7 +68,7 @@ public final class MessageTemplate {
     this.pattern = Pattern.compile(regex.toString());
   }
 
-  /** Each slot is one group, so that the number of a group gives its slot. */
+  /** Returns a regex with exactly one capturing group, so that slot i matches group i + 1. */
   private static String regexOf(Slot slot) {
     return switch (slot) {
       case Command command -> "(" + Pattern.quote(command.text()) + ")";

@@ -10,17 +10,22 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The messages whose advice does not follow from what they have in backticks. Their wording can
- * change freely, because only the values beside it decide what is printed.
+ * Templates for the messages that need special handling when they are printed.
  *
- * <p>They are in one class because a command such as {@code status} prints the messages of another
- * process, and never loads the classes that wrote them.
+ * <p>Millrace normally treats a command in backticks as advice, and adds the user's arguments to
+ * it: {@code millrace run} is printed as {@code millrace run -f FILE}. It also guesses from the
+ * text which pipeline and settings a message is about. A template instead declares what each
+ * placeholder is, so its wording can change freely. An {@code advised} command gets the user's
+ * arguments, and a {@code mentioned} command does not.
+ *
+ * <p>The templates are in one class because a command such as {@code status} must recognize them in
+ * the messages of another process, and never loads the classes that wrote those messages.
  */
 public final class Messages {
   private static final List<MessageTemplate> ALL = new ArrayList<>();
 
-  // These commands need another file. With the user's present arguments, they would act on the
-  // wrong pipeline, or without its private fields.
+  // The mentioned commands need another configuration file. With the user's present arguments,
+  // they would act on the wrong pipeline, or would not mask its private fields.
 
   public static final MessageTemplate CONTINUE_OTHER_PIPELINE =
       declare("Continue it with %s and its file", mentioned("run"));
@@ -53,7 +58,8 @@ public final class Messages {
   public static final MessageTemplate USE_FILE_OF_CUTOVER =
       declare("Use the file that %s has printed", mentioned("cutover"));
 
-  // These messages can be printed where neither an option nor the thread names their pipeline.
+  // The advised command must select the right pipeline. These messages declare its name, because
+  // the code that prints them may have no other way to know it.
 
   public static final MessageTemplate STOPPED_CANNOT_REPAIR =
       declare(
@@ -70,7 +76,7 @@ public final class Messages {
           "index %s has lost the resume position of pipeline %s, so documents may be missing too. Take a new snapshot, or accept missing changes with %s",
           NAME, PIPELINE, advised("position set --now"));
 
-  // The key of this setting is in no section of a pipeline.
+  // Settings are recognized by prefixes such as "sink." or "source.". This key has no such prefix.
 
   public static final MessageTemplate MOVE_VARIABLE_TO_FILE =
       declare("Unset it, or set %s in the configuration file", SETTING);

@@ -43,8 +43,8 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
 
   /**
    * When every stale row is looked up, the sweep is refused if more stale rows than this have
-   * documents, because a faulty snapshot is then likelier than so many inserts. Either way those
-   * rows are outdated, and the table needs another snapshot.
+   * documents. A faulty snapshot is then likelier than so many inserts. A refusal causes another
+   * snapshot, which is useful even if the documents really were inserted: their rows are outdated.
    */
   static final int MAX_INSERTED_MEANWHILE = 1_000;
 

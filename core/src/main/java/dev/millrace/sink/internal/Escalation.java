@@ -52,7 +52,7 @@ public final class Escalation {
   /** The number of the current connection, which increases with each newly opened sink. */
   private long connection;
 
-  /** What the target does about a failed request. */
+  /** What the sink does about a failed request. */
   public enum Cure {
     /** Send the request again at once. The pause has already been taken. */
     REPEAT,
@@ -60,8 +60,8 @@ public final class Escalation {
     RECONNECT,
     /**
      * Store a dead letter if the table accepts other documents, and otherwise suspend the
-     * collection, which means to skip its changes. If the error is unexplained, the target must
-     * leave existing rows as they are, because the cause is only a guess.
+     * collection, which means to skip its changes. If the error is unexplained, the sink must leave
+     * existing rows as they are, because the cause is only a guess.
      */
     BLAME
   }
@@ -133,7 +133,7 @@ public final class Escalation {
       };
     }
 
-    /** Whether {@link #after} will pause and repeat, so that a target can free its locks first. */
+    /** Whether {@link #after} will pause and repeat, so that a sink can free its locks first. */
     public boolean willRepeat(Diagnosis diagnosis) {
       return repeats < PAUSES.size()
           && (diagnosis instanceof Diagnosis.Temporary

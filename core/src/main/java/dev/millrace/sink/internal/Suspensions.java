@@ -13,8 +13,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides when a collection is suspended, and when that ends. A target leaves out all changes of a
- * suspended collection, because its table rejects writes.
+ * Decides when a collection is suspended, and when that ends. A target leaves out the changes of a
+ * suspended collection, because its table rejects writes. The exception is a suspension by {@code
+ * requestSnapshot}, during which rows are still written.
  *
  * <p>A target reports what happens to collections during a batch, with methods such as {@code
  * suspend} and {@code renamed}. It calls {@link #save} in the batch's transaction, and then {@link

@@ -125,8 +125,6 @@ public final class InstanceSearch {
     if (difference.isPresent() && !match.isUnreadableOwnFile(appliesFile)) {
       return other(instance, difference.get(), advice(match));
     }
-    // hasOtherSourceOrTarget: the running pipeline has another source or target than the configured
-    // one.
     return new Result.Own(
         instance.leading(),
         config.pipelines().stream()

@@ -11,12 +11,17 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Turns a text back into values. A declared message has the values of its template. In other text,
- * backticks mark the advised commands and the settings.
+ * Parses the text of an error or warning into a {@code Message}, which identifies the commands,
+ * settings and pipelines that the text names. The CLI can then add the user's arguments to a
+ * suggested command, so that it works as printed.
+ *
+ * <p>Text is <em>declared</em> if it matches a {@code MessageTemplate}, which defines where these
+ * names stand. In other text, commands and settings are recognized by their backticks, and {@code
+ * PlainTextHints} guesses further details from the wording.
  */
 final class MessageReader {
 
-  /** The commands that need a file or addresses. */
+  /** The commands that need a configuration file, or the addresses of source and target. */
   private static final String COMMANDS =
       "copy|init|run|check|status|verify|collections|snapshot|rebuild|pause|resume|reload|restart|cutover|position|deadletters|tables|cluster";
 
@@ -26,7 +31,10 @@ final class MessageReader {
           "`%s ((?:%s)(?: (?!--help|SOURCE)(?:'[^'\\n]*+'|\\\\'|[^`'\\n])*+)?)`"
               .formatted(Command.PROGRAM, COMMANDS));
 
-  /** A key with its section, a key with a value, or the key {@code types}. */
+  /**
+   * A setting in backticks: a key with its section ({@code sink.url}), a key with a value ({@code
+   * snapshot: never}), or the key {@code types}.
+   */
   private static final Pattern SETTING =
       Pattern.compile("`(?=(?:sink|source|copy|limits|audit)\\.\\w|[a-z_]+: |types`)([^`]*+)");
 
@@ -55,7 +63,7 @@ final class MessageReader {
     return PlainTextHints.applyTo(byBackticks(text));
   }
 
-  /** Reads only what stands in backticks. The words around them have no effect. */
+  /** Finds the commands and settings in backticks, without interpreting the other words. */
   static Message byBackticks(String text) {
     List<Message.Part> parts = new ArrayList<>();
     Matcher command = COMMAND.matcher(text);

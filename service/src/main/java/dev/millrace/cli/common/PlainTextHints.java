@@ -7,14 +7,22 @@ import java.util.List;
 import java.util.regex.Pattern;
 
 /**
- * Guesses values from the English of a text that has no template. Plugins, and instances of other
- * versions, send such text.
+ * Guesses from a message's English phrases which settings and pipelines it is about, and which of
+ * its commands it only mentions. The command line needs that to complete the commands that the user
+ * should run, for example with the configuration file. This is the fallback for text that matches
+ * no {@code MessageTemplate}, such as text from a plugin or another release of Millrace.
  *
- * <p>Add no phrase here. Declare the message in {@link dev.millrace.internal.advice.Messages}.
+ * <p>Do not add phrases here for a new message. Declare a template for it in {@link
+ * dev.millrace.internal.advice.Messages} instead.
  */
 final class PlainTextHints {
+  /**
+   * The words after a command which show that it is only mentioned: it has already run, or it needs
+   * another configuration file. Such a command is printed without the user's arguments.
+   */
   private static final Pattern AFTER_MENTION =
       Pattern.compile(" (?:has|and its file|with its file)\\b");
+
   private static final Pattern SETTING = Pattern.compile("`([^`]*+)` in the configuration");
   private static final Pattern PIPELINE = Pattern.compile("\\bpipeline ([\\w-]+)");
 

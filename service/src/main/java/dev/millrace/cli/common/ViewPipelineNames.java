@@ -55,8 +55,8 @@ final class ViewPipelineNames {
    * readers do not expect them.
    *
    * <p>Other targets have a place that only one pipeline may write to ({@code exclusive}), such as
-   * the Kafka topic for the resume position. Such a target must store the resume position itself,
-   * and the two names must lead to different places.
+   * the Kafka topic for the resume position. For such a target, the name is usable only if the
+   * target stores the resume position itself, and the two names lead to different places.
    */
   private boolean canUseName(String name) {
     Target first = target(defaultName);

@@ -50,8 +50,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CopyCheck {
   /**
-   * Codes of warnings that {@code copy} does not print. Its summary or log reports the same, or
-   * they matter only to a permanent service.
+   * Codes of warnings that {@code copy} does not print. Each of them either repeats what the
+   * command's summary or log reports, or matters only to a pipeline that runs permanently.
    */
   private static final Set<String> NOT_SHOWN =
       Set.of(
@@ -139,8 +139,8 @@ final class CopyCheck {
     checkpoint.ifPresent(this::refuseDeletingKeptRows);
     CopyState before = checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
     // Reuse the collections that the source check has found, unless it could not read the resume
-    // position from the target (ofTarget is that error), or a user has changed the collections of
-    // the running pipeline (edits).
+    // position from the target (ofTarget is that error), or a user has added, removed or paused
+    // collections during an earlier run (edits).
     Set<Namespace> collections =
         source.ofTarget().isEmpty() && before.edits().equals(CopyState.Edits.NONE)
             ? source.sample().collections()
@@ -323,8 +323,8 @@ final class CopyCheck {
   }
 
   /**
-   * The collections that the arguments select, ignoring those that a user has added to or removed
-   * from the running pipeline.
+   * The collections that the arguments select, as if no user had added or removed collections
+   * during an earlier run.
    */
   private Set<Namespace> collections() {
     Set<Namespace> found = new TreeSet<>();

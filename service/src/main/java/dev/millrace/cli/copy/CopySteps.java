@@ -110,8 +110,8 @@ final class CopySteps {
 
   /**
    * Retries the dead letters of a collection page by page, by making the pipeline read their
-   * documents again ({@code Renew}). The user may have removed their cause since the last run, or a
-   * conflicting row may have changed.
+   * documents again ({@code Renew}). A retry can succeed because the user may have fixed the cause
+   * of the rejection since the last run, or a conflicting row may have changed.
    *
    * @param remaining receives the count of the documents that are still rejected, with an example
    */

@@ -32,9 +32,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the steps of a cut-over. Every step that can fail because of the data runs before the
- * pipeline is ended, so the pipeline can continue after a refused cut-over. Documents are not
+ * Runs the steps of a cut-over, which ends a migration (a <em>move</em>) so that applications can
+ * use the target instead of the source. Every step that can fail because of the data runs before
+ * the pipeline is ended, so the pipeline can continue after a refused cut-over. Documents are not
  * compared after that point, because the target's TTL indexes may be deleting some.
+ *
+ * <p>A <em>late write</em> is a write to the source after the pipeline has ended. The <em>way
+ * back</em> is a reverse pipeline, from the target to the source. <em>Definitions</em> are indexes,
+ * views and collection options.
  */
 final class CutoverSteps implements AutoCloseable {
   private final Wiring wiring;
@@ -46,9 +51,12 @@ final class CutoverSteps implements AutoCloseable {
   private @Nullable CopySource source;
 
   /**
+   * The user's options for the cut-over.
+   *
    * @param quiet how long the source must be without writes
-   * @param timeout how long to wait for the last change
-   * @param compareAll whether to ignore earlier comparisons
+   * @param timeout how long to wait for the source's last change to reach the target
+   * @param compareAll whether to compare even the unchanged documents that an earlier comparison
+   *     has found equal
    */
   record Choices(Duration quiet, Duration timeout, boolean ignoreLateWrites, boolean compareAll) {}
 
@@ -85,7 +93,10 @@ final class CutoverSteps implements AutoCloseable {
     return cutover;
   }
 
-  /** Without a change stream, nothing shows that the source has no further writes. */
+  /**
+   * Throws if the pipeline finds changes by scanning the source repeatedly. Only a change stream
+   * can show that writes to the source have stopped.
+   */
   void refuseScans() {
     if (cutover.stage() instanceof Cutover.Stage.Replicating
         && store()
@@ -113,7 +124,10 @@ final class CutoverSteps implements AutoCloseable {
     return store;
   }
 
-  /** Opens on first use, because the source may no longer exist after a complete cut-over. */
+  /**
+   * Returns the reader of the source. It connects only on first use, because the source may no
+   * longer exist after a complete cut-over.
+   */
   private CopySource source() {
     if (source == null) {
       source = wiring.changes(pipeline).copying(checkpoint().copy().edits());
@@ -142,7 +156,10 @@ final class CutoverSteps implements AutoCloseable {
   }
 
   /**
-   * @param ending runs the step that ends the pipeline, or throws
+   * Runs the cut-over, or continues an interrupted one, and prints the result.
+   *
+   * @param ending receives the step that ends the pipeline. It must either run that step, or throw
+   *     to abort the cut-over
    */
   void run(Consumer<Runnable> ending) {
     report(
@@ -156,7 +173,10 @@ final class CutoverSteps implements AutoCloseable {
         });
   }
 
-  /** The target knows a cut-over only by its pipeline's name, which another move may have too. */
+  /**
+   * Throws if the cut-over that the target has recorded had another source or other settings. The
+   * target identifies a cut-over only by the pipeline's name, which another move may have used too.
+   */
   void refuseAnotherMove() {
     Checkpoint last = cutover.last().orElse(null);
     if (last == null) {
@@ -203,6 +223,7 @@ final class CutoverSteps implements AutoCloseable {
     if (writes().after(done) instanceof SourceWrites.Result.Some(String what)) {
       found.add(what);
     }
+    // grown() lists the collections that may have changed without an event, such as time series.
     done.grown().forEach(it -> found.add(it + " has changed, or the cut-over has no record of it"));
     requireNoProblems(
         found,
@@ -244,6 +265,10 @@ final class CutoverSteps implements AutoCloseable {
     return last;
   }
 
+  /**
+   * Runs the last step, which enables what was off in the target during replication, such as the
+   * expiry of TTL indexes.
+   */
   private Cutover.Stage.Complete finish(Checkpoint last) {
     print("6/6 Turning on what was held back, and comparing definitions");
     requireNoLateWrites(last);
@@ -306,6 +331,10 @@ final class CutoverSteps implements AutoCloseable {
     print("Nothing prevents the cut-over. This dry run has changed none of your collections.");
   }
 
+  /**
+   * Watches the source for the {@code quiet} time. <em>Unstreamed</em> collections, such as time
+   * series, have no change events, so their documents are counted before and after.
+   */
   private SourceWrites.Result watchForWrites() {
     Map<Namespace, Long> before = cutover.countUnstreamed();
     SourceWrites.Result result = writes().during(choices.quiet(), checkpoint());
@@ -318,12 +347,13 @@ final class CutoverSteps implements AutoCloseable {
     return orCountChanges(writes().since(position), cutover.changedSincePrepared());
   }
 
+  /** Returns {@code result}, or reports writes if any collection's document count has changed. */
   private static SourceWrites.Result orCountChanges(
-      SourceWrites.Result result, Set<Namespace> unstreamed) {
-    return unstreamed.isEmpty()
+      SourceWrites.Result result, Set<Namespace> withChangedCount) {
+    return withChangedCount.isEmpty()
         ? result
         : new SourceWrites.Result.Some(
-            "the number of documents has changed in " + new TreeSet<>(unstreamed));
+            "the number of documents has changed in " + new TreeSet<>(withChangedCount));
   }
 
   private static Checkpoint requireNoWrites(SourceWrites.Result result) {

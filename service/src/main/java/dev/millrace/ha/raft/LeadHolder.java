@@ -33,8 +33,9 @@ final class LeadHolder {
   private volatile @Nullable Elected elected;
 
   /**
-   * A won election. Each group that a Raft server joins has its own state machine, and one that was
-   * left or closed can still report a result, in any order with its successor's.
+   * A won election, with the state machine that reported it. Each Raft group that the server joins
+   * has its own state machine. The machine of a former group can still report a loss after the
+   * current machine has reported a win, and that report must not end the new leadership.
    */
   private record Elected(LeaderStateMachine by, ElectedLead lead) {}
 
@@ -74,7 +75,8 @@ final class LeadHolder {
   }
 
   /**
-   * Aligns the leadership with the Raft server's role, even if a report was wrong.
+   * Ends or begins the leadership if it disagrees with the Raft server's actual role. That happens
+   * if a state machine's report of an election was wrong or late.
    *
    * @param isUnready whether the server is elected, but not yet ready to act as the leader
    */
@@ -129,7 +131,8 @@ final class LeadHolder {
 
   /**
    * Sends a linearizable read, to confirm that a majority still follows this leader. A follower
-   * answers such a read too, with the help of its leader, so the role is checked around it.
+   * answers such a read too, with the help of its leader, so this method checks before and after
+   * the read that this server is the leader.
    */
   private CompletableFuture<?> confirmLeadership(LeaderStateMachine by) {
     BooleanSupplier leads = () -> leadingMachine().equals(Optional.of(by));

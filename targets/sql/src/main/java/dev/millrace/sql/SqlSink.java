@@ -52,8 +52,8 @@ import java.util.function.Supplier;
 import org.bson.BsonValue;
 
 /**
- * Writes each collection to a table of a transactional SQL database. A row has the canonical key of
- * the {@code _id} in {@code id}, the JSON in {@code document}, and a {@link RowVersion} in {@code
+ * Writes each collection to a table of a transactional SQL database. A row has a text form of the
+ * {@code _id} in {@code id}, the JSON in {@code document}, and a {@link RowVersion} in {@code
  * version}. It can also have columns for fields, and {@code deleted_at} for soft deletes.
  *
  * <p>Changes arrive in order, so versions are needed in only two cases. After a snapshot, the rows
@@ -305,9 +305,10 @@ public final class SqlSink extends TableWriter {
   }
 
   /**
-   * Whether the sink needs a batch (a {@code Parcel}) even if no document has changed. Writing an
-   * empty batch reports a database whose storage was removed, checks for lost commits, and runs
-   * postponed alterations of tables.
+   * Whether the sink needs a batch (a {@code Parcel}) even if no document has changed. An empty
+   * batch has three uses. If the database is gone, as when a user has deleted its SQLite file, the
+   * write fails with an error that says so. The write also checks that the database still has the
+   * previous batch. And postponed alterations of tables run after it.
    */
   @Override
   public boolean needsParcel() {

@@ -46,8 +46,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A pipeline can have two checkpoints: {@code stored} comes from its checkpoint store, and
  * {@code inTarget} was committed in this database with the last batch. A checkpoint's <em>mark</em>
- * identifies the target's data by a random id and a number that grows with each batch, so that a
- * recreated or restored database is noticed.
+ * identifies the target's data, so that a recreated or restored database is noticed. It has a
+ * random id and a number that grows with each batch: the highest time used for the column {@code
+ * changed_at}.
  */
 final class Takeover {
   private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
@@ -62,8 +63,8 @@ final class Takeover {
   private final StateTable state;
 
   /**
-   * Tells users the cluster time at which the tables equal the source. That statement is
-   * <em>withdrawn</em> when it is no longer true.
+   * The table in which users can read the cluster time at which the tables equal the source. That
+   * time is <em>withdrawn</em> when the tables no longer match it.
    */
   private final CommitTable commits;
 

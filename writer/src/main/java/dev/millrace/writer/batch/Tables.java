@@ -9,9 +9,12 @@ import java.util.Set;
 
 /**
  * What {@link BatchSteps} asks of a target during one batch. Each method identifies a table by its
- * collection. {@code BatchSteps} itself updates the {@link Bookkeeping} for drops, renames and
- * snapshots. An implementation only stores the dead letters of rejected rows, and suspends a
- * collection whose table fails, so that its later changes are skipped.
+ * collection.
+ *
+ * <p>{@code BatchSteps} itself updates the {@link Bookkeeping} (dead letters, suspensions and the
+ * commit point) for drops, renames and snapshots. An implementation updates it after failures: it
+ * stores a dead letter for each rejected row, and it suspends a collection whose table fails, so
+ * that its later changes are skipped.
  *
  * <p>A <em>version</em> is a text that identifies when a change happened in the source. Versions
  * sort in the order of the changes.

@@ -17,8 +17,10 @@ public interface ColumnNames {
   boolean isReservedColumn(String name);
 
   /**
-   * Returns the text with any characters encoded that the target cannot store in a text column. The
-   * text is a name, such as a field's path, or JSON.
+   * Returns the text unchanged if the target can store it in a text column, or else an escaped
+   * form.
+   *
+   * @param text JSON, or a name such as a field's path
    */
   default String storable(String text) {
     return text;

@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Chooses which fields get columns, and of which types, from the rows that arrive and a sample of
  * their collection. A field gets its column no later than the first row that contains the field, or
- * never. So a new column need not be filled for older rows, which do not have the field. Only if a
- * flattened object later turns out to be a map must a new snapshot fill its column.
+ * never. So a new column need not be filled for older rows, which do not have the field. The
+ * exception is a flattened object that later turns out to be a map: a new snapshot must fill the
+ * map's column.
  *
  * <p>An object is <em>flattened</em> if each of its fields has a column of its own. A column is
  * <em>untyped</em> as long as its field has only been null. A <em>map</em> is an object whose keys

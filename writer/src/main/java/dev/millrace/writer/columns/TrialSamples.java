@@ -13,7 +13,7 @@ import java.util.Map;
 /**
  * Caches a sample of each collection's documents for {@code millrace check}, which tests the target
  * with trial writes. Those writes take locks that block a running pipeline. The samples are read in
- * advance, so that the command does not wait for them while it holds the locks.
+ * advance, so that the command does not wait for MongoDB while it holds the locks.
  */
 @Unlisted
 public final class TrialSamples implements DeclaredTypes {

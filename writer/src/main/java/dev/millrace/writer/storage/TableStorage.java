@@ -173,8 +173,8 @@ public interface TableStorage extends AutoCloseable {
   }
 
   /**
-   * Called when this instance has become the leader, before it writes to any collection's table.
-   * Override it if the storage can fence former leaders, so that their delayed writes fail.
+   * Called when this Millrace process has become the leader, before it writes to any collection's
+   * table. Override it if the storage can fence former leaders, so that their delayed writes fail.
    *
    * @param requireTerm a check that throws if another leader has taken over. It reads the
    *     <em>term</em>, a number that grows with each takeover, from this storage
@@ -213,17 +213,18 @@ public interface TableStorage extends AutoCloseable {
   default void makeVisible() throws Exception {}
 
   /**
-   * Runs the writes of a batch, one for each table. An override may run another write while one
-   * waits for the server, as {@link Turns} does, but two writes must never execute code at the same
-   * moment. The writes throw no exception.
+   * Runs the writes of a batch, one for each table. The writes are not thread-safe. An override may
+   * overlap them only as {@link Turns} does: one write runs at a time, and lets another run while
+   * it waits for the server. The writes throw no exception.
    */
   default void runTogether(List<Runnable> writes) {
     writes.forEach(Runnable::run);
   }
 
   /**
-   * Whether a table still has all its rows after this failure, as after a missing privilege. Once
-   * the table works again, it then needs only the changes that it has missed, and no new snapshot.
+   * Whether a table still has all its rows after this failure. That is so if a privilege was
+   * missing, for example. Once the table works again, it then needs only the changes that it has
+   * missed, and no new snapshot.
    */
   default boolean leavesRowsIntact(Failure failure) {
     return false;

@@ -141,6 +141,8 @@ public record PipelineStart(
       Optional<DocumentTimes> documentTimes =
           TimedSource.timesOf(source).filter(any -> ExactStart.suits(sink));
       if (documentTimes.isPresent()) {
+        // The exactness records whether the stream has caught up with the newest delivered
+        // document. A looked-up document can be newer than its event.
         start = start.withExactness(ExactStart.begin(documentTimes.get(), history));
       }
       save(start, stored, store, metrics);

@@ -52,8 +52,8 @@ public final class Rehearsal {
       // The edits name the collections that an operator has added or removed at run time.
       CopyState.Edits edits = stored.map(it -> it.copy().edits()).orElse(CopyState.Edits.NONE);
       Source source = resources.keep(plan.source().open(stored, plan.startFrom(), edits));
-      // The sink converts the changes without writing them. The term is the number that identifies
-      // the current leader's takeover.
+      // The sink converts the changes without writing them. It gets the current leader's term, a
+      // number that grows with each takeover.
       sink.rehearse(state.map(Stored::term).orElse(Term.NONE), stored, source.poll(0).changes());
       return true;
     } catch (MillraceException e) {

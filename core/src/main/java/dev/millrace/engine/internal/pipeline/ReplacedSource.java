@@ -79,13 +79,14 @@ final class ReplacedSource {
 
   /**
    * Returns the snapshot progress after the user has accepted the new server with {@code
-   * --overwrite}. Each known collection gets a new snapshot, and loses what was recorded about the
-   * former server. So a later start completes the snapshots even without {@code --overwrite}.
+   * --overwrite}. Each known collection gets a new snapshot, and its progress from the former
+   * server, including its UUID, is discarded. So a later start completes the snapshots even without
+   * {@code --overwrite}.
    */
   static CopyState accepted(StartFacts facts, CopyState planned) {
     Map<Namespace, CollectionCopy> changed = new HashMap<>();
     for (Namespace name : new KnownCollections(planned, facts.followed()).names()) {
-      changed.put(name, CollectionCopy.pending(null, Generation.NONE, true));
+      changed.put(name, CollectionCopy.pending(null, Generation.NONE, /* replaces= */ true));
     }
     return planned.updating(changed);
   }

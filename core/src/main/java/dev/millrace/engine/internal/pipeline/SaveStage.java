@@ -100,7 +100,7 @@ final class SaveStage implements Stage {
     this.savedAt = nanoClock.getAsLong() - everyNanos;
   }
 
-  /** Receives the checkpoint of an acknowledged batch from the delivering thread. */
+  /** Receives the checkpoint of an acknowledged batch. The delivering thread calls this. */
   void delivered(Checkpoint checkpoint) {
     synchronized (monitor) {
       // If an earlier checkpoint is waiting, the saving thread will wake up by itself.
@@ -113,7 +113,7 @@ final class SaveStage implements Stage {
   }
 
   /**
-   * Receives a position that advanced without a batch from the delivering thread.
+   * Receives a position that advanced without a batch. The delivering thread calls this.
    *
    * @param awaited whether other work waits until this position is saved
    */
@@ -193,6 +193,8 @@ final class SaveStage implements Stage {
       ownWriteClusterTime =
           store.save(checkpoint).map(BsonTimestamp::getValue).orElse(ownWriteClusterTime);
     } catch (MillraceException e) {
+      // TARGET_BEHIND means that the target lacks batches that the checkpoint covers. Retrying the
+      // save cannot help: the pipeline must restart.
       if (!(e.failure() instanceof Failure.Transient)
           || e.failure().code().equals(CheckpointStore.TARGET_BEHIND)) {
         throw e;

@@ -9,9 +9,8 @@ import java.util.Optional;
 
 /**
  * Whether a pipeline starts, and which collections then get a new snapshot. Such a snapshot ends by
- * deleting the target's rows whose documents it did not find. So if rows were deleted after a
- * start, {@link #of} shows the possible reasons. That method does no I/O, and depends only on its
- * argument.
+ * deleting the target's rows whose documents it did not find. To find out why a start has led to
+ * such deletions, read {@link #of}. That method does no I/O, and depends only on its argument.
  */
 sealed interface StartDecision {
   /**
@@ -40,6 +39,7 @@ sealed interface StartDecision {
     StartFacts.History history = facts.history();
     List<Notice> notices = new ArrayList<>();
     CopyState progress = facts.progress();
+    // progress.active() means that the pipeline takes snapshots at all.
     if (history.isLost() && progress.active()) {
       // Changes were lost, so all collections need a new snapshot.
       progress = progress.lost();

@@ -42,8 +42,9 @@ final class StartTimes {
         .forEach((name, copy) -> {
           // A pending snapshot has no collection UUID until it begins.
           if (copy.isPending() && copy.uuid() == null) {
-            // A table is "damaged" if it may lack rows or values even from before its time. It
-            // keeps that time for its age, but is reported as incomplete.
+            // A table is "damaged" if it may lack even changes that are older than the table's
+            // time. The status still computes its age from that time, but reports it as
+            // incomplete.
             boolean isDamaged =
                 mayBeOtherData || wasEmptied(name, facts) || !before.of(name).equals(now.of(name));
             previousTimes

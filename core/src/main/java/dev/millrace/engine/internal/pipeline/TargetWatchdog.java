@@ -166,7 +166,8 @@ public final class TargetWatchdog {
     if (isMakingProgress(sink)) {
       lastProgressNanos = now;
     } else if (connections.waits.longest().compareTo(waited) >= 0) {
-      // Asking for progress can take seconds, and the slow call has still not returned.
+      // The wait is measured again, because isMakingProgress() can take seconds, and the slow call
+      // could have returned meanwhile.
       closeAfterTimeout(connections, new MillraceException(describe(waited), null));
     }
   }

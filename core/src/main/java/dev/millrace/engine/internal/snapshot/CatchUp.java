@@ -32,8 +32,9 @@ import org.slf4j.LoggerFactory;
  * stream, one <em>page</em> of events at a time. To <em>emit</em> a change is to put it into a
  * batch for the target.
  *
- * <p>The <em>revision</em> is a counter that grows with each change of the snapshot progress. Each
- * batch carries it, so it shows how much of that progress the target has stored.
+ * <p>The <em>revision</em> is a counter that grows with each change of the snapshot progress, which
+ * includes the gaps. Each batch carries it, so it shows how much of that progress the target has
+ * stored.
  */
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

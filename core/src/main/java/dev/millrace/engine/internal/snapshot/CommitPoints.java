@@ -143,9 +143,9 @@ final class CommitPoints {
     publishedAt = now;
     // If events after this point were delivered already, they need another point.
     hasNewData = ClusterTime.isAfter(newestEventTime, time) || willBeRejected();
-    // Only record the point if the target gets no points, or if the pipeline scans. A scan reads
-    // each document at a different time, so there is no single time at which the target equals the
-    // source.
+    // If the target gets no points, or the pipeline scans, record the point without sending it. A
+    // scan reads each document at a different time, so there is no single time at which the target
+    // equals the source.
     if (!publishesToTarget() || context.watermarks().isScanPipeline()) {
       progress.commit(time);
       return;

@@ -27,9 +27,9 @@ import org.jspecify.annotations.Nullable;
 final class OutdatedViews {
   /**
    * How many times the cluster time is advanced, by at least one increment, before a view's
-   * snapshot. If the stream is at time T, a row in the target can have the write time T + 1. A
-   * snapshot that reads at time S sweeps only the rows from before S - 1. So S must be at least T +
-   * 3, or the sweep could miss that row.
+   * snapshot. The sweep must count every existing row as old. If the stream is at time T, the
+   * newest row can be stamped with T + 1. A snapshot that reads at time S sweeps only the rows
+   * stamped before S - 1. So S must be at least T + 3.
    */
   private static final int TICKS_BEFORE_SNAPSHOT = 3;
 
@@ -78,7 +78,7 @@ final class OutdatedViews {
       watermarks.advanceFrontier(views.frontier());
 
       // For these views, the source does not know which rows were delivered earlier. Each needs a
-      // snapshot that begins later than the snapshot that it had when the pipeline started;
+      // snapshot that begins later than the snapshot that the view had when the pipeline started.
       // since() returns the start time of that old snapshot.
       views.unknown().forEach(name -> requireSnapshot(name, progressAtStart.since(name) + 1));
     }
@@ -88,7 +88,11 @@ final class OutdatedViews {
     recordCompleteTimes(views == null ? Map.of() : views.completeUpTo());
   }
 
-  /** Makes sure that a view gets a snapshot which begins at this time or later. */
+  /**
+   * Makes sure that a view gets a snapshot which begins at this time or later. Here {@code copy()}
+   * is the stored progress of the view's latest snapshot, and {@code generation().since()} is the
+   * time at which that snapshot began.
+   */
   private void requireSnapshot(Namespace name, long time) {
     CollectionSnapshot it = progress.find(name);
     if (it == null
@@ -143,7 +147,7 @@ final class OutdatedViews {
       if (time == null) {
         update(each, recovery.withoutTime());
       } else if (ClusterTime.seconds(time) > ClusterTime.seconds(recovery.behindSince())) {
-        update(each, recovery.withTime(time, true));
+        update(each, recovery.withTime(time, /* complete= */ true));
       }
     }
   }

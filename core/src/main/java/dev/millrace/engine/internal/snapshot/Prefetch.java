@@ -52,9 +52,9 @@ final class Prefetch {
   private static final long BYTES_PER_RANGE = 16L << 20;
 
   /**
-   * The maximum number of small collections whose chunks share one request. Because so many chunks
-   * can need only one reader, {@code requestChunks} allows this many times more chunks at once, if
-   * they are small.
+   * The maximum number of small collections whose chunks share one request. Such a request occupies
+   * only one reader, so {@code requestChunks} multiplies its limit on the number of chunks by this
+   * factor.
    */
   private static final int SMALL_CHUNKS_PER_REQUEST = 32;
 

@@ -161,7 +161,10 @@ final class Removals {
     announcements.add(new Change.Dropped(event), onEmitted);
   }
 
-  /** Whether the target may receive the result of a refresh. */
+  /**
+   * Whether the target may receive the result of a refresh. A result without a document deletes the
+   * row, so it is withheld if that row may be a kept row.
+   */
   boolean allows(Change.Renewed change) {
     CollectionSnapshot it = progress.find(change.namespace());
     if (change.document() != null || !keptRows.any() || (it != null && hasNoKeptRows(it.copy()))) {

@@ -17,8 +17,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>The commands {@code verify} and {@code copy} wait for a moment at which no scan runs. If each
  * collection had its own schedule, two long scans could overlap for ever, and that moment would
- * never come. So a scan is repeated early only while another scan has already run at least twice as
- * long. Times are in nanoseconds.
+ * never come. So a collection is scanned again early only if a running scan has already lasted at
+ * least twice as long as that collection's last scan. Times are in nanoseconds.
  */
 final class Rescans {
   /**

@@ -71,8 +71,9 @@ final class ScanDrops {
 
   /** Queues the drop event of each collection whose sweep the target has stored. */
   void advance(long storedRevision) {
-    // Wait until all queued snapshot markers are in a batch. One of them may begin the snapshot of
-    // a collection that exists again, whose table must not be dropped.
+    // Announcements are queued markers for the target, such as the start of a snapshot. Wait until
+    // all of them are in a batch. One of them may begin the snapshot of a collection that exists
+    // again, whose table must not be dropped.
     if (pendingDrops.isEmpty() || !context.announcements().isEmpty()) {
       return;
     }

@@ -53,7 +53,10 @@ public final class Sequencer {
   private final DocumentRefreshes refreshes;
   private final SnapshotProgress progress;
   private final CommitPoints commits;
+
+  /** Holds the frontier, and the cluster time of the newest emitted event. */
   private final Watermarks watermarks;
+
   private final Announcements announcements;
 
   /** Decides which drops and renames the target must not get, so that their rows stay. */
@@ -416,12 +419,15 @@ public final class Sequencer {
           nextRow(chunk);
         }
       }
+      // Renewed is a document that was read again: the row of a view that an event has affected
+      // (isFromStream), or a document that was requested for a repair.
       case Change.Renewed row when row.isFromStream() -> {
         commits.delivered(row.copiedAt());
         snapshotter.afterChange(row, row.copiedAt(), row.document() != null);
         refreshes.afterChange(row, row.copiedAt());
       }
       case Change.Renewed renewed -> commits.delivered();
+      // These announce the start of a snapshot, its end, and a commit point.
       case Change.Reset reset -> announcementTaken();
       case Change.Swept swept -> announcementTaken();
       case Change.Committed point -> announcementTaken();

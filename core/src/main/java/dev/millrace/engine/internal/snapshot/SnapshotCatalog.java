@@ -77,7 +77,9 @@ final class SnapshotCatalog {
   /** Tracks the collections that a listing shows, but that have had no create event. */
   private final UnreportedCollections unreported;
 
+  /** Drops the tables of collections that have vanished without a drop event, as in a scan. */
   private final ScanDrops scanDrops;
+
   private final CatalogEvents events;
 
   /**
@@ -169,6 +171,7 @@ final class SnapshotCatalog {
       if (!followed.test(each.namespace)) {
         markUnfollowed(each);
       } else if (listing.isLeftToScans(each.namespace, each.copy())) {
+        // A scan has copied this view or time series, but this run does not read it.
         markUnfollowed(each);
       } else if (!(listing.collections().get(each.namespace) instanceof Entry.Copyable)) {
         onAbsentFromListing(each, listing);

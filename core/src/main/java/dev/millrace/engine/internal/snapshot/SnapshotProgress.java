@@ -181,9 +181,9 @@ final class SnapshotProgress {
   }
 
   /**
-   * The UUIDs of non-empty collections with a complete snapshot, whose sizes need not be read when
-   * the source's collections are listed. Empty until the current selection of collections has been
-   * listed once.
+   * The UUIDs of non-empty collections with a complete snapshot. When the source lists its
+   * collections, it need not read the sizes of these. Empty until the current selection of
+   * collections has been listed once.
    */
   Map<Namespace, UUID> completedUuids() {
     Map<Namespace, UUID> uuids = new HashMap<>();
@@ -287,8 +287,9 @@ final class SnapshotProgress {
   }
 
   /**
-   * Sets the time of a suspended collection's table back to its value in {@code stored}, which does
-   * not count the changes that the target has skipped.
+   * Sets the time of a suspended collection's table back to its value in {@code stored}. The target
+   * skips the collection's changes, so a later time would make the table look more current than it
+   * is.
    */
   void keepStoredTime(Namespace name) {
     CollectionSnapshot it = Objects.requireNonNull(find(name));

@@ -67,7 +67,7 @@ public class SnapshotRules {
     return isSuperseded(window.openedAt, changedAt);
   }
 
-  /** The same rule for a {@link DocumentRefresh}. */
+  /** The same rule for a {@link DocumentRefresh}, a request to read single documents again. */
   boolean isSuperseded(long openedAt, long changedAt) {
     return ClusterTime.isAfter(changedAt, openedAt);
   }

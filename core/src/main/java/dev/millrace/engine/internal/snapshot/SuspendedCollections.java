@@ -186,6 +186,7 @@ final class SuspendedCollections {
     Gap gap = it == null ? null : reportedGap(name, it.copy());
     if (it == null || gap == null) {
       catalog.suspend(name);
+      // The target skips the changes, so the time up to which the table is complete must not grow.
       progress.keepStoredTime(name);
     } else if (!gap.equals(progress.gap(name))) {
       progress.become(name, it.copy().behind(gap));

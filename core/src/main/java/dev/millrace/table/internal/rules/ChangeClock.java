@@ -92,7 +92,7 @@ public final class ChangeClock {
     return DataMark.of(Optional.of(checkpoint)).written();
   }
 
-  /** The number of values that {@link #reserveEarly} has left before the open commit. */
+  /** How many more times {@link #reserveEarly} can be called before it reaches {@code earliest}. */
   public int earlyTimesLeft() {
     return (int) (earliest - nextEarly);
   }

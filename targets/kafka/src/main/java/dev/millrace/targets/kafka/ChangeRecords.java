@@ -101,6 +101,7 @@ public final class ChangeRecords {
         case Outgoing.Tombstones it -> {}
         // The configured format has no record for this change of a collection.
         case Outgoing.Unwritten it -> {}
+        // Cannot occur: RecordMaker throws an exception instead of rejecting a document.
         case Outgoing.Rejected it -> {}
       }
     }

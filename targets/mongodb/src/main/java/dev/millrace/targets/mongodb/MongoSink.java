@@ -52,10 +52,12 @@ import org.bson.BsonValue;
  * Writes documents unchanged to collections of another MongoDB, or to other collections of the
  * source deployment.
  *
- * <p>A batch is one transaction, which first checks that this instance is still the leader, and
- * writes the checkpoint. So documents and resume position always agree, and a former leader writes
- * nothing. Drops, renames and the deletion of stale documents after a snapshot run outside
- * transactions, so a batch is divided into parts at these steps ({@link CollectionSteps}).
+ * <p>A batch is normally one transaction, which first checks that this instance is still the
+ * leader, and writes the checkpoint. So documents and resume position always agree, and a former
+ * leader writes nothing. Drops, renames and the deletion of stale documents after a snapshot run
+ * outside transactions ({@link CollectionSteps}). Such a step ends a <em>part</em> of the batch,
+ * and each part has its own transaction. If snapshots are enabled, the engine ends the whole batch
+ * after such a step, so the batch has only one part.
  *
  * <p>Documents need no version field, because each change arrives once and in order. A target
  * document is <em>stale</em> if it no longer exists in the source. While a snapshot writes over
@@ -357,9 +359,9 @@ final class MongoSink extends TableWriter {
           Checkpoint stored = batchCheckpoint;
           for (BatchPart part : parts) {
             boolean last = part == parts.getLast();
-            // Each part stores the batch's checkpoint with the part's own position. That is
-            // correct because a batch has several parts only if snapshots are off, so there is no
-            // snapshot progress to store.
+            // A part before the last stores the batch's checkpoint with the part's own position.
+            // That cannot store snapshot progress too early, because only a pipeline without
+            // snapshots has batches of several parts.
             Optional<Checkpoint> checkpoint =
                 last ? Optional.of(batchCheckpoint) : part.through().map(batchCheckpoint::at);
             stored = write(part, checkpoint, batchCheckpoint).orElse(stored);

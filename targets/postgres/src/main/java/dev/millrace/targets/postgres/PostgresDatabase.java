@@ -152,7 +152,7 @@ final class PostgresDatabase implements SideDatabase {
 
   /**
    * Creates the schema if it does not exist, and reads from the server how many locks a transaction
-   * can afford.
+   * can afford. Also marks this connection as that of the pipeline's owner.
    */
   @Override
   public void prepare() {

@@ -61,7 +61,9 @@ public final class BatchWrite {
   /** The batch's operations on tables, in order. */
   private final List<TableStep> steps;
 
+  /** The checkpoint after the batch. Its {@code copy()} has the progress of the snapshots. */
   private final Checkpoint through;
+
   private final Catalog tables;
 
   /** The collections that the next attempt must suspend, with the reasons. */

@@ -31,8 +31,8 @@ import org.slf4j.LoggerFactory;
  * <p>Millrace does not read these rows. So if the database refuses them, the pipeline continues.
  *
  * <p>A table is <em>streaming</em> if it has all changes up to the pipeline's resume position, so
- * that its time advances with that position. A table is {@code BEHIND} if it is complete up to a
- * time that does not follow that position.
+ * that its time advances with that position. A table is {@code BEHIND} if it is complete only up to
+ * a time of its own, which does not advance with that position.
  */
 public final class FreshnessTable {
   private static final Logger LOG = LoggerFactory.getLogger(FreshnessTable.class);

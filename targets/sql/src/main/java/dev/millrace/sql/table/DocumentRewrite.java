@@ -148,6 +148,7 @@ public final class DocumentRewrite {
     String sql =
         "UPDATE %s SET document = CAST(? AS %s) WHERE id = ?"
             .formatted(dialect.quoted(table), documentType);
+    // alone() runs these statements at once, with no other statements between them.
     StatementQueue.of(connection)
         .alone(() -> {
           try (PreparedStatement update = connection.prepareStatement(sql)) {

@@ -105,6 +105,10 @@ public final class Table implements AutoCloseable {
     }
   }
 
+  /**
+   * Makes the table check again whether a repeated snapshot is running. The comparison of {@code
+   * compareSnapshots} applies only during such a snapshot.
+   */
   public void snapshotBeganOrEnded() {
     comparison.ifPresent(SnapshotComparison::snapshotBeganOrEnded);
   }

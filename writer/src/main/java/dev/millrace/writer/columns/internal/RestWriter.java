@@ -55,6 +55,8 @@ public final class RestWriter {
     private final Map<ByteBuffer, Field> inner = new HashMap<>();
 
     private int column = NO_COLUMN;
+
+    /** The {@code rowNumber} of the last row that had this field, to detect a repeated name. */
     private long lastSeenInRow;
 
     Field add(String name) {
@@ -163,6 +165,7 @@ public final class RestWriter {
       return isAllInColumns;
     }
 
+    /** Whether this {@code _id} can be restored from the row's key. */
     private boolean isKey(byte type, int value, int end) {
       return type == BsonBytes.OBJECT_ID
           || (type == BsonBytes.STRING
@@ -171,8 +174,8 @@ public final class RestWriter {
 
     /** Whether the value's plain JSON can be restored exactly from the field's column. */
     private boolean isInColumn(Field field, byte type, int value) {
-      Object held = field.column == NO_COLUMN ? null : stored[field.column];
-      if (held == null) {
+      Object columnValue = field.column == NO_COLUMN ? null : stored[field.column];
+      if (columnValue == null) {
         return false;
       }
       ColumnType column = columns.get(field.column).type();
@@ -183,14 +186,14 @@ public final class RestWriter {
         }
         case BsonBytes.INT32, BsonBytes.INT64, BsonBytes.DOUBLE, BsonBytes.DECIMAL128 ->
             column == ColumnType.JSON
-                || (column == ColumnType.NUMBER && hasAllDigits(held, type, value));
+                || (column == ColumnType.NUMBER && hasAllDigits(columnValue, type, value));
         case BsonBytes.BOOLEAN -> column == ColumnType.JSON || column == ColumnType.BOOLEAN;
         default -> true;
       };
     }
 
-    private boolean hasAllDigits(Object held, byte type, int value) {
-      if (!(held instanceof Double number)) {
+    private boolean hasAllDigits(Object columnValue, byte type, int value) {
+      if (!(columnValue instanceof Double number)) {
         return true;
       }
       if (type == BsonBytes.DOUBLE) {
@@ -198,7 +201,7 @@ public final class RestWriter {
       }
       JsonBuffer digits = new JsonBuffer(64);
       PlainJson.value(type, bson, value, digits);
-      return digits.toString().equals(storage.comparable(held).toString());
+      return digits.toString().equals(storage.comparable(columnValue).toString());
     }
   }
 }

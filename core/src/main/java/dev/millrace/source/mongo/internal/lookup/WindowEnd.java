@@ -11,7 +11,8 @@ import dev.millrace.source.mongo.internal.protocol.EventFields;
  *
  * <p>The number of collections does not end a window. Each window needs one query for each of its
  * collections, so short windows would multiply the queries. A target that cannot take so many
- * collections ends its batch early, and marks that commit as not exact.
+ * collections ends its batch early, and that batch is marked as not exact: the target may then show
+ * a state that the source never had.
  *
  * <p>A <em>commit point</em> reports a cluster time at which the target equals the source.
  */
@@ -52,7 +53,7 @@ final class WindowEnd {
       return true;
     }
     // An event that MongoDB has split into fragments (splitAt != 0) is looked up alone. An event
-    // about a whole collection, such as a drop, ends the batch.
+    // about a whole collection, such as a drop, can end the batch.
     Operation operation = event.operation();
     if (event.splitAt != 0 || (operation != null && !operation.isOnDocument())) {
       return true;

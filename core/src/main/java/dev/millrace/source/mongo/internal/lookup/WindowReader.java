@@ -50,7 +50,8 @@ final class WindowReader {
   private static final int KEY_BYTES = 200;
 
   /**
-   * The size of MongoDB's largest reply. A query that may use this much memory needs no size limit.
+   * The size of MongoDB's largest reply. If a query may use this much memory, it need not limit the
+   * size of each document.
    */
   private static final int REPLY_BYTES = 16 << 20;
 

@@ -110,9 +110,9 @@ final class SecondaryReads implements DocumentReads {
     }
     boolean throughMongos = isThroughMongos();
     if (floor.get() == ClusterTime.NONE || (throughMongos && !level.equals("snapshot"))) {
-      // Read no earlier than the present. Through mongos, that time is fetched for each read,
-      // except with the read concern "snapshot", for which mongos chooses its newest time by
-      // itself.
+      // Read no earlier than the present. A replica set needs this only for the first read.
+      // Through mongos, every read needs it, unless its read concern is "snapshot": mongos then
+      // chooses its newest time by itself.
       notBefore(ServerFacts.newest(client).getValue());
     }
     long after = ClusterTime.later(floor.get(), time(concern, AFTER));

@@ -55,8 +55,8 @@ final class CollectionPages {
     if (after == null) {
       return find(new BsonDocument(), rows, page);
     }
-    // $gt matches only ids of the same BSON type, so a second query reads the types that sort
-    // later. It fills the same page. If it waited until $gt finds nothing, steady inserts of the
+    // $gt matches only ids of the same BSON type, so a second query adds the types that sort later
+    // to the same page. If that query ran only once $gt finds nothing, steady inserts of the
     // current type could keep the scan from ever reaching the later types.
     if (!find(new BsonDocument("_id", above(after)), rows, page)) {
       return false;

@@ -96,7 +96,10 @@ public final class ScanReader implements CopySource {
     return options.subset().of(namespace).isFiltering();
   }
 
-  /** Lists the replicated collections as they are now, so {@code after} is not needed. */
+  /**
+   * Lists the replicated collections as they are now. Ignores {@code after}, the earliest time that
+   * the listing may show.
+   */
   @Override
   public Listing list(long after) {
     return call(

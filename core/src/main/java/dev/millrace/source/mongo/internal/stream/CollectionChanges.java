@@ -132,15 +132,16 @@ public final class CollectionChanges {
     }
     // The stream may have been opened after the create event of movePrimary. So the collection has
     // also survived if its name exists now, and no create or rename after this drop explains that.
-    // Test the name again afterwards, in case a drop was in progress.
+    // Call exists() again after the search, in case a drop was still in progress at the first
+    // call.
     return exists(name)
         && lookahead.first(name.database(), drop.time(), event -> event.assignsName(name)).isEmpty()
         && exists(name);
   }
 
   /**
-   * Whether the collection exists. In this form the command needs no privilege beyond reading the
-   * collection.
+   * Whether the collection exists. With {@code authorizedCollections} and names only, {@code
+   * listCollections} needs no privilege beyond reading the collection.
    */
   private boolean exists(Namespace name) {
     return client

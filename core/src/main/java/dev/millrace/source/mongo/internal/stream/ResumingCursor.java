@@ -302,8 +302,8 @@ final class ResumingCursor {
 
   /**
    * Limits how long a poll waits for events. On a replica set, it is 1 ms after an event of a
-   * transaction. Delivery waits for the end of the transaction, which an empty reply shows, so a
-   * longer poll would delay it.
+   * transaction. The pipeline holds those events back until a later event or an empty reply shows
+   * that the transaction has ended. A longer wait would delay that empty reply.
    */
   private long longestWaitMillis() {
     return openTransactionTime == ClusterTime.NONE || facts.isSharded() ? Long.MAX_VALUE : 1;

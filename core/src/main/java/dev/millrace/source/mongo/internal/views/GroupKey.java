@@ -90,9 +90,9 @@ record GroupKey(
 
   /**
    * Adds to the front of {@code stages} the part of this stage that affects the needed fields.
-   * Filters are left out, because they would also need the values that the filtered fields had
-   * before a change. So a document that the view filters out still yields a group key, which only
-   * costs a needless query.
+   * Filters are left out: to find a document's former group with them, Millrace would also need the
+   * former values of the fields that they test. So a document that the view filters out still
+   * yields a group key, which only costs a needless query.
    *
    * @return the fields that are needed before this stage; {@code Fields.ALL} if the key depends on
    *     a stage that this method cannot reproduce, such as a join

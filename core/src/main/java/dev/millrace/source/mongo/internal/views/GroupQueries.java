@@ -26,7 +26,7 @@ import org.bson.BsonValue;
  * $match} after the {@code $group}, MongoDB would usually read the whole collection. So these
  * queries begin with a filter on the stored fields from which the group key comes.
  *
- * <p>A {@code AffectedRowsUnknownException} tells the caller that this is impossible for some
+ * <p>An {@code AffectedRowsUnknownException} tells the caller that this is impossible for some
  * group, and that it must read the whole view instead.
  */
 final class GroupQueries {
@@ -228,7 +228,7 @@ final class GroupQueries {
   }
 
   /**
-   * Runs a query, and turns a permanent error into a {@link AffectedRowsUnknownException}, after
+   * Runs a query, and turns a permanent error into an {@link AffectedRowsUnknownException}, after
    * which the whole view is read. Only that read shows whether the view itself fails, or just this
    * query.
    */

@@ -54,10 +54,11 @@ final class InputChanges {
   private long time = ClusterTime.NONE;
 
   /**
-   * The cluster time of the reply's first event that sets or changes a key. Events with a later
-   * time must not share the query that reads as of just before this time. The first event may
-   * belong to a transaction that began in the previous reply, and changed keys there that this
-   * object has not seen. For those documents, the query would return a key that is too old.
+   * The cluster time of the reply's first event that sets or changes a key. That event may belong
+   * to a transaction whose earlier events were in the previous reply, so this object does not know
+   * all documents whose keys changed at this time. If a later event changes such a key again, a
+   * query as of just before this time would return a key that is too old. So events with a later
+   * time never share that query.
    */
   private long firstTime = ClusterTime.NONE;
 

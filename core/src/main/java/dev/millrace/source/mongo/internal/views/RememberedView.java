@@ -75,8 +75,8 @@ final class RememberedView implements AutoCloseable {
   private volatile long wholeReadEndedAt;
 
   /**
-   * The error of the last read of the whole view; null if it succeeded. Until the pause after that
-   * read is over, the error is thrown again without a new query.
+   * The error of the last read of the whole view; null if it succeeded. Until {@code hasPausedFor}
+   * allows another read, the error is thrown again without a new query.
    */
   private @Nullable UnreadableViewException failure;
 
@@ -223,8 +223,8 @@ final class RememberedView implements AutoCloseable {
     return locked(() -> {
       // After a snapshot, target rows that the snapshot did not contain are deleted. The class
       // SecondOpinion first checks that they really are absent from the view, with a request for
-      // ids alone. Answering from the same read as the snapshot would repeat any mistake of that
-      // read.
+      // ids alone. Read the view again for that request, because the copy would repeat any mistake
+      // of the snapshot's read.
       boolean needsRead =
           isFollowed
               ? wanted.idsAlone() && wasPagedSinceRead && !view.hasIdsOfRoot()

@@ -17,10 +17,11 @@ import java.util.concurrent.TimeUnit;
  */
 final class ThrottledQueue<T> {
   /**
-   * The longest pause that an item gets for the work of other items. One query serves several
-   * items, and it is unknown which of them was slow. So each item gets the pause for the whole
-   * query, but only up to this limit. The pause is longer only if the query's pause, divided by the
-   * number of items, still exceeds this limit.
+   * Limits how long a fast item is paused because it shared a query with a slow one. It is unknown
+   * which item made a query slow, so each item gets the pause for the whole query, but only up to
+   * this limit. If an equal share of the query's pause exceeds this limit, each item gets that
+   * share instead. For example, a pause of 10 s becomes 2 s for each of 100 items, or 5 s for each
+   * of two.
    */
   private static final long SHORT_PAUSE_LIMIT_NANOS = TimeUnit.SECONDS.toNanos(2);
 

@@ -145,6 +145,8 @@ final class ViewPlanner {
     boolean multipliesRows = false;
     boolean hasOrder = true;
     for (Step step : steps) {
+      // Any $group here groups by the root document's _id, so it merges that document's rows into
+      // one again.
       multipliesRows &= !step.name().equals("$group");
       if (flow.stages().get(step.from()) instanceof Stage.Unwind unwind) {
         Optional<Stage.Join> join = flow.between(0, step.from()).joinAt(unwind.array());

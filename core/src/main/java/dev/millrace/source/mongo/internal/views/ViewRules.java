@@ -147,7 +147,10 @@ class ViewRules {
     };
   }
 
-  /** The fields whose update takes a document to other rows or groups. */
+  /**
+   * The fields by which a document is joined or grouped. Updating one can move the document to
+   * other rows or groups.
+   */
   Fields keyFields(Input input) {
     return input.keyFields();
   }

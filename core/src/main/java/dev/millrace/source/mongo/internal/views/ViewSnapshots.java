@@ -303,6 +303,11 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
     return distinct.values().stream().filter(IdQuery::canBeId).toList();
   }
 
+  /**
+   * Queries the view's rows for the root documents with these ids. The result has one <em>part</em>
+   * for each id that was queried, with that document's rows. It covers only the first ids if their
+   * rows reach {@code ENOUGH_BYTES}.
+   */
   private Answer rows(View view, List<BsonValue> ids, long at, boolean exact) {
     List<Parts.Part> parts = new ArrayList<>();
     long readAt = at;

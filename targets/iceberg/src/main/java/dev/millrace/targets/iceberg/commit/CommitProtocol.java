@@ -57,9 +57,9 @@ public final class CommitProtocol {
   }
 
   /**
-   * Fences all earlier writers, and completes the commit that one of them has left pending. If
-   * snapshots of MongoDB collections are turned off ({@code snapshot: never}), that commit stays
-   * pending if a table rejects it.
+   * Fences all earlier writers, and completes the commit that one of them has left pending. That
+   * commit stays pending if a table rejects it while snapshots of MongoDB collections are turned
+   * off ({@code snapshot: never}).
    */
   public LakeState fence(Term next) {
     lake.forgetTables();

@@ -79,7 +79,10 @@ public record PendingCommit(
     }
   }
 
-  /** The time, in microseconds, that rewritten rows get in their column {@code changed_at}. */
+  /**
+   * The time, in microseconds, for the column {@code changed_at} of the rows that this commit marks
+   * as deleted, or copies into an existing table for a rename.
+   */
   long changedAt() {
     return ChangeClock.latestOf(Checkpoint.ofJson(checkpoint));
   }

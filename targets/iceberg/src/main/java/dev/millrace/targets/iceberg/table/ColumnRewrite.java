@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
  * Changes the names and types of columns within one Iceberg transaction. Iceberg cannot make most
  * type changes in place, such as {@code long} to {@code double}. So a new column takes the name and
  * place of the old one, and all data files are written again. Readers see either the old column or
- * the complete new one. Rows keep their ids and versions, so the checksum that Millrace computes
- * from these two columns stays valid.
+ * the complete new one. The columns {@code id} and {@code version} keep their values, so the
+ * checksum that Millrace computes from them stays valid.
  */
 public final class ColumnRewrite {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnRewrite.class);
@@ -206,8 +206,9 @@ public final class ColumnRewrite {
   }
 
   /**
-   * Adds the column of row ids, if the table has them (Iceberg format 3). Rewritten rows then keep
-   * their ids, so incremental readers see them as updated instead of new.
+   * Adds Iceberg's own column {@code _row_id}, if the table has it (Iceberg format 3). Rewritten
+   * rows then keep their {@code _row_id}, so incremental readers see them as updated instead of
+   * new.
    */
   private Schema withRowIds(Schema schema) {
     return TableUtil.supportsRowLineage(table)

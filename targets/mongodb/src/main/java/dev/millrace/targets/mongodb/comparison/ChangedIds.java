@@ -54,7 +54,11 @@ final class ChangedIds {
   private final MongoClient client;
   private final String side;
   private final String database;
+
+  /** Receives the changed ids. Its {@code add} returns false to stop tracking a collection. */
   private final Proofs.Changes changes;
+
+  /** Receives the collections that must be compared completely, each with the reason. */
   private final Proofs.Doubts doubts;
 
   /** The collections that are still tracked, each with the cluster time from which to read. */

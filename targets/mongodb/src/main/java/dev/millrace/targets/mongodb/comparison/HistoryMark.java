@@ -22,7 +22,7 @@ public record HistoryMark(Namespace name, String uuid, long time, Servers server
    * restored backup has the original UUIDs, and a change stream accepts any cluster time. But a
    * restore, or a write without an oplog, requires a new process, whose id every user may read.
    *
-   * @param layout the version of the replica set's configuration, or the shards. A forced
+   * @param layout the version of the replica set's configuration, or the list of shards. A forced
    *     reconfiguration can lose writes, and the oplog of a removed shard is lost
    * @param serving the process ids of the primary, or of the routers
    * @param known the process ids of all known servers

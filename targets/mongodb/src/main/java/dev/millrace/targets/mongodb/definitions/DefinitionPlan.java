@@ -187,7 +187,7 @@ public final class DefinitionPlan {
     if (!(wanted.shardKey() instanceof Definition.ShardKey.By(BsonDocument key))) {
       if (present.shardKey() instanceof Definition.ShardKey.By(BsonDocument targetKey)) {
         extras.add("shard key %s of %s".formatted(BsonValues.text(targetKey), present));
-        checkUniqueIndexes(targetKey);
+        reportShardingConflicts(targetKey);
       }
       return;
     }
@@ -218,7 +218,7 @@ public final class DefinitionPlan {
    * Reports as conflicts what the cut-over could not add to a sharded target: a unique index that
    * does not begin with the shard key, and the limits of a capped collection.
    */
-  private void checkUniqueIndexes(BsonDocument shardKey) {
+  private void reportShardingConflicts(BsonDocument shardKey) {
     for (IndexSpec index : wanted.indexes()) {
       if (index.is(IndexSpec.UNIQUE)
           && !firstFields(index.key(), shardKey.size()).equals(List.copyOf(shardKey.keySet()))) {

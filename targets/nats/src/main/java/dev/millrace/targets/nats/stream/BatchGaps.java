@@ -34,7 +34,6 @@ final class BatchGaps {
       if (message.sequence() <= checkpointSequence) {
         continue;
       }
-      // impliedBatchStart is the sequence minus the index in the batch, so a gap lowers it.
       boolean followsGap = message.impliedBatchStart() < starts.getOrDefault(message.batch(), 0L);
       if (followsGap != runFollowsGap && !run.isEmpty()) {
         ranges.add(LeftoverRange.of(run, runFollowsGap));

@@ -64,8 +64,8 @@ public record NativeIds(Set<Kind> plain) implements DocumentIds {
   /**
    * Chooses from sample keys which kinds get plain ids. A kind gets them if the sample has more
    * keys of that kind than of its rival, for example more texts like "7" than numbers. If the
-   * sample has neither, the rival that is a text wins if most ids in the sample are text, and loses
-   * if not.
+   * sample has neither, its other ids decide. If most of them are text, the texts get the plain
+   * ids. Otherwise the numbers, ObjectIds or binary UUIDs get them.
    */
   public static NativeIds chosenFor(Collection<String> keys) {
     // Each key of a kind adds one vote for that kind, and each key of its rival subtracts one.
@@ -145,7 +145,7 @@ public record NativeIds(Set<Kind> plain) implements DocumentIds {
     if (key.length() == 24
         && !plain.contains(Kind.OBJECT_ID_AS_TEXT)
         && OBJECT_ID.matcher(key).matches()) {
-      // Most ids are ObjectIds, so they take no conversion.
+      // A shortcut for the most common case: the key of an ObjectId that needs no swap.
       return key;
     }
     return rivals(key, plain.contains(Kind.UUID))

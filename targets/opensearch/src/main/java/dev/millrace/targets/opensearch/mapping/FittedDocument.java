@@ -166,8 +166,8 @@ public final class FittedDocument {
   }
 
   /**
-   * Returns a pair of the current path and the given value, from which a reader can later restore
-   * the original at that path.
+   * Returns a pair of the current {@code place} and the given value, from which a reader can later
+   * restore the original at that place.
    */
   private Value withPlace(Value value) {
     List<Value> steps = place.stream().<Value>map(it -> new Value.Text(it.toString())).toList();

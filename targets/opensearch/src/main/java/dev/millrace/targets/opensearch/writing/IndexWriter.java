@@ -248,9 +248,10 @@ final class IndexWriter {
 
   /**
    * Reads the current version of each hit, and returns the hits that are really stale. A search can
-   * return an outdated state of a document, and deleting that document would lose data. Millrace
-   * looks up some stale keys in MongoDB before {@code removeStale}, but that check is not enough,
-   * because its keys come from a separate search.
+   * return an outdated state of a document, and deleting that document would lose data. Before
+   * {@code removeStale}, Millrace confirms for a sample of the stale rows that MongoDB no longer
+   * has their documents. That check cannot replace this one, because its sample comes from a
+   * separate search.
    */
   private List<Documents.Hit> stillStale(List<Documents.Hit> hits, StaleRows stale) {
     Map<String, String> versions = documents().presentVersions(hits);

@@ -66,8 +66,10 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   private final DocumentIds ids;
 
   /**
-   * The setting {@code sink.native}: whether new indexes use document ids as the application writes
-   * them, and map geographic points and vectors as such.
+   * The setting {@code sink.native}. If true, a new index prefers document ids without the quotes
+   * or braces that show their BSON type: the text "7" can get the id {@code 7} instead of {@code
+   * "7"} (see {@code NativeIds}). The index also maps coordinates and vectors to the server's geo
+   * and vector field types.
    */
   private final boolean isNative;
 
@@ -85,9 +87,9 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   private final Set<String> needRefresh = new HashSet<>();
 
   /**
-   * The tables whose indexes this storage has opened, or found to be Millrace's own. If such an
-   * index disappears, it must not silently be created again, because the new one would lack the
-   * rows.
+   * The tables whose indexes this storage has opened, or that {@code isReplaced} has found not to
+   * be replaced. If such an index disappears, it must not silently be created again, because the
+   * new one would lack the rows.
    */
   private final Set<String> mustExist = new HashSet<>();
 

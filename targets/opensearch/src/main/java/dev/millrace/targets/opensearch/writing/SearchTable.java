@@ -97,8 +97,8 @@ final class SearchTable {
     written.rejections().forEach(batch::reject);
     for (String key : rows.keySet()) {
       if (!written.rejections().containsKey(key)) {
-        // Report the fields whose values searches will miss. The batch returns those that were not
-        // reported before, and only they get a warning.
+        // Report the fields whose values do not fit the mapping, and so cannot be searched. The
+        // batch returns the fields that were not reported before, and only these get a warning.
         List<String> fields = written.missedFields().getOrDefault(key, List.of());
         batch
             .reportMissingValues(
@@ -211,6 +211,7 @@ final class SearchTable {
   /**
    * Describes what searches would lose with the new index: documents, or all values of a field.
    * Empty if neither. Single values that do not fit do not count, because they only cause warnings.
+   * Extra fields inside a geo point do not count either.
    */
   private static Optional<String> loss(Documents old, Documents filled, Mapping mapping) {
     long lacking = old.count() - filled.count();
