@@ -1,11 +1,11 @@
 package dev.millrace.cli.copy;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.mongodb.client.model.Updates;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.targets.crate.NeedsCrate;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.net.URI;
@@ -57,9 +57,9 @@ class NamesInOutputTest extends CopyFixture {
   }
 
   @Test
+  @NeedsCrate
   void listsTheNamesThatCrateDbCannotHave() throws Exception {
-    target = System.getenv().getOrDefault("CRATEDB_URL", "").replaceFirst("^http:", "crate:");
-    assumeTrue(target.startsWith("crate:"), "needs a CrateDB: set CRATEDB_URL");
+    target = System.getenv("CRATEDB_URL").replaceFirst("^http:", "crate:");
     insert("fs.files", "{meta: {'a.b': 1, 'c%': 2}}");
     String[] schema = {"--set", "schema=" + database};
     String table = "collection %s.fs.files is in table fs_files".formatted(database);

@@ -82,8 +82,9 @@ public final class CrateCheck {
     UnexpectedNames names = entries.unexpectedNames(config.tables(), collections);
     Set<String> tables =
         collections.stream().map(entries::presentOrFreeName).collect(Collectors.toSet());
+    // An encoded name has a percent sign. CrateDB 5.7 has no strpos() to search for it.
     String sql =
-        "SELECT table_name, column_name, column_details['path'] FROM information_schema.columns WHERE table_schema = ? AND strpos(column_name, '%') > 0 LIMIT 10000";
+        "SELECT table_name, column_name, column_details['path'] FROM information_schema.columns WHERE table_schema = ? AND replace(column_name, '%', '') <> column_name LIMIT 10000";
     for (JsonNode row :
         client
             .run("reading the columns in", config.schema(), sql, config.schema())
