@@ -30,7 +30,10 @@ public interface ChangeEvent {
     UPDATE,
     /** A document was replaced by another one of the same {@code _id}. */
     REPLACE,
-    /** A document was deleted. Your program may never have received it. */
+    /**
+     * A document was deleted. Your program may never have received it. An update shortly before the
+     * delete can arrive as a delete too.
+     */
     DELETE,
     /**
      * Every document that existed at {@link #SNAPSHOT_START} has arrived, unless it was deleted
@@ -71,7 +74,7 @@ public interface ChangeEvent {
   /**
    * The document as it is after the change; null if it was deleted, or if the event is about a
    * whole collection or database. If several updates follow each other quickly, the first may
-   * already show the result of the last.
+   * already show the result of the last; see {@link Replication.Builder#postImages}.
    */
   @Nullable BsonDocument document();
 

@@ -170,6 +170,7 @@ public final class Replication implements AutoCloseable {
     private Duration closeWithin = Duration.ofSeconds(10);
     private Secondaries secondaries = Secondaries.NONE;
     private ScanLimit scanLimit = ScanLimit.NONE;
+    private FullDocument fullDocument = FullDocument.LOOKUP;
 
     private Builder(String name, String uri) {
       if (name.isBlank()) {
@@ -219,12 +220,30 @@ public final class Replication implements AutoCloseable {
     }
 
     /**
-     * Leaves out existing documents; the first start begins with the next change. If the program is
-     * down for longer than MongoDB's oplog covers, the replication then ends with {@code
-     * MR-HISTORY-LOST}, instead of taking a new snapshot.
+     * Leaves out existing documents. At the very first start, changes arrive from the moment at
+     * which Millrace has connected, which is after {@link #start} has returned. If a write must not
+     * be missed, make it only when {@link Replication#state} is {@code Running}. Later starts
+     * resume from the stored position.
+     *
+     * <p>If the program is down for longer than MongoDB's oplog covers, the replication then ends
+     * with {@code MR-HISTORY-LOST}, instead of taking a new snapshot.
      */
     public Builder changesOnly() {
       snapshot = Snapshot.NEVER;
+      return this;
+    }
+
+    /**
+     * Delivers each update with the document exactly as that update left it, as an audit log needs.
+     * This works for the collections that have {@code changeStreamPreAndPostImages} enabled in
+     * MongoDB.
+     *
+     * <p>Without this option, or if MongoDB has no image of an update, Millrace looks the document
+     * up. It can then find a later state, and the update arrives as a delete if the document no
+     * longer exists.
+     */
+    public Builder postImages() {
+      fullDocument = FullDocument.POST_IMAGE_WHEN_AVAILABLE;
       return this;
     }
 
@@ -283,7 +302,7 @@ public final class Replication implements AutoCloseable {
               new Scope(database, collections, Set.of(positions)),
               Subset.ALL,
               EnumSet.allOf(Operation.class),
-              FullDocument.LOOKUP,
+              fullDocument,
               PreImage.WHEN_AVAILABLE,
               0);
       return new PipelinePlan(

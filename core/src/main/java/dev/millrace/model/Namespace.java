@@ -17,6 +17,7 @@ public record Namespace(String database, String collection) implements Comparabl
     return byDatabase != 0 ? byDatabase : collection.compareTo(other.collection);
   }
 
+  /** Returns {@code database.collection}. */
   @Override
   public String toString() {
     return database + "." + collection;

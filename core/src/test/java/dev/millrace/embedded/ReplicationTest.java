@@ -116,6 +116,27 @@ class ReplicationTest {
   }
 
   @Test
+  void withPostImagesEachUpdateOfABacklogHasItsOwnState() {
+    source.runCommand(doc("{create: 'orders', changeStreamPreAndPostImages: {enabled: true}}"));
+    try (Replication first = start(replication().changesOnly().postImages(), store::store)) {
+      await().until(() -> first.state() instanceof PipelineState.Running);
+      in("orders").insertOne(doc("{_id: 1}"));
+      awaitDocuments("orders", "{_id: 1}");
+    }
+    in("orders").updateOne(doc("{_id: 1}"), doc("{$set: {n: 1}}"));
+    in("orders").updateOne(doc("{_id: 1}"), doc("{$set: {n: 2}}"));
+    in("orders").deleteOne(doc("{_id: 1}"));
+
+    start(replication().changesOnly().postImages(), store::store);
+    awaitDocuments("orders");
+
+    assertThat(store.events())
+        .filteredOn(it -> it.operation() == Operation.UPDATE)
+        .map(ChangeEvent::document)
+        .containsExactly(doc("{_id: 1, n: 1}"), doc("{_id: 1, n: 2}"));
+  }
+
+  @Test
   void hasAllThatMongoDbSaysOfAnUpdate() {
     source.createCollection(
         "orders",
