@@ -25,9 +25,9 @@ public final class ColumnAdvice {
           + remapping(Shell.name(namespace.toString()), field);
     }
     if (MissingValues.hasRightType(field)) {
-      return "The type is right, but the database cannot store values such as NaN in the column. Read them from the row's whole document";
+      return "The type is right, but the database cannot store values such as NaN or very distant dates in the column. Read them from the row's whole document";
     }
-    return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type"
+    return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type. For mixed types in PostgreSQL or SQLite, add =text or =json to the field's name"
         .formatted(command(namespace, field));
   }
 

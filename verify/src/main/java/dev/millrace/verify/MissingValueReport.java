@@ -47,7 +47,7 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
         Locale.ROOT,
         MissingValues.isOfIndex(field)
             ? "%s: searches in field %s miss %,d %s that the mapping cannot hold exactly. %s"
-            : "%s: the column of field %s lacks %,d %s that it cannot hold except as NULL or text. %s",
+            : "%s: the column of field %s lacks %,d %s, stored there as NULL or as text. %s",
         name,
         MissingValues.inSentence(field),
         count,
