@@ -41,9 +41,10 @@ public interface Parcel {
   /**
    * Whether the batch is so large that adding more changes might make it fail in the target.
    *
-   * <p>While this is false, the engine may add changes even to a full batch. The source looks up
-   * the documents for a group of updates as of one time. The engine tries to put the whole group
-   * into one batch, so that the batch leaves the target in a state that the source really had.
+   * <p>The engine has two reasons to add changes to a full batch. To complete a transaction of the
+   * source, it goes by {@link #room} alone. To complete a group of updates whose documents were
+   * looked up together, it goes by this method alone. Splitting such a group is the lesser harm, so
+   * override this method if the target has a limit that only a transaction may exceed.
    */
   default boolean isOverfull() {
     return room() == 0;

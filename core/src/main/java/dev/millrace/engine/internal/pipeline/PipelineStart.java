@@ -141,8 +141,9 @@ public record PipelineStart(
       Optional<DocumentTimes> documentTimes =
           TimedSource.timesOf(source).filter(any -> ExactStart.suits(sink));
       if (documentTimes.isPresent()) {
-        // The exactness records whether the stream has caught up with the newest delivered
-        // document. A looked-up document can be newer than its event.
+        // A document that was looked up can be newer than its event. The target is "exact", which
+        // means in a state that the source really had, only when the stream has caught up with the
+        // newest such document. The checkpoint tracks this, and the target shows it to its readers.
         start = start.withExactness(ExactStart.begin(documentTimes.get(), history));
       }
       save(start, stored, store, metrics);

@@ -221,7 +221,7 @@ final class SnapshotCatalog {
   void markNotCopyable(Namespace name, String reason) {
     CollectionSnapshot it = progress.find(name);
     if (it != null && (it.copy().isPending() || it.copy().status() == Status.LEFT)) {
-      // The name is now a view or does not exist, but the target may still have rows of a former
+      // The name cannot be copied any more, but the target may still have rows of a former
       // collection with this name. Keep the recorded state, so that onAbsentFromListing() can
       // still remove those rows.
       return;
@@ -318,7 +318,8 @@ final class SnapshotCatalog {
   /**
    * Whether the table's rows may come from the view or time series that has this name, and not from
    * a former collection. That is so if the pipeline has never copied a collection of this name, or
-   * if a sweep was refused, as happens when the view has documents for those rows.
+   * if the target has refused to sweep the table. A target refuses that if it finds the ids of
+   * those rows in the source, as it does when they are rows of the view.
    */
   private boolean mayHaveRowsOfView(CollectionSnapshot it) {
     return it.copy().generation().equals(Generation.NONE)

@@ -39,10 +39,13 @@ public interface Database extends AutoCloseable {
   <T> T write(String doing, Work<T> work);
 
   /**
-   * Like {@link #write}, but other connections may write the snapshot rows in {@code early}, so
-   * those rows may become durable even if the transaction fails. The work must update the
-   * pipeline's row in {@code millrace_state} before it writes any other row. That update proves,
-   * for the other connections too, that no newer leader has taken over.
+   * Like {@link #write}, for a batch. To load a snapshot faster, an implementation may open
+   * additional connections, which write and commit the rows that {@code early} permits. Those rows
+   * can become durable even if this transaction fails.
+   *
+   * <p>The work must first update the pipeline's row in {@code millrace_state}. That update fails
+   * if a newer leader has taken over, and the additional connections commit only after it has
+   * succeeded.
    */
   default <T> T writeBatch(String doing, EarlyWrites early, Work<T> work) {
     return write(doing, work);
