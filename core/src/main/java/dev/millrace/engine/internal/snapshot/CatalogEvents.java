@@ -63,7 +63,8 @@ final class CatalogEvents {
           .renamedTo()
           .ifPresent(to -> commitPoints.withdraw("collection " + to + " needs a snapshot"));
     }
-    if (change instanceof Change.Created created && needsSnapshot(created)) {
+    if (change instanceof Change.Created created
+        && (needsSnapshot(created) || meetsOldRows(created))) {
       commitPoints.withdraw("collection " + change.namespace() + " needs a snapshot");
     }
     if (change instanceof Change.Renamed renamed
@@ -86,6 +87,9 @@ final class CatalogEvents {
         && isDropOfView(drop)
         && context.sink().hasTable(it.namespace)) {
       progress.become(it.namespace, CollectionCopy.found());
+      LOG.warn(
+          "MR-SINK-LEFTOVER: the rows of {} stay in the target, although the source has dropped that view or time series, because this pipeline did not write them. To keep them safe from `verify --repair`, exclude the name from this pipeline. If you do not need them, delete their table",
+          it.namespace);
     }
   }
 
@@ -198,6 +202,14 @@ final class CatalogEvents {
           case EMPTY_OR_MOVED -> !progress.isListed() && progress.find(created.namespace()) == null;
           case EMPTY, NOT_REPLICATED -> false;
         };
+  }
+
+  /** Whether a new collection gets a table with rows that only its snapshot will remove. */
+  private boolean meetsOldRows(Change.Created created) {
+    CollectionSnapshot it = progress.find(created.namespace());
+    return it != null
+        && it.copy().status() == Status.LEFT
+        && newName(created).filter(followed).isPresent();
   }
 
   private void created(Change.Created created) {

@@ -87,4 +87,16 @@ class LeftoverCollectionsTest {
         .asString()
         .contains("MR-SINK-LEFTOVER", "leftover.old", "DELETES");
   }
+
+  @Test
+  void withdrawsTheCommitPointBeforeNewRowsJoinTheOldOnes() {
+    context.progress().commit(Fakes.position(2).clusterTime());
+
+    catalog
+        .events()
+        .beforeEvent(
+            new Change.Created(CatalogFixture.event(Operation.CREATE, OLD, new UUID(0, 1), 3)));
+
+    assertThat(context.progress().isConsistent()).isFalse();
+  }
 }
