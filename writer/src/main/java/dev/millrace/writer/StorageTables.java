@@ -104,7 +104,7 @@ final class StorageTables implements Tables<RuntimeException> {
 
   /** Whether a call of the storage has succeeded since this method was last called. */
   boolean hasProgressed() {
-    return calls.takeProgress();
+    return calls.hasProgressed();
   }
 
   Records records() {

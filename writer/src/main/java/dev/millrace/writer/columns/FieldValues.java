@@ -69,7 +69,7 @@ public final class FieldValues {
    * Returns a new converter for the same columns. Use it to convert rows without adding to this
    * converter's problems and its count of missing values, for example only to compare them.
    */
-  public FieldValues withSeparateCounts() {
+  public FieldValues uncounted() {
     return new FieldValues(
         storage, columns.subList(0, presentCount), columns.subList(presentCount, columns.size()));
   }

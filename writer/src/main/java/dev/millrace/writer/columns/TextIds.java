@@ -49,7 +49,7 @@ public final class TextIds {
    * @param ids values of the column {@code id}
    */
   public static boolean areNeededFor(TableColumns table, Collection<String> ids) {
-    for (String prefix : unjoinablePrefixes(table)) {
+    for (String prefix : unjoinable(table)) {
       for (String id : ids) {
         if (id.startsWith(prefix)) {
           return true;
@@ -65,7 +65,7 @@ public final class TextIds {
    * range query, use the prefix as the lower bound. For the upper bound, replace its last quote by
    * {@code #}, the next character in ASCII.
    */
-  public static List<String> unjoinablePrefixes(TableColumns table) {
+  public static List<String> unjoinable(TableColumns table) {
     // Report nothing if the extra column exists, or if the settings give _id no column.
     if (table.column(FieldRules.ID_AS_TEXT).isPresent()
         || !table.rules().hasColumn(FieldRules.ID)) {

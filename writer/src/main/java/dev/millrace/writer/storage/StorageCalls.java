@@ -76,7 +76,7 @@ public final class StorageCalls {
   }
 
   /** Whether a call of the storage has succeeded since this method was last called. Thread-safe. */
-  public boolean takeProgress() {
+  public boolean hasProgressed() {
     return hasProgressed.getAndSet(false);
   }
 

@@ -296,7 +296,7 @@ public final class ColumnReview {
   public static boolean hasUnjoinableIds(TableColumns table, Dialect dialect, Connection connection)
       throws SQLException {
     String ranges =
-        TextIds.unjoinablePrefixes(table).stream()
+        TextIds.unjoinable(table).stream()
             .map(it ->
                 "SELECT 1 FROM %s WHERE id >= '%s' AND id < '%s#'"
                     .formatted(dialect.quoted(table.name()), it, it.substring(0, it.length() - 1)))

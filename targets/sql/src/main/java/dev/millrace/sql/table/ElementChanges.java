@@ -82,7 +82,7 @@ final class ElementChanges {
     Map<String, BitSet> positions = new HashMap<>();
     inChunks(
         arrays,
-        values.withSeparateCounts(),
+        values.uncounted(),
         rows -> {
           for (ElementRow row : writer.unchanged(rows)) {
             positions.computeIfAbsent(row.parent(), any -> new BitSet()).set(row.position());

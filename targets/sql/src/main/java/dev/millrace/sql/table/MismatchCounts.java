@@ -38,7 +38,7 @@ public final class MismatchCounts {
     if (count == 0 && pending.isEmpty() && counts.of(namespace).isEmpty()) {
       return;
     }
-    FieldValues again = values.withSeparateCounts();
+    FieldValues again = values.uncounted();
     Map<String, List<String>> lacking = new HashMap<>();
     rows.forEach((id, row) -> {
       String key = table.path("") + "\0" + id;

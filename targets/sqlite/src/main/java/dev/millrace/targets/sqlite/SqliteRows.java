@@ -207,7 +207,7 @@ final class SqliteRows implements RowWriter {
         SqliteDialect.INSTANCE
             .dml()
             .areSame(RowTimes.compared("", all.keySet()), List.copyOf(all.values()));
-    FieldValues uncounted = values.withSeparateCounts();
+    FieldValues uncounted = values.uncounted();
     Set<String> unchanged = new HashSet<>();
     try (PreparedStatement select =
         upsert

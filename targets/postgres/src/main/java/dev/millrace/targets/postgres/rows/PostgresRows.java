@@ -164,7 +164,7 @@ public final class PostgresRows implements RowWriter {
   @Override
   public Set<String> unchanged(Map<String, Row.Put> rows) throws SQLException {
     RowColumns puts = new RowColumns(columns.documentType().equals("jsonb"), clock::of);
-    FieldValues uncounted = values.withSeparateCounts();
+    FieldValues uncounted = values.uncounted();
     rows.forEach((id, put) -> add(puts, id, put, null, uncounted));
     return givenRows()
         .findUnchanged(connection, dialect.dml(), table, 1, parameters(connection, puts))
