@@ -28,7 +28,7 @@ class KafkaErrorsTest {
   @CsvSource({
     "POLICY_VIOLATION, Rejected",
     "TOPIC_AUTHORIZATION_FAILED, Rejected",
-    "THROTTLING_QUOTA_EXCEEDED, Passing",
+    "THROTTLING_QUOTA_EXCEEDED, Temporary",
     "INVALID_REPLICATION_FACTOR, Unexplained",
     "UNKNOWN_SERVER_ERROR, Unexplained"
   })
