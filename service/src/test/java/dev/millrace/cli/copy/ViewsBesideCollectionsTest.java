@@ -130,6 +130,7 @@ class ViewsBesideCollectionsTest extends CopyFixture {
     copied();
     copied("--views", "some_users");
     source.getCollection("some_users").drop();
+    source.getCollection("some_orders").drop();
     createViews();
 
     copied();
