@@ -34,6 +34,9 @@ final class ExactPoints {
    */
   private boolean isNewestNear;
 
+  /** The cluster time of the last emitted event. */
+  private long lastEventTime = ClusterTime.NONE;
+
   ExactPoints(DocumentTimes lookupTimes, Checkpoint start) {
     Exactness stored = Objects.requireNonNull(start.exactness());
     this.lookupTimes = lookupTimes;
@@ -46,6 +49,7 @@ final class ExactPoints {
    * advance {@link DocumentTimes#newest}.
    */
   void emitted(Event event) {
+    lastEventTime = event.clusterTime();
     newest =
         ClusterTime.later(newest, ClusterTime.later(lookupTimes.newest(), event.clusterTime()));
     isExact = newest == event.clusterTime() && !event.inTransaction();
@@ -75,7 +79,11 @@ final class ExactPoints {
    * @param frontier all events before this cluster time were emitted
    */
   boolean isNear(long frontier) {
-    return !isExact && isNewestNear && ClusterTime.isAfter(newest, frontier);
+    // A frontier that equals the newest time covers only earlier events, so the event of that very
+    // time may still be in the next reply.
+    return !isExact
+        && isNewestNear
+        && (ClusterTime.isAfter(newest, frontier) || lastEventTime != newest);
   }
 
   long newest() {
