@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -49,7 +51,9 @@ class ManualExamplesTest {
     running.forEach(Program::close);
   }
 
+  /** The examples build on each other, so this one test starts Millrace eight times. */
   @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
   void eachExampleHasTheOutputThatItsPageShows() throws IOException {
     try (LiveSearch search = new LiveSearch(SearchServer.Product.OPENSEARCH)) {
       String searchAddress =
