@@ -27,7 +27,7 @@ public final class ColumnAdvice {
     if (MissingValues.hasRightType(field)) {
       return "The type is right, but the database cannot store values such as NaN or very distant dates in the column. Read them from the row's whole document";
     }
-    return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type. For mixed types in PostgreSQL or SQLite, add =text or =json to the field's name"
+    return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name"
         .formatted(command(namespace, field));
   }
 

@@ -13,7 +13,7 @@ final class FileFormats {
 
   /** For the help, and for an address that suggests no format. */
   static final String OVERVIEW =
-      "For CSV, Parquet or DuckDB, copy to SQLite first. For JSON lines, copy to stdout. See "
+      "For CSV, Parquet or DuckDB, copy to a file such as shop.db first. For JSON lines, copy to stdout. See "
           + PAGE;
 
   /** A format as a whole word, a scheme, or the ending of a file that may be compressed. */
@@ -39,7 +39,7 @@ final class FileFormats {
     return switch (format) {
       case "duckdb", "ddb" ->
           """
-          TARGET names DuckDB, which is not a target. Copy to a SQLite file, which DuckDB opens:
+          TARGET names DuckDB, which is not a target. Copy to a database file, which DuckDB opens:
             %s copy "$MONGO_URI" shop.db
             duckdb -readonly shop.db\
           """
@@ -52,7 +52,7 @@ final class FileFormats {
               .formatted(Advice.program());
       default ->
           """
-          TARGET names a .%2$s file, which is not a target. Copy to a SQLite file, and let DuckDB export it. For the collection orders:
+          TARGET names a .%2$s file, which is not a target. Copy to a database file, and let DuckDB export it. For the collection orders:
             %1$s copy "$MONGO_URI" shop.db
             duckdb -readonly shop.db "COPY orders TO 'orders.%2$s'"\
           """

@@ -44,7 +44,7 @@ final class SkipReport {
           new Expected("no promtool", "they need promtool: put it on PATH, or run apt-get update"),
           new Expected("no PgBouncer", "they need PgBouncer: install pgbouncer"),
           new Expected("no psql or jq", "they need psql and jq: install postgresql-client and jq"),
-new Expected("hasBrowser", "they need a browser: install chromium"));
+          new Expected("hasBrowser", "they need a browser: install chromium"));
 
   private static final Expected WITHOUT_SERVERS =
       new Expected("servers=skip|property .servers", "they need servers: leave out -Dservers=skip");
