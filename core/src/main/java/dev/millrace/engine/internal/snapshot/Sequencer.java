@@ -237,6 +237,11 @@ public final class Sequencer {
     Change event = replayRun.replay().next();
     if (event == null) {
       run = null;
+      if (exactPoints != null) {
+        // The stream may already have passed the time of the replayed documents. If the source is
+        // idle, the next commit point is the last one for a while, so it must show that.
+        exactPoints.reached(watermarks.frontier());
+      }
     }
     return event;
   }
