@@ -137,7 +137,10 @@ final class FieldSurvey {
   static final class Field {
     private final String path;
 
-    /** The fields directly inside this field, if it is an object. They are also called its keys. */
+    /**
+     * The fields directly inside this field, if it is an object. Other comments in this class call
+     * their names the keys of the object.
+     */
     private final List<Field> inner = new ArrayList<>();
 
     /**

@@ -99,7 +99,10 @@ public final class DocumentRewrite {
     return ids;
   }
 
-  /** Rewrites the rows with these ids, in groups that are limited in bytes. */
+  /**
+   * Rewrites the rows with these ids. It reads them in groups of a limited total size, so that
+   * large documents do not exhaust the memory.
+   */
   public void rows(List<String> ids) throws SQLException {
     RowSizes sizes = new RowSizes(connection, dialect, ids);
     sizes.add(table, "id", DOCUMENT, columns);

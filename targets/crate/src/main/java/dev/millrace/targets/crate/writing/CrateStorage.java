@@ -265,7 +265,10 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
     return true;
   }
 
-  /** Removes the stale rows. Returns true, as {@code readStaleKeys} does. */
+  /**
+   * Removes the stale rows. Returns true to show that this storage does that itself, so the caller
+   * need not read all rows to find them.
+   */
   @Override
   public boolean removeStaleRows(String table, StaleRows stale) {
     change(table, rows -> rows.remover().remove(stale));

@@ -65,7 +65,10 @@ final class ParallelWrite {
    */
   private final long mainLockKey = ThreadLocalRandom.current().nextLong();
 
-  /** The shares that no transaction has begun to write. */
+  /**
+   * The rows are divided into shares. This queue has the shares that no transaction has begun to
+   * write.
+   */
   private final Queue<RowColumns> untaken = new ConcurrentLinkedQueue<>();
 
   private final Queue<RowColumns> failedShares = new ConcurrentLinkedQueue<>();
