@@ -66,7 +66,7 @@ public sealed interface DocumentReads permits PrimaryReads, SecondaryReads {
    */
   BsonDocument ofPresent(Namespace namespace, BsonDocument command);
 
-  /** Makes later calls of {@link #run} see all that the primary had at this time. */
+  /** Makes later calls of {@link #run} see every write up to this cluster time. */
   void notBefore(long time);
 
   /** Ends the running commands of sessions. */

@@ -280,7 +280,10 @@ final class SecondaryReads implements DocumentReads {
     return withReadConcern(command, ReadCommands.after("majority", present));
   }
 
-  /** Makes later calls of {@code run} see all that the primary had at this cluster time. */
+  /**
+   * Makes later calls of {@code run} see every write up to this cluster time, even if the secondary
+   * is lagging.
+   */
   @Override
   public void notBefore(long time) {
     floor.accumulateAndGet(time, ClusterTime::later);

@@ -196,7 +196,10 @@ public final class FittedDocument {
     return fit != Fit.REJECTED;
   }
 
-  /** Returns {@code place} without its array indexes. */
+  /**
+   * Returns the field names that lead to the current value, without array indexes. For {@code
+   * items[2].sku}, these are {@code items} and {@code sku}.
+   */
   private List<String> path() {
     return place.stream().filter(String.class::isInstance).map(String.class::cast).toList();
   }
