@@ -9,6 +9,8 @@ x-millrace: &millrace
 services:
   mongo:
     image: mongo:8.0
+    # With its allocator's per-CPU caches, MongoDB 8 refuses some kernels from Linux 6.19 on (SERVER-121912). This turns them off.
+    environment: {GLIBC_TUNABLES: glibc.pthread.rseq=1}
     command: [--replSet, rs0, --bind_ip_all, --quiet]
     healthcheck:
       test: [CMD, mongosh, --quiet, --eval, "db.runCommand({ping: 1})"]

@@ -14,28 +14,30 @@ feature() {
 
 fits() { [ -x "$1/bin/java" ] && [ "$(feature "$1")" -ge "$least_jdk" ]; }
 
-find_jdk() {
-  if [ -n "${JAVA_HOME:-}" ] && fits "$JAVA_HOME"; then
-    echo "$JAVA_HOME"
-    return
-  fi
-  local java home candidate
-  if java=$(command -v java); then
+# Prints the home of the JDK that a program named java starts, or fails if that JDK does not fit.
+jdk_of() {
+  local java=$1 home=${1%/bin/java}
+  [ -x "$java" ] || return 1
+  if [ ! -r "$home/release" ]; then
     while [ -L "$java" ]; do
       home=$(cd -P "$(dirname "$java")" && pwd)
       java=$(readlink "$java")
       case $java in /*) ;; *) java=$home/$java ;; esac
     done
     home=$(cd -P "$(dirname "$java")/.." && pwd)
-    if fits "$home"; then
-      echo "$home"
-      return
-    fi
   fi
-  for candidate in /usr/lib/jvm/* /opt/* "$HOME"/.sdkman/candidates/java/* \
-    /Library/Java/JavaVirtualMachines/*/Contents/Home; do
-    if fits "$candidate"; then
-      echo "$candidate"
+  if [ ! -r "$home/release" ]; then
+    # It may be a wrapper, as /usr/bin/java is on macOS. With /usr as JAVA_HOME, that one starts itself for ever.
+    home=$(env -u JAVA_HOME "$1" -XshowSettings:properties -version 2>&1 | sed -n 's/^ *java\.home = //p')
+  fi
+  [ -n "$home" ] && fits "$home" && echo "$home"
+}
+
+find_jdk() {
+  local java home
+  for java in "${JAVA_HOME:+$JAVA_HOME/bin/java}" "$(command -v java)" \
+    {/usr/lib/jvm/*,/opt/*,"${HOME:-}"/.sdkman/candidates/java/*,/Library/Java/JavaVirtualMachines/*/Contents/Home}/bin/java; do
+    if jdk_of "$java"; then
       return
     fi
   done

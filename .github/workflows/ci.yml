@@ -18,6 +18,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
+        # The second job includes the peripheral tests, which plain .ci/run leaves out.
         tier: [verify, system]
     runs-on: ubuntu-24.04
     timeout-minutes: 90

@@ -16,6 +16,7 @@ import dev.millrace.bench.benchmarks.StreamBench;
 import dev.millrace.bench.benchmarks.TapBench;
 import dev.millrace.bench.iceberg.IcebergBench;
 import dev.millrace.bench.postgres.PostgresBench;
+import dev.millrace.bench.postgres.SteadyBench;
 import dev.millrace.bench.rounds.Child;
 import dev.millrace.bench.search.SearchBench;
 import dev.millrace.bench.setup.UsageException;
@@ -56,6 +57,7 @@ public final class Main {
         case "search" -> measure(SearchBench::main, args);
         case "iceberg" -> measure(IcebergBench::main, args);
         case "postgres" -> measure(PostgresBench::main, args);
+        case "steady" -> measure(SteadyBench::main, args);
         case "sql" -> measure(SqlBench::main, args);
         // Called by repro/session-timeout.
         case "session-timeout" -> SessionTimeout.main(rest(args));
@@ -80,6 +82,7 @@ public final class Main {
                   SearchBench.USAGE,
                   IcebergBench.USAGE,
                   PostgresBench.USAGE,
+                  SteadyBench.USAGE,
                   SqlBench.usage(),
                   KafkaBench.USAGE,
                   TapBench.USAGE,

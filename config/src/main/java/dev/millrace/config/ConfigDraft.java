@@ -1,6 +1,7 @@
 package dev.millrace.config;
 
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes the configuration file of one pipeline. Each secret becomes a reference to an environment
- * variable.
+ * Writes the configuration file of one or more pipelines. Each secret becomes a reference to an
+ * environment variable.
  *
  * <p>A key is a path of up to three parts, such as {@code sink.tls.ca}. The third may contain dots.
  */
@@ -25,7 +26,7 @@ public final class ConfigDraft {
 
   private final Map<String, String> environment;
   private final Map<String, String> missingVariables = new LinkedHashMap<>();
-  private final Node pipeline = new Node();
+  private final List<Node> pipelines = new ArrayList<>(List.of(new Node()));
 
   /** A node of the YAML tree: either a value or a mapping. */
   private static final class Node {
@@ -35,6 +36,11 @@ public final class ConfigDraft {
 
   public ConfigDraft(Map<String, String> environment) {
     this.environment = new TreeMap<>(environment);
+  }
+
+  /** Begins another pipeline, which gets all keys that are set from here on. */
+  public void addPipeline() {
+    pipelines.add(new Node());
   }
 
   public void set(String key, String value) {
@@ -88,7 +94,9 @@ public final class ConfigDraft {
   }
 
   public String text() {
-    return "pipelines:\n  - " + mapping(pipeline).indent(4).stripLeading();
+    return pipelines.stream()
+        .map(it -> "  - " + mapping(it).indent(4).stripLeading())
+        .collect(Collectors.joining("", "pipelines:\n", ""));
   }
 
   /** Parses the draft as if the user had set all its variables. */
@@ -97,7 +105,7 @@ public final class ConfigDraft {
   }
 
   private void put(String key, String yaml) {
-    Node node = pipeline;
+    Node node = pipelines.getLast();
     for (String part : key.split("\\.", LEVELS)) {
       node.value = "";
       node = node.keys.computeIfAbsent(part, any -> new Node());

@@ -12,8 +12,10 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * The configuration of one pipeline.
@@ -107,6 +109,16 @@ public record PipelineConfig(
   /** The rows that stay in the target although their documents no longer exist. */
   public KeptRows keptRows() {
     return new KeptRows(source.operations(), target.keepsDropped());
+  }
+
+  /** All settings that the checkpoint records. */
+  public List<LastingSetting> recordedSettings() {
+    List<LastingSetting> all = new ArrayList<>(lastingSettings());
+    Map<String, String> further = new TreeMap<>(target.rowSettings());
+    all.forEach(it -> further.remove(it.key()));
+    further.forEach(
+        (key, value) -> all.add(new LastingSetting(key, value, LastingSetting.Effect.AT_ONCE, "")));
+    return all;
   }
 
   /** The settings whose change does not affect data that the target already has. */

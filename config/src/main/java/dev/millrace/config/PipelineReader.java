@@ -19,6 +19,7 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetTypes;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -331,9 +332,18 @@ final class PipelineReader {
             at.value("save_every", Values::duration, Values.DURATION).orElse(defaults.saveEvery()),
             at.value("stop_within", Values::duration, Values.DURATION)
                 .orElse(defaults.stopWithin()),
+            at.value(
+                "gather", PipelineReader::gather, "0, or a duration of at most 10s, such as 100ms"),
             at.has("read_ahead"),
             section.isMapping("copy") && section.section("copy").has("prefetch"));
     at.finish();
     return limits;
+  }
+
+  /** A pause hides the lag and the source's errors, so it must be short. */
+  private static Optional<Duration> gather(String text) {
+    return text.equals("0")
+        ? Optional.of(Duration.ZERO)
+        : Values.duration(text).filter(it -> it.compareTo(Duration.ofSeconds(10)) <= 0);
   }
 }

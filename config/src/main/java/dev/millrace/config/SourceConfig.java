@@ -108,6 +108,11 @@ public record SourceConfig(
             views);
   }
 
+  /** The word for what the pipeline reads, in messages. */
+  public String noun() {
+    return views.isNone() ? "collection" : "view";
+  }
+
   public SourceConfig with(ScanLimit limit) {
     return with(limit, scanning);
   }

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +39,9 @@ class SeveralWorkersTest {
   private static final int COLLECTIONS = 100;
   private static final int DOCUMENTS = 1_000;
 
+  /** On a busy machine, six tasks cannot write their transactions within the lab's 5 s. */
+  private static final String PATIENT = "producer.transaction.timeout.ms=60000\n";
+
   private final String database = Lab.freshName("workers");
   private final Map<String, Map<Integer, Integer>> written = new TreeMap<>();
   private final Random random = new Random();
@@ -48,8 +53,8 @@ class SeveralWorkersTest {
     }
     Path plugins = PluginFolder.in(folder);
     String brokers = Lab.kafka().address();
-    try (ConnectServer one = ConnectServer.start(brokers, plugins, "");
-        ConnectServer other = ConnectServer.start(brokers, plugins, "");
+    try (ConnectServer one = ConnectServer.start(brokers, plugins, PATIENT);
+        ConnectServer other = ConnectServer.start(brokers, plugins, PATIENT);
         Topic topic = new Topic(brokers, database)) {
       configure(one, 4);
       long end = System.nanoTime() + Duration.ofMinutes(Long.getLong("workers.minutes")).toNanos();
@@ -66,18 +71,43 @@ class SeveralWorkersTest {
         if (random.nextInt(3) == 0) {
           configure(left, 1 + random.nextInt(6));
         }
+        restartTasksThatConnectFailed(left);
         say("%d kills, %d records".formatted(kills, topic.end()));
       }
       await()
           .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofSeconds(1))
-          .untilAsserted(() -> assertThat(topic.read().newest()).isEqualTo(written));
+          .untilAsserted(() -> {
+            restartTasksThatConnectFailed(one);
+            assertThat(topic.read().newest()).isEqualTo(written);
+          });
       say(
           "%d kills, %d records, %d collections, repeated or missing: %d"
               .formatted(kills, topic.end(), written.size(), topic.read().wrong().size()));
       assertThat(topic.read().wrong()).isEmpty();
       assertThat(one.request("GET", "/connectors/" + database + "/offsets", "").body())
           .contains(database + ".c0/1");
+    }
+  }
+
+  /**
+   * Before it starts a task, a worker asks the leader to fence the earlier ones. If the leader dies
+   * just then, Connect fails the task until an operator restarts it. Any other failure stays.
+   */
+  private void restartTasksThatConnectFailed(ConnectServer worker) {
+    String connector = "/connectors/" + database;
+    BsonDocument status =
+        BsonDocument.parse(worker.request("GET", connector + "/status", "").body());
+    for (BsonValue each : status.getArray("tasks", new BsonArray())) {
+      BsonDocument task = each.asDocument();
+      String error = task.getString("trace", new BsonString("")).getValue().split("\n", 2)[0];
+      int id = task.getInt32("id").getValue();
+      if (!error.isEmpty()) {
+        say("task %d failed: %s".formatted(id, error));
+      }
+      if (error.contains("ConnectRestException")) {
+        worker.request("POST", connector + "/tasks/" + id + "/restart", "");
+      }
     }
   }
 

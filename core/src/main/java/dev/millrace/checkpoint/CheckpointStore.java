@@ -8,8 +8,7 @@ import java.util.Optional;
 import org.bson.BsonTimestamp;
 
 /**
- * Stores the term and the checkpoint of one pipeline. The term is a counter that each start and
- * each new leader increments, so that writes of an earlier one can be rejected.
+ * Stores the {@link Term} and the checkpoint of one pipeline.
  *
  * <p>Calls come one at a time, but from different threads. Any thread may call {@link #close};
  * running and later calls then fail with {@code Transient}. The engine keeps a store open after
@@ -51,6 +50,14 @@ public interface CheckpointStore extends AutoCloseable {
    * work, such as a snapshot, waits for the save.
    */
   default boolean hasCostlySaves() {
+    return false;
+  }
+
+  /**
+   * Whether the pipeline's sink writes the checkpoint of each batch to this very store, and checks
+   * the term as it does so. The engine then need not {@link #save} such a checkpoint.
+   */
+  default boolean isWrittenBySink() {
     return false;
   }
 

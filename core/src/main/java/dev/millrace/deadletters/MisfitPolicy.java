@@ -2,7 +2,7 @@ package dev.millrace.deadletters;
 
 import dev.millrace.settings.Setting;
 
-/** What happens to a document that the target permanently rejects. */
+/** What happens to a <em>misfit</em>: a document that the target permanently rejects. */
 public enum MisfitPolicy {
   /** Millrace stores the document as a dead letter, and continues with the others. */
   DEAD_LETTER,

@@ -9,9 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Whether and how a pipeline takes snapshots, which copy the existing documents to the target.
  *
- * <p>A <em>commit point</em> is a cluster time at which the target equals the source. A
- * <em>chunk</em> is the result of one read of a snapshot.
- *
  * @param parallelism the number of parallel reads, over all collections
  * @param prefetchBytes the limit for rows that are read ahead; one chunk is always allowed
  * @param commitPoints whether the pipeline notifies the target of each commit point. The pipeline's

@@ -39,7 +39,7 @@ public sealed interface CopyRequest {
 
   /**
    * Reads documents again and delivers their current state. Unlike a snapshot, this does not delay
-   * commit points, which report that the target equals the source.
+   * commit points.
    *
    * @param ids at most 1,000 {@code _id}s
    */

@@ -12,8 +12,7 @@ import java.util.List;
  *
  * @param active whether the pipeline takes snapshots
  * @param listed whether it has listed the collections
- * @param commit the last commit point, at which the target equalled the source; its time is 0
- *     before the first
+ * @param commit the last commit point; its time is 0 before the first
  * @param waitingFor what the next commit point waits for; empty if nothing
  */
 @Unlisted

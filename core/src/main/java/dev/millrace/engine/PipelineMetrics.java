@@ -2,10 +2,12 @@ package dev.millrace.engine;
 
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
 import dev.millrace.internal.Internal;
+import dev.millrace.internal.Interruption;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.age.TableAge;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
@@ -63,6 +65,12 @@ public final class PipelineMetrics {
   /** The number of times that the pipeline was started again. */
   public long restarts() {
     return recorder.restarts.sum();
+  }
+
+  /** The last errors and restarts, the newest first. */
+  @Internal
+  public List<Interruption> interruptions() {
+    return recorder.interruptions.newestFirst();
   }
 
   /** Checkpoints written to the store. */

@@ -27,6 +27,7 @@ import java.util.function.Supplier;
  * @param memory can lower the limits, if the pipeline shares the heap; not part of the public API
  * @param settings the settings whose change does not affect data that is already written.
  *     Checkpoints store them, so that a start can warn of a change
+ * @param gather the longest pause between two reads of a steady stream; zero for none
  */
 @Unlisted
 public record PipelinePlan(
@@ -42,7 +43,40 @@ public record PipelinePlan(
     Duration stopWithin,
     CopyPlan copy,
     MemoryShare memory,
-    List<LastingSetting> settings) {
+    List<LastingSetting> settings,
+    Duration gather) {
+  /** Creates the plan of a pipeline that reads each change at once. */
+  public PipelinePlan(
+      String name,
+      SourceOpener source,
+      Supplier<Sink> sink,
+      Supplier<CheckpointStore> store,
+      StartFrom startFrom,
+      Set<Operation> operations,
+      long readAheadBytes,
+      long transactionBytes,
+      Duration saveEvery,
+      Duration stopWithin,
+      CopyPlan copy,
+      MemoryShare memory,
+      List<LastingSetting> settings) {
+    this(
+        name,
+        source,
+        sink,
+        store,
+        startFrom,
+        operations,
+        readAheadBytes,
+        transactionBytes,
+        saveEvery,
+        stopWithin,
+        copy,
+        memory,
+        settings,
+        Duration.ZERO);
+  }
+
   /** Creates the plan of a pipeline whose checkpoints record no settings. */
   public PipelinePlan(
       String name,
@@ -116,7 +150,27 @@ public record PipelinePlan(
         stopWithin,
         copy,
         memory,
-        lasting);
+        lasting,
+        gather);
+  }
+
+  /** Returns a copy that reads a steady stream in rounds, with at most this pause between them. */
+  public PipelinePlan gathering(Duration pause) {
+    return new PipelinePlan(
+        name,
+        source,
+        sink,
+        store,
+        startFrom,
+        operations,
+        readAheadBytes,
+        transactionBytes,
+        saveEvery,
+        stopWithin,
+        copy,
+        memory,
+        settings,
+        pause);
   }
 
   /** Returns a copy whose buffers are limited by this share of the memory budget. */
@@ -145,6 +199,7 @@ public record PipelinePlan(
         stopWithin,
         copy,
         share,
-        settings);
+        settings,
+        gather);
   }
 }

@@ -107,7 +107,7 @@ public final class SettingChanges {
               .formatted(
                   setting.key(),
                   setting.value(),
-                  before.value().startsWith(CHECKSUM) ? "another value" : before.value(),
+                  isChecksum(before.value()) ? "another value" : before.value(),
                   setting.remedy()));
     }
     return before;
@@ -160,7 +160,20 @@ public final class SettingChanges {
     return name.matches("[\\w.-]+") ? name : Shell.quoted(name);
   }
 
-  private static String shortened(String value) {
+  /** The values that a checkpoint records, by key and {@link #shortened}. */
+  public static Map<String, String> valuesIn(Checkpoint stored) {
+    Map<String, String> values = new HashMap<>();
+    parse(stored.settings()).forEach((key, entry) -> values.put(key, entry.value()));
+    return values;
+  }
+
+  /** Whether {@link #shortened} has replaced the value with its checksum. */
+  public static boolean isChecksum(String value) {
+    return value.startsWith(CHECKSUM);
+  }
+
+  /** The form in which a checkpoint records a value. */
+  public static String shortened(String value) {
     if (value.matches("[\\w.{}:-]{0,32}")) {
       return value;
     }

@@ -14,6 +14,7 @@ import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.memory.OutOfMemory;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
@@ -37,8 +38,7 @@ import org.slf4j.LoggerFactory;
  * restarts or stops it after an error. It logs each change of state.
  *
  * <p>A <em>run</em> lasts from one successful start of the pipeline to its end. A {@code Lead}
- * represents one period in which this instance is the leader. In names such as {@code CopyView},
- * <em>copy</em> means snapshot.
+ * represents one period in which this instance is the leader.
  */
 @Unlisted
 public final class Supervisor implements AutoCloseable {
@@ -108,6 +108,7 @@ public final class Supervisor implements AutoCloseable {
   /** Returns a supervisor to start after this one is closed. It continues the same metrics. */
   public Supervisor successor(PipelinePlan next) {
     metrics.recorder.restarts.increment();
+    metrics.recorder.interruptions.restartedOnRequest();
     Supervisor successor = new Supervisor(next, leadership, owner, metrics, System::nanoTime);
     successor.hasAppliedOverwrite = hasAppliedOverwrite;
     return successor;
@@ -156,10 +157,7 @@ public final class Supervisor implements AutoCloseable {
     return pipeline == null ? 0 : pipeline.queueBytes();
   }
 
-  /**
-   * The number of dead letters (documents that the target has rejected); 0 while the pipeline is
-   * not running.
-   */
+  /** The number of dead letters; 0 while the pipeline is not running. */
   public long deadLetters() {
     Pipeline pipeline = running;
     return pipeline == null ? 0 : pipeline.opened().sink().deadLetters();
@@ -190,6 +188,13 @@ public final class Supervisor implements AutoCloseable {
   public List<Finding> postponedChanges() {
     Pipeline pipeline = running;
     return pipeline == null ? List.of() : pipeline.opened().sink().postponedChanges();
+  }
+
+  /** How the pipeline keeps its views current; empty while it does not run. */
+  @Internal
+  public List<ViewState> views() {
+    Pipeline pipeline = running;
+    return pipeline == null ? List.of() : ViewState.of(pipeline.opened().source());
   }
 
   /**
@@ -323,7 +328,13 @@ public final class Supervisor implements AutoCloseable {
     while (!stopping) {
       Lead lead = leadership.await();
       lead.onLoss(this::onLeadershipLost);
-      last = runWhileLeader(lead);
+      // Restarts that share this object use the same term.
+      LeadershipTerm leadershipTerm = new LeadershipTerm(owner, lead);
+      try {
+        last = runWhileLeader(lead, leadershipTerm);
+      } finally {
+        leadershipTerm.run().close();
+      }
       become(last);
       if (last instanceof PipelineState.Ended) {
         return last;
@@ -364,10 +375,8 @@ public final class Supervisor implements AutoCloseable {
    * Starts and restarts the pipeline while this instance is the leader. Returns the state to enter
    * once leadership is lost, or the pipeline has ended or must stay stopped.
    */
-  private PipelineState runWhileLeader(Lead lead) throws InterruptedException {
-    // A term is a number that grows with each takeover of the pipeline. Targets reject the writes
-    // of lower terms. Restarts that share this object use the same term.
-    LeadershipTerm leadershipTerm = new LeadershipTerm(owner, lead);
+  private PipelineState runWhileLeader(Lead lead, LeadershipTerm leadershipTerm)
+      throws InterruptedException {
     RestartPolicy policy = new RestartPolicy(lead);
     if (hasRun) {
       policy.ranBefore();

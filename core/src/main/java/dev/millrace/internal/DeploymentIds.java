@@ -17,6 +17,17 @@ public final class DeploymentIds {
 
   private DeploymentIds() {}
 
+  /**
+   * Whether both ids are unique and have the same form, so that they differ only for two servers.
+   */
+  public static boolean areComparable(String one, String other) {
+    return isUnique(one) && isUnique(other) && formOf(one).equals(formOf(other));
+  }
+
+  private static String formOf(String id) {
+    return id.substring(0, id.lastIndexOf(':') + 1);
+  }
+
   /** Whether the id is random. The name of a replica set is not: many are called {@code rs0}. */
   public static boolean isUnique(String id) {
     return ObjectId.isValid(id)

@@ -11,10 +11,12 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The part of a {@link dev.millrace.source.Source#scope} that identifies filter, projection and
- * private fields. A collection needs a new snapshot if its fingerprint has changed.
+ * private fields. A collection needs a new snapshot if its fingerprint has changed, unless {@link
+ * PrivateFingerprints} show that the change concerns only other collections.
  *
  * @param others the fingerprint of the collections that no pattern matches; empty if their
  *     documents are unchanged
@@ -68,6 +70,11 @@ public record DocumentFingerprints(String others, SequencedMap<String, String> b
         .map(Map.Entry::getValue)
         .findFirst()
         .orElse(others);
+  }
+
+  /** The fingerprints of the single settings, and of a view's definition, within {@link #of}. */
+  public List<String> partsOf(Namespace collection) {
+    return Stream.of(of(collection).split("[+~]")).filter(it -> !it.isEmpty()).toList();
   }
 
   /** The stored form, {@code others;pattern=fingerprint;…}, which has no space and no slash. */

@@ -13,9 +13,8 @@ import dev.millrace.model.RawValue;
  *
  * <ul>
  *   <li>A snapshot document: {@code operationType} is {@code read}, and {@code _id._copy} names the
- *       generation, which identifies one snapshot of the collection. The document was read at or
- *       after {@code clusterTime}. {@code ns}, {@code documentKey} and {@code fullDocument} are as
- *       in an insert.
+ *       generation. The document was read at or after {@code clusterTime}. {@code ns}, {@code
+ *       documentKey} and {@code fullDocument} are as in an insert.
  *   <li>A refreshed document, which was read again to repair the target, looks the same, with
  *       {@code renewed} as its generation. Its {@code clusterTime} is the time that the stream had
  *       reached when it was delivered. If the document no longer exists, the operation is {@code
@@ -23,9 +22,8 @@ import dev.millrace.model.RawValue;
  *   <li>{@code reset} and {@code swept} mark the start and the end of a snapshot. They have {@code
  *       ns} and {@code generation}; {@code reset} also has {@code since}, a cluster time just
  *       before the snapshot's earliest read.
- *   <li>{@code commit} announces a commit point, a time at which the target is consistent with the
- *       source. It has {@code clusterTime}, {@code consistent}, {@code reason} and {@code
- *       excluded}.
+ *   <li>{@code commit} announces a {@linkplain CommitPoint commit point}. It has {@code
+ *       clusterTime}, {@code consistent}, {@code reason} and {@code excluded}.
  * </ul>
  */
 @Unlisted

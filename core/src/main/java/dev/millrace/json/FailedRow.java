@@ -11,7 +11,7 @@ import org.bson.BsonValue;
 /**
  * A placeholder for a row of a MongoDB view that the server cannot compute. It is a document with
  * the row's {@code _id} and a second field of an invalid BSON type, so no target can mistake it for
- * data. A target either stores it as a dead letter (a rejected document), or stops the pipeline.
+ * data. A target either stores it as a dead letter, or stops the pipeline.
  */
 @Unlisted
 public final class FailedRow {

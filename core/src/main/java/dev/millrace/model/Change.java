@@ -15,9 +15,7 @@ import org.jspecify.annotations.Nullable;
  * whole collection, so the checkpoint directly follows it. A sink must still accept any number of
  * them, in any order.
  *
- * <p>A row is the target's copy of a document. Its version shows which event or snapshot read last
- * wrote it, and sorts like the stream. A generation identifies one snapshot of a collection; its
- * {@code since} is the earliest cluster time at which that snapshot reads.
+ * <p>A row is the target's copy of a document.
  */
 @Unlisted
 public sealed interface Change {
@@ -189,8 +187,9 @@ public sealed interface Change {
   }
 
   /**
-   * The snapshot is complete, and the target must remove the rows that are older than its
-   * generation. Their documents were deleted while Millrace did not follow the stream.
+   * The <em>sweep</em>: the snapshot is complete, and the target must remove the rows that are
+   * older than its generation. Their documents were deleted while Millrace did not follow the
+   * stream.
    *
    * <p>A row stays only if its version sorts after all events whose cluster time is the
    * generation's {@code since}. Every existing document was read at {@code since} or later, or
@@ -208,8 +207,8 @@ public sealed interface Change {
   }
 
   /**
-   * Publishes a commit point, a cluster time at which the target is consistent with the source, or
-   * announces that the target is no longer consistent. Each announcement replaces the previous one.
+   * Publishes a {@link CommitPoint}, or announces that the target is no longer consistent. Each
+   * announcement replaces the previous one.
    */
   record Committed(CommitPoint point) implements Change {
     @Override

@@ -13,10 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Everything that a pipeline needs to resume, written as one unit. It is stored atomically with the
  * rows if the target can do that, and otherwise after them.
  *
- * <p>A <em>term</em> is a number that grows each time that a leader takes over the pipeline.
- *
  * @param position the target has durably stored everything up to here
- * @param term the term of the leader that wrote it
+ * @param term the {@link Term} of the leader that wrote it
  * @param deployment the id of the replica set or cluster that the position belongs to; empty if
  *     unknown
  * @param scope a fingerprint of the replicated collections and their rules, such as filters; empty
@@ -127,7 +125,7 @@ public record Checkpoint(
 
   /**
    * Whether this checkpoint is newer than the other. The term decides first, then the position,
-   * then the revision (a change counter) of the snapshot progress.
+   * then the revision of the snapshot progress.
    */
   public boolean supersedes(Checkpoint other) {
     int order = term.compareTo(other.term);

@@ -1,6 +1,7 @@
 package dev.millrace.model;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.model.internal.FilterCheck;
 import java.util.List;
 import java.util.Objects;
 import java.util.UUID;
@@ -142,6 +143,15 @@ public record CollectionCopy(
   /** Returns this state with {@link Recovery#claimsTable} true. */
   public CollectionCopy claimingTable() {
     return with(recovery.claimingTable());
+  }
+
+  public CollectionCopy withFilterCheck(FilterCheck next) {
+    return with(recovery.with(next));
+  }
+
+  /** Whether the table must keep its rows, because a changed filter may match no document. */
+  public boolean isHeldByFilter() {
+    return recovery.filterCheck() != FilterCheck.PASSED;
   }
 
   /** Returns the state after the snapshot is complete. */

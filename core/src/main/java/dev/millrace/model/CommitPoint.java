@@ -4,7 +4,9 @@ import dev.millrace.internal.Unlisted;
 import java.util.List;
 
 /**
- * A cluster time at which the whole target is consistent with the source.
+ * A cluster time up to which the target has every change. The target may have later changes too, so
+ * it need not be in a state that the source ever had. The target is <em>consistent</em> while its
+ * last commit point is valid.
  *
  * @param time the target has every change up to this 64-bit cluster time. If the target is not
  *     consistent, this is the last such time, or 0.

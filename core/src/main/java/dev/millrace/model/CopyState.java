@@ -18,16 +18,13 @@ import org.bson.BsonTimestamp;
  * The snapshot progress in a {@link Checkpoint}. It is written together with the position, so a
  * stored position always shows which snapshots were still pending.
  *
- * <p>A commit point is a cluster time at which the whole target is consistent with the source. A
- * listing is a request to MongoDB for the existing collections.
- *
  * @param active whether the pipeline takes snapshots; if not, all other fields are empty
  * @param revision increases whenever this state changes; of two states at the same position, the
  *     one with the higher revision is newer
  * @param listed whether the followed collections were listed; false again when they have changed,
  *     or after changes were lost
  * @param collections the progress of each known collection
- * @param barrier the earliest cluster time that a commit point may have: that of the latest
+ * @param barrier the earliest cluster time that a {@link CommitPoint} may have: that of the latest
  *     snapshot read, listing, or event that began or ended a snapshot. 0 if there never was a
  *     snapshot
  * @param committed the last commit point; 0 before the first

@@ -6,9 +6,6 @@ import org.jspecify.annotations.Nullable;
  * An error whose type determines the engine's reaction. It is created where the cause is known, and
  * thrown inside a {@link MillraceException}. Callers let that exception pass, and the engine's
  * {@code RestartPolicy} handles it.
- *
- * <p>A <em>term</em> is a number that grows each time that a Millrace instance becomes the
- * pipeline's leader, the only instance that may write.
  */
 public sealed interface Failure {
   /**

@@ -3,6 +3,7 @@ package dev.millrace.model;
 import dev.millrace.internal.Unlisted;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.Locale;
 import java.util.Optional;
 
 /** Guesses which known word a misspelt one was meant to be. */
@@ -14,6 +15,24 @@ public final class Nearest {
     return known.stream()
         .min(Comparator.<String>comparingInt(k -> distance(word, k)).thenComparing(k -> k))
         .filter(k -> distance(word, k) <= Math.max(1, Math.min(word.length(), k.length()) / 2));
+  }
+
+  /**
+   * As {@link #to}, for a word that may be right although it is unknown. Apart from letter case and
+   * separators, only one letter may differ, or two in a long word. So {@code deletedAt} does not
+   * suggest {@code createdAt}.
+   */
+  public static Optional<String> byTypo(String word, Collection<String> known) {
+    String plain = plain(word);
+    int allowed = plain.length() < 3 ? 0 : plain.length() < 8 ? 1 : 2;
+    return known.stream()
+        .filter(k -> Math.abs(plain(k).length() - plain.length()) <= allowed)
+        .filter(k -> distance(plain, plain(k)) <= allowed)
+        .min(Comparator.<String>comparingInt(k -> distance(plain, plain(k))).thenComparing(k -> k));
+  }
+
+  private static String plain(String word) {
+    return word.toLowerCase(Locale.ROOT).replace("_", "").replace("-", "");
   }
 
   /**

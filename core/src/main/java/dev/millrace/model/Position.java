@@ -22,8 +22,7 @@ import org.jspecify.annotations.Nullable;
  * <em>high-water</em> token means that all events before its cluster time were delivered; events of
  * that time itself may follow.
  *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream. Such a pipeline gets no tokens from MongoDB, so Millrace makes up its positions.
+ * <p>A pipeline that scans gets no tokens from MongoDB, so Millrace makes up its positions.
  *
  * @param data the token's {@code _data}, upper-case hex
  * @param typeBits the token's {@code _typeBits}, which the server adds for some document keys and

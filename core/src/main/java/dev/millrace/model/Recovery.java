@@ -1,10 +1,12 @@
 package dev.millrace.model;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.model.internal.FilterCheck;
 import java.util.UUID;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
@@ -14,9 +16,6 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Checkpoints of older versions lack this record. The engine then repairs the table with a
  * snapshot, and does not remove rows that settings such as {@code on_drop: keep} preserve.
- *
- * <p>A collection is <em>suspended</em> while the target skips its changes, because its table
- * rejects writes.
  *
  * @param origin the UUID of the collection from which all rows of the table come; null if unknown,
  *     as when rows of a dropped collection with the same name may remain
@@ -34,6 +33,7 @@ import org.jspecify.annotations.Nullable;
  *     which is allowed at the pipeline's first start and with {@code --overwrite}
  * @param repeats whether another snapshot must follow the running one, because this is a view that
  *     has changed meanwhile, and Millrace cannot tell in which rows
+ * @param filterCheck unless it has passed, the snapshot waits and the table keeps its rows
  */
 @Unlisted
 public record Recovery(
@@ -44,7 +44,8 @@ public record Recovery(
     long behindSince,
     boolean wasComplete,
     boolean claimsTable,
-    boolean repeats) {
+    boolean repeats,
+    FilterCheck filterCheck) {
   public static final Recovery NONE = new Recovery(null, false, null);
 
   public Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
@@ -56,6 +57,27 @@ public record Recovery(
     this(origin, removalRequested, gap, filled, ClusterTime.NONE, false, false, false);
   }
 
+  public Recovery(
+      @Nullable UUID origin,
+      boolean removalRequested,
+      @Nullable Gap gap,
+      boolean filled,
+      long behindSince,
+      boolean wasComplete,
+      boolean claimsTable,
+      boolean repeats) {
+    this(
+        origin,
+        removalRequested,
+        gap,
+        filled,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        repeats,
+        FilterCheck.PASSED);
+  }
+
   /**
    * The changes that a suspended collection has missed: all after this position, for the collection
    * with this UUID.
@@ -64,38 +86,99 @@ public record Recovery(
 
   Recovery withGap(@Nullable Gap next) {
     return new Recovery(
-        origin, removalRequested, next, filled, behindSince, wasComplete, claimsTable, repeats);
+        origin,
+        removalRequested,
+        next,
+        filled,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        repeats,
+        filterCheck);
   }
 
   public Recovery withOrigin(@Nullable UUID uuid) {
     return new Recovery(
-        uuid, removalRequested, gap, filled, behindSince, wasComplete, claimsTable, repeats);
+        uuid,
+        removalRequested,
+        gap,
+        filled,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        repeats,
+        filterCheck);
   }
 
   public Recovery withRemovalRequested(boolean requested) {
     return new Recovery(
-        origin, requested, gap, filled, behindSince, wasComplete, claimsTable, repeats);
+        origin,
+        requested,
+        gap,
+        filled,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        repeats,
+        filterCheck);
   }
 
   Recovery claimingTable() {
     return new Recovery(
-        origin, removalRequested, gap, filled, behindSince, wasComplete, true, repeats);
+        origin,
+        removalRequested,
+        gap,
+        filled,
+        behindSince,
+        wasComplete,
+        true,
+        repeats,
+        filterCheck);
   }
 
   Recovery withFilled(boolean next) {
     return new Recovery(
-        origin, removalRequested, gap, next, behindSince, wasComplete, claimsTable, repeats);
+        origin,
+        removalRequested,
+        gap,
+        next,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        repeats,
+        filterCheck);
   }
 
   /** Returns a copy with another {@link #behindSince} and {@link #wasComplete}. */
   public Recovery withTime(long since, boolean complete) {
     return new Recovery(
-        origin, removalRequested, gap, filled, since, complete, claimsTable, repeats);
+        origin, removalRequested, gap, filled, since, complete, claimsTable, repeats, filterCheck);
   }
 
   public Recovery withRepeats(boolean next) {
     return new Recovery(
-        origin, removalRequested, gap, filled, behindSince, wasComplete, claimsTable, next);
+        origin,
+        removalRequested,
+        gap,
+        filled,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        next,
+        filterCheck);
+  }
+
+  Recovery with(FilterCheck next) {
+    return new Recovery(
+        origin,
+        removalRequested,
+        gap,
+        filled,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        repeats,
+        next);
   }
 
   public Recovery withoutTime() {
@@ -122,6 +205,9 @@ public record Recovery(
     if (repeats) {
       collection.append("repeats", BsonBoolean.TRUE);
     }
+    if (filterCheck != FilterCheck.PASSED) {
+      collection.append("filter", new BsonString(filterCheck.name()));
+    }
     if (filled) {
       collection.append("filled", BsonBoolean.TRUE);
     }
@@ -143,6 +229,9 @@ public record Recovery(
         collection.getTimestamp(wasComplete ? "upto" : "waits", new BsonTimestamp()).getValue(),
         wasComplete,
         collection.containsKey("claims"),
-        collection.containsKey("repeats"));
+        collection.containsKey("repeats"),
+        collection.get("filter") instanceof BsonString check
+            ? FilterCheck.valueOf(check.getValue())
+            : FilterCheck.PASSED);
   }
 }

@@ -17,10 +17,9 @@ import org.bson.BsonValue;
 public interface SinkDefaults {
   /**
    * Whether the target can receive the snapshot of a collection together with its changes. Return
-   * false only for an existing table without row versions, that is, one that does not record which
-   * event or snapshot last wrote each row. The stream then waits for the snapshot, and {@link
-   * Change.Reset} must empty the table. Called once for each collection, after {@link Sink#fence},
-   * possibly while a batch is in flight.
+   * false only for an existing table without row versions. The stream then waits for the snapshot,
+   * and {@link Change.Reset} must empty the table. Called once for each collection, after {@link
+   * Sink#fence}, possibly while a batch is in flight.
    */
   default boolean copiesBeside(Namespace namespace) {
     return true;

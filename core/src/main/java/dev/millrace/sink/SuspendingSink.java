@@ -7,8 +7,9 @@ import java.util.Map;
 
 /**
  * A sink that skips a collection whose table rejects all writes, so that the others continue. The
- * engine starts new snapshots of that collection, with growing pauses, unless {@link #bookmarks}
- * has a position from which the skipped changes can be replayed. The sink must follow these rules:
+ * collection is <em>suspended</em> while the sink skips its changes. The engine starts new
+ * snapshots of that collection, with growing pauses, unless {@link #bookmarks} has a position from
+ * which the skipped changes can be replayed. The sink must follow these rules:
  *
  * <ul>
  *   <li>Suspend only if the checkpoint shows that the pipeline takes snapshots.

@@ -10,8 +10,7 @@ public interface TableSink extends Sink {
   /**
    * Returns the collections of which the target may have rows, including rows of other writers.
    * Called after {@link #fence} if no snapshot progress is stored. The snapshots of these
-   * collections then remove rows whose documents no longer exist. Also called when the source drops
-   * a view, possibly while a batch is in flight.
+   * collections then remove rows whose documents no longer exist.
    */
   @Override
   Set<Namespace> collections();

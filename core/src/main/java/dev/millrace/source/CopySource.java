@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.UUID;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -130,6 +131,17 @@ public interface CopySource extends AutoCloseable {
    * @param time the listing is of this time or later; the stream reports all later changes
    */
   record Listing(Map<Namespace, Entry> collections, long time) {
+    /** Returns the collections that a snapshot can read, in a new map that is sorted by name. */
+    public Map<Namespace, Entry.Copyable> copyable() {
+      Map<Namespace, Entry.Copyable> copyable = new TreeMap<>();
+      collections.forEach((name, entry) -> {
+        if (entry instanceof Entry.Copyable it) {
+          copyable.put(name, it);
+        }
+      });
+      return copyable;
+    }
+
     /**
      * Whether a scan has written the rows of this name, and it is a view or a time series that this
      * listing leaves out. It still exists, so its rows stay.

@@ -4,7 +4,8 @@ import dev.millrace.internal.Unlisted;
 import java.time.Duration;
 
 /**
- * Whether a pipeline reads all documents again and again, instead of following a change stream.
+ * Whether a pipeline scans. A <em>scan</em> is a snapshot that a pipeline repeats at an interval,
+ * instead of following a change stream.
  *
  * @param every the pause between the end of one scan and the start of the next
  */

@@ -68,8 +68,8 @@ public final class CellReader {
 
   /**
    * Returns a reader that also produces the cells that only some tables need: {@link
-   * FieldRules#ID_AS_TEXT}, a {@link NullValue} for each null, and a {@link FlattenedObject} after
-   * the fields of each flattened object.
+   * FieldRules#ID_AS_TEXT}, the fields of a compound id, a {@link NullValue} for each null, and a
+   * {@link FlattenedObject} after the fields of each flattened object.
    */
   public static CellReader withOptionalCells(ColumnRules rules) {
     return new CellReader(rules, true, false);
@@ -140,12 +140,16 @@ public final class CellReader {
         return;
       }
       boolean isObject = type == BsonBytes.DOCUMENT;
+      boolean isWholeId = node.isTop(FieldRules.ID) && !(isObject && node.isFlattened);
+      if (isWholeId && node.isColumn) {
+        id(type, value, end);
+      }
       int before = cells.size();
       if (isObject && node.isOpened) {
         fields(node, value);
         dropIfAllNull(before);
       }
-      if (!node.isColumn) {
+      if (!node.isColumn || isWholeId || (node.isBesideId && !hasOptionalCells)) {
         return;
       }
       if (isObject && node.isFlattened) {
@@ -155,8 +159,7 @@ public final class CellReader {
         if (hasOptionalCells && cells.size() > before) {
           cells.add(new Cell(node.path, ColumnType.JSON, new FlattenedObject(bson, value, end)));
         }
-      } else if (node.isTop(FieldRules.ID)) {
-        id(type, value, end);
+
       } else {
         cells.add(cell(node.path, type, bson, value, end));
       }

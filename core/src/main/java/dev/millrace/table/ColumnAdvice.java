@@ -25,7 +25,10 @@ public final class ColumnAdvice {
           + remapping(Shell.name(namespace.toString()), field);
     }
     if (MissingValues.hasRightType(field)) {
-      return "The type is right, but the database cannot store values such as NaN or very distant dates in the column. Read them from the row's whole document";
+      return "The type is right, but the database cannot store some values in the column, such as NaN, very distant dates, text with a NUL character, or those of too wide a row. Read them from the row's whole document";
+    }
+    if (MissingValues.hasUnknownType(field)) {
+      return "`millrace verify` shows whether another type would help";
     }
     return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name"
         .formatted(command(namespace, field));

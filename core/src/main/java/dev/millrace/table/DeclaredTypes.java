@@ -48,6 +48,11 @@ public interface DeclaredTypes extends AutoCloseable {
     return false;
   }
 
+  /** Whether the pipeline reads views, whose compound ids are usually the keys of groups. */
+  default boolean readsViews() {
+    return false;
+  }
+
   /** False if the pipeline is known to read no collection of this database. */
   default boolean readsDatabase(String name) {
     return true;

@@ -30,10 +30,16 @@ final class FieldNode {
   /** Whether the rules allow a column for the field. For objects, see also {@code isFlattened}. */
   final boolean isColumn;
 
+  /** See {@link FieldRules#isBesideId}. */
+  final boolean isBesideId;
+
   /** Whether the fields of an object have columns instead of the object. */
   final boolean isFlattened;
 
-  /** Whether to descend into the object: it is flattened, or a rule names a field inside it. */
+  /**
+   * Whether to descend into the object: it is flattened or the id, or a rule names a field inside
+   * it.
+   */
   final boolean isOpened;
 
   /** Whether its elements are rows of a child table. */
@@ -50,6 +56,7 @@ final class FieldNode {
     this.isExcluded = false;
     this.isIncluded = rules.include().isEmpty();
     this.isColumn = false;
+    this.isBesideId = false;
     this.isFlattened = true;
     this.isOpened = true;
     this.isChildTable = false;
@@ -79,12 +86,13 @@ final class FieldNode {
     this.isFlattened =
         (depth <= rules.flatten() && !staysJson)
             || (fullPath.equals(FieldRules.ID) && !rules.key().isEmpty());
-    this.isOpened = !isExcluded && (isFlattened || rules.isAnyNamedIn(fullPath));
-    this.isColumn =
+    this.isOpened =
         !isExcluded
-            && !isChildTable
-            && isIncluded
-            && (isTop || parent.isFlattened || rules.isNamed(fullPath));
+            && (isFlattened || fullPath.equals(FieldRules.ID) || rules.isAnyNamedIn(fullPath));
+    boolean isAllowed = !isExcluded && !isChildTable && isIncluded;
+    boolean isConfigured = isTop || parent.isFlattened || rules.isNamed(fullPath);
+    this.isBesideId = isAllowed && !isConfigured && parent.isTop(FieldRules.ID);
+    this.isColumn = isBesideId || (isAllowed && isConfigured);
   }
 
   boolean keepsHistory() {

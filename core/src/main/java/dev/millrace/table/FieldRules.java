@@ -128,6 +128,14 @@ public record FieldRules(
     return node(path).filter(it -> it.isFlattened).isPresent();
   }
 
+  /**
+   * Whether this is a field of a compound {@code _id} for which no setting asks. Some tables give
+   * it a column beside that of the whole id.
+   */
+  public boolean isBesideId(String path) {
+    return path.startsWith(ID + ".") && node(path).filter(it -> it.isBesideId).isPresent();
+  }
+
   private Optional<FieldNode> node(String path) {
     FieldNode node = new FieldNode(this);
     for (String name : steps(path)) {

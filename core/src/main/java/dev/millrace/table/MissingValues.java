@@ -38,7 +38,11 @@ public final class MissingValues {
   /** The suffix of {@link #ofUnmappedIndexField}. */
   private static final String UNMAPPED = ".\\-";
 
-  private static final List<String> MARKS = List.of(RIGHT_TYPE, INDEX, KEPT, UNMAPPED);
+  /** The suffix of {@link #ofUnknownType}. */
+  private static final String UNKNOWN_TYPE = ".\\~";
+
+  private static final List<String> MARKS =
+      List.of(RIGHT_TYPE, UNKNOWN_TYPE, INDEX, KEPT, UNMAPPED);
 
   /**
    * Matches field names that look like data: a number, a date, a phone number, an ObjectId, a UUID,
@@ -126,6 +130,15 @@ public final class MissingValues {
 
   public static boolean hasRightType(String path) {
     return path.endsWith(RIGHT_TYPE);
+  }
+
+  /** Marks the path of values that were only counted, unless it has a mark. */
+  public static String ofUnknownType(String path) {
+    return mark(path).isEmpty() ? path + UNKNOWN_TYPE : path;
+  }
+
+  static boolean hasUnknownType(String path) {
+    return path.endsWith(UNKNOWN_TYPE);
   }
 
   /** Marks the path of a value that a search index lacks, because that has another remedy. */
@@ -224,11 +237,13 @@ public final class MissingValues {
   }
 
   /**
-   * As {@link #shown}, but quotes a name that would be invisible in a message, such as an empty
-   * one.
+   * As {@link #shown}, but quotes a name whose end a reader could not find, such as one with a
+   * space.
    */
   public static String inSentence(String field) {
     String shown = shown(field);
-    return shown.isBlank() ? '"' + shown + '"' : shown;
+    return shown.isBlank() || shown.chars().anyMatch(it -> " '(),;:".indexOf(it) >= 0)
+        ? '"' + shown + '"'
+        : shown;
   }
 }

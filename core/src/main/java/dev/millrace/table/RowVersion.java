@@ -12,10 +12,10 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The version of a row, as text that sorts like the change stream. It has 16 hex digits of cluster
- * time, then 8 of the operation's index in its transaction. The index is needed because the events
- * of a transaction share one cluster time. A snapshot row gets {@link #afterAll} of the time at
- * which it was read.
+ * The version of a row, as text that sorts like the change stream. It shows which event or snapshot
+ * read last wrote the row. It has 16 hex digits of cluster time, then 8 of the operation's index in
+ * its transaction. The index is needed because the events of a transaction share one cluster time.
+ * A snapshot row gets {@link #afterAll} of the time at which it was read.
  *
  * <p>An event's version comes from the hex text of its resume token. After {@code 82} and eight
  * bytes of time, the token has three numbers: its version, its kind, and the index. They use

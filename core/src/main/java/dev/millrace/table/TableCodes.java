@@ -45,6 +45,26 @@ public final class TableCodes implements CodeSection {
             "The target has documents of a collection that the source does not have, and no stored progress shows that this pipeline wrote them. They stay until the source has such a collection; then Millrace DELETES them, unless the target is MongoDB. The same holds for the rows of a view or a time series that the pipeline does not follow.",
             "To keep them, exclude the collection from the pipeline. If you do not need them, delete their table or topic."),
         new Code(
+            "MR-TABLE-FOREIGN",
+            Reaction.CONTINUES,
+            "A collection is suspended, because another pipeline owns its table. The pipeline stops instead if it takes no snapshots, or if the owner has the same name and another source.",
+            "Give the pipeline tables of its own, or exclude the collection. If it replaces the owner and has the same source, stop the owner. To take the table in any case and DELETE the rows that this pipeline does not have, add `--overwrite` to `run` or `copy` once."),
+        new Code(
+            "MR-TABLE-LOST",
+            Reaction.RETRIES,
+            "Another pipeline has taken over a table. This one starts again, and suspends that collection if it still follows it.",
+            "If the takeover was intended, exclude the collection, or remove this pipeline. Otherwise take the table back with `--overwrite`."),
+        new Code(
+            "MR-TABLE-UNCLAIMED",
+            Reaction.CONTINUES,
+            "The pipeline may not create or write `millrace_owners` and `millrace_pipelines`. It still leaves the tables of other pipelines alone, but it cannot record or notice a takeover.",
+            "Grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on both tables. Then run `millrace restart`."),
+        new Code(
+            "MR-TABLE-SHARED",
+            Reaction.CONTINUES,
+            "Two pipelines of Millrace 1.0 or older have written one table. Both continue, but no snapshot, drop or repair removes its rows, and no commit is exact.",
+            "Start the pipeline that should keep the table once with `--overwrite`. That DELETES the rows that only the other has. Then exclude the collection from the other."),
+        new Code(
             "MR-NAMES-KEPT",
             Reaction.CONTINUES,
             "Existing tables or columns keep their names, although the settings ask for others. New ones get the configured names.",

@@ -12,10 +12,8 @@ import java.util.Set;
 /**
  * One operation of a batch on the target's tables. Steps are applied in order.
  *
- * <p>The <em>version</em> of a row or step ({@link RowVersion}) is a text that sorts by the cluster
- * time of the event or read that caused it. A step leaves rows of a newer version unchanged. The
- * exceptions are drops, renames, and refreshed documents (see {@code Rows}). A <em>dead letter</em>
- * is the stored record of a document that the target has rejected.
+ * <p>A step leaves rows of a newer {@linkplain RowVersion version} unchanged. The exceptions are
+ * drops, renames, and refreshed documents (see {@code Rows}).
  */
 @Unlisted
 public sealed interface TableStep {
@@ -183,9 +181,7 @@ public sealed interface TableStep {
     }
   }
 
-  /**
-   * Stores a commit point, which shows whether and when all tables are consistent with the source.
-   */
+  /** Stores a commit point. */
   record Commit(CommitPoint point) implements TableStep {}
 
   /** The estimated memory of a row without its document: objects, map entry and version. */

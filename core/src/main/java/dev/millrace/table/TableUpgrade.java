@@ -62,6 +62,14 @@ public interface TableUpgrade extends AutoCloseable {
   }
 
   /**
+   * Describes users' objects, such as views, that read a column {@code document} from which the
+   * upgrade removes values. Call it after {@link #left}.
+   */
+  default List<String> documentReaders() {
+    return List.of();
+  }
+
+  /**
    * Upgrades some rows of a table.
    *
    * @param term the caller's term; the call fails with {@code Fenced} if a newer one exists

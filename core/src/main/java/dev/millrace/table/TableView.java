@@ -67,6 +67,14 @@ public interface TableView extends AutoCloseable {
   boolean keepsDropped();
 
   /**
+   * The {@link dev.millrace.targets.Target#rowSettings} of the last start, as far as the target
+   * records them outside the checkpoint.
+   */
+  default Map<String, String> storedRowSettings() {
+    return Map.of();
+  }
+
+  /**
    * Returns the path of each value of this document that its column cannot hold; in a child table,
    * once for each element. Millrace wrote such a row correctly, but queries of the column miss the
    * value. Called for every compared document, after the call of {@link #rows} for its page.

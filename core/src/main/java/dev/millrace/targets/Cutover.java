@@ -15,7 +15,8 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * The target's part of {@code millrace cutover}. The command itself waits for the last change and
+ * The target's part of {@code millrace cutover}. A <em>cut-over</em> is the switch of the
+ * applications from the source to the target. The command itself waits for the last change and
  * compares the documents. It calls {@link #prepare}, {@link #end}, {@link #turnOn} and {@link
  * #complete} in this order. It may crash in any of them, so each must be safe to repeat.
  *

@@ -40,6 +40,16 @@ public interface TargetDefaults {
     return List.of();
   }
 
+  /**
+   * The settings that shape rows, beside those of {@link LastingSetting#ofDocuments}. The
+   * checkpoint records them, and commands such as {@code verify} refuse to work with other values.
+   *
+   * @return values by keys such as {@code sink.flatten}; never a secret
+   */
+  default Map<String, String> rowSettings() {
+    return Map.of();
+  }
+
   /** Returns a warning if the first start of the pipeline would delete existing data. */
   default Optional<Finding> existingRows(String pipeline) {
     return Optional.empty();
@@ -101,6 +111,14 @@ public interface TargetDefaults {
   /** The reason why several instances of Millrace cannot share the target; empty if they can. */
   default Optional<Obstacle> againstSeveralInstances() {
     return Optional.empty();
+  }
+
+  /**
+   * Whether fewer, larger batches are worth a short delay. If so, a pipeline reads a steady stream
+   * in rounds, unless {@code limits.gather} turns that off.
+   */
+  default boolean gathersChanges() {
+    return false;
   }
 
   /** The lag that is normal, because changes wait for a {@link dev.millrace.sink.BufferingSink}. */

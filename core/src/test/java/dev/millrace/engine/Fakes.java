@@ -65,6 +65,10 @@ public final class Fakes {
     return new Change.Upsert(event, id, id);
   }
 
+  public static Batch emptyBatch() {
+    return new Changes(List.of(), position(0), 1, n -> {});
+  }
+
   static int number(Change change) {
     return ((Change.Streamed) change).event().raw().toDocument().getInt32("n").getValue();
   }
@@ -261,12 +265,18 @@ public final class Fakes {
     volatile boolean released;
     public volatile @Nullable BsonTimestamp ownWrite;
     public volatile boolean costly;
+    public volatile boolean writtenBySink;
 
     public CheckpointStore open() {
       return new CheckpointStore() {
         @Override
         public boolean hasCostlySaves() {
           return costly;
+        }
+
+        @Override
+        public boolean isWrittenBySink() {
+          return writtenBySink;
         }
 
         @Override

@@ -4,8 +4,10 @@ import static dev.millrace.sim.World.A;
 import static dev.millrace.sim.World.B;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Checkpoint;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
@@ -80,5 +82,53 @@ class CatchUpScenariosTest {
           s.settle();
           assertThat(s.witness.all(Item.Swept.class, A)).hasSize(1);
         });
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = SUSPENDING)
+  void isExactAfterCatchingUpWithoutAnotherReplyOfTheStream(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          suspendAAndHoldTheStream(s);
+          assertThat(catchUp(s).isExact()).isTrue();
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.MATCH_ANY, names = SUSPENDING)
+  void isNotExactWhileReplayedDocumentsMayBeAheadOfTheStream(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          suspendAAndHoldTheStream(s);
+          s.put(A, 1);
+          assertThat(catchUp(s).isExact()).isFalse();
+          s.settle();
+          assertThat(stored(s).isExact()).isTrue();
+        });
+  }
+
+  /** The stream stops after it has passed all writes. */
+  private static void suspendAAndHoldTheStream(Scenario s) {
+    s.world.marksExactCommits = true;
+    suspendA(s);
+    s.until("a withdrawn commit point", () -> !stored(s).copy().consistent());
+    // The next commit point needs a later time than the withdrawn one.
+    s.untilStored(s.put(B, 0));
+    s.let(5);
+    s.untilHeld(s.hold("read", "poll"));
+    assertThat(stored(s).isExact()).isFalse();
+  }
+
+  /** Returns the checkpoint of the first commit point after the suspension. */
+  private static Checkpoint catchUp(Scenario s) {
+    s.world.chaos.unwritable(A, false);
+    s.until("a commit point", () -> stored(s).copy().consistent());
+    return stored(s);
+  }
+
+  private static Checkpoint stored(Scenario s) {
+    return Objects.requireNonNull(s.world.auditor.newestDurable());
   }
 }

@@ -52,6 +52,40 @@ class RefillScenariosTest {
         });
   }
 
+  /** The auditor checks that a table has all changes before the time that is stored for it. */
+  @OnTables
+  void claimsNoTimeForATableThatWasEmptiedWhileHistoryWasLost(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          copy(s);
+          s.untilStored(s.put(A, 4));
+          s.kill();
+          s.world.sink.empty(A);
+          s.put(A, 5);
+          s.loseHistory();
+          s.start();
+        });
+  }
+
+  @OnTables
+  void claimsNoTimeForATableThatWasEmptiedDuringItsNewSnapshot(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          copy(s);
+          s.untilStored(s.put(A, 4));
+          s.kill();
+          s.loseHistory();
+          Scenario.Hold snapshot = s.holdReader("read", A);
+          s.start();
+          s.untilHeld(snapshot);
+          s.kill();
+          s.world.sink.empty(A);
+          s.start();
+        });
+  }
+
   @OnTables
   void fillsATableAgainWhoseRowsCameOnlyFromEventsAndWereRenamed(SinkKind kind) {
     Scenario.play(

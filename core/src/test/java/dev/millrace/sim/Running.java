@@ -51,27 +51,28 @@ final class Running {
     this.instance = instance;
     this.plan =
         new PipelinePlan(
-            "simulated",
-            world.sourceOf(instance),
-            () ->
-                world.kind == SinkKind.BUFFERED_TABLE_WITH_STATE
-                    ? new SimSink.Buffering(world, instance)
-                    : new SimSink(world, instance),
-            () -> world.store.open(instance),
-            new StartFrom.Now(),
-            world.operations,
-            40,
-            world.transactionBytes,
-            Duration.ofMillis(20),
-            Duration.ofSeconds(4),
-            new CopyPlan(
-                CopyPlan.Snapshot.INITIAL,
-                world.readers,
-                (long) world.prefetchedChunks << 22,
-                true,
-                Duration.ofSeconds(1),
-                CopyPlan.HistoryLost.RESNAPSHOT,
-                world.overwrite));
+                "simulated",
+                world.sourceOf(instance),
+                () ->
+                    world.kind == SinkKind.BUFFERED_TABLE_WITH_STATE
+                        ? new SimSink.Buffering(world, instance)
+                        : new SimSink(world, instance),
+                () -> world.store.open(instance),
+                new StartFrom.Now(),
+                world.operations,
+                40,
+                world.transactionBytes,
+                Duration.ofMillis(20),
+                Duration.ofSeconds(4),
+                new CopyPlan(
+                    CopyPlan.Snapshot.INITIAL,
+                    world.readers,
+                    (long) world.prefetchedChunks << 22,
+                    true,
+                    Duration.ofSeconds(1),
+                    CopyPlan.HistoryLost.RESNAPSHOT,
+                    world.overwrite))
+            .gathering(world.gather);
   }
 
   void start() {

@@ -97,8 +97,10 @@ class SimSink implements Sink, SweepingSink {
     Set<Namespace> empty =
         collections.stream().filter(server.view::isEmpty).collect(Collectors.toSet());
     // The instance may read these collections again, although they are stored as copied.
-    Checkpoint from = Objects.requireNonNull(instance.startedFrom());
-    instance.startFrom(from.with(from.copy().again(empty)));
+    Checkpoint from = instance.startedFrom();
+    if (from != null) {
+      instance.startFrom(from.with(from.copy().again(empty)));
+    }
     return collections.stream().collect(Collectors.toMap(it -> it, empty::contains));
   }
 

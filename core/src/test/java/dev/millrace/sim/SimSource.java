@@ -1,5 +1,8 @@
 package dev.millrace.sim;
 
+import dev.millrace.internal.exact.DocumentTimes;
+import dev.millrace.internal.exact.TimedSource;
+import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -9,7 +12,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
-import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -22,7 +24,7 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /** One change stream on the simulated deployment. */
-final class SimSource implements Source {
+final class SimSource implements TimedSource, PollEnd.Reporting {
   private final World world;
   private final SimMongo mongo;
   private final Set<Namespace> scope;
@@ -42,6 +44,7 @@ final class SimSource implements Source {
 
   private boolean closed;
   private int answered;
+  private boolean hadChanges;
 
   private SimSource(World world, Set<Namespace> scope, Position opened) {
     this.world = world;
@@ -104,6 +107,36 @@ final class SimSource implements Source {
   }
 
   @Override
+  public Optional<DocumentTimes> documentTimes() {
+    return world.marksExactCommits ? Optional.of(new PostImageTimes()) : Optional.empty();
+  }
+
+  /** The times of a stream whose events bring their own documents. */
+  private final class PostImageTimes implements DocumentTimes {
+    private long newest;
+
+    @Override
+    public void begin(long stored) {
+      newest = stored;
+    }
+
+    @Override
+    public void skipToPresent() {
+      newest = mongo.oplog().getLast().time();
+    }
+
+    @Override
+    public long newest() {
+      return newest;
+    }
+
+    @Override
+    public boolean isNewestNear() {
+      return false;
+    }
+  }
+
+  @Override
   public Batch poll(long waitMillis) {
     world.baton.pause("poll");
     check();
@@ -130,6 +163,12 @@ final class SimSource implements Source {
     Batch batch = answer();
     world.baton.pause("polled");
     return batch;
+  }
+
+  /** Ignores backlogs and transactions, because a pause must be harmless wherever it falls. */
+  @Override
+  public PollEnd lastPollEnd() {
+    return hadChanges ? PollEnd.CAUGHT_UP : PollEnd.QUIET;
   }
 
   private void check() {
@@ -293,6 +332,7 @@ final class SimSource implements Source {
   private @Nullable Doc image(Op op) {
     if (op.operation() != Operation.UPDATE
         || !world.lookups
+        || world.marksExactCommits
         || world.keepsRows()
         || op.uuid() == null) {
       return op.doc();
@@ -317,6 +357,7 @@ final class SimSource implements Source {
             + (through == null ? "?" : Trace.of(through))
             + ", frontier "
             + Trace.time(frontier));
+    hadChanges = !changes.isEmpty();
     return new Polled(
         changes,
         through == null ? null : orOpened(through),

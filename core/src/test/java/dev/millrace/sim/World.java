@@ -9,6 +9,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -73,6 +74,7 @@ final class World {
   }
 
   final SplittableRandom random;
+  final Duration gather;
   final Trace trace;
   final Baton baton;
   final SimMongo mongo;
@@ -109,6 +111,9 @@ final class World {
 
   /** False for a sink whose suspensions only a snapshot ends. */
   boolean storesBookmarks = true;
+
+  /** Whether the source reports the times of its documents. Updates then have post-images. */
+  boolean marksExactCommits;
 
   /** Whether tables often begin or cease to reject writes. */
   boolean rejectsOften;
@@ -152,6 +157,7 @@ final class World {
     this.lookups = random.nextInt(5) < 3;
     this.pageRows = 1 + random.nextInt(3);
     this.parcelItems = 1 + random.nextInt(6);
+    this.gather = Duration.ofMillis(seed % 3 == 0 ? 100 : 0);
     this.readers = 1 + random.nextInt(4);
     this.transactionBytes = random.nextInt(4) == 0 ? 2 * SimSink.ITEM_BYTES : 1 << 20;
     // None is one: a bound below the size of a chunk does not keep anything from being read.
@@ -169,6 +175,7 @@ final class World {
     this.kind = kind;
     this.mutant = Mutant.NONE;
     this.baton = new Baton(random, 1_000_000);
+    this.gather = Duration.ZERO;
     this.mongo = new SimMongo(new Keys(random, shape.keys()), random, trace);
     this.chaos = new Chaos(random);
     this.chaos.off();

@@ -39,6 +39,7 @@ class MissingValuesTest {
 
   @Test
   void anEmptyNameIsVisibleInASentence() {
+    assertThat(MissingValues.inSentence("First Name")).isEqualTo("\"First Name\"");
     assertThat(MissingValues.inSentence("")).isEqualTo("\"\"");
     assertThat(MissingValues.inSentence(" ")).isEqualTo("\" \"");
     assertThat(MissingValues.inSentence("visits.2024")).isEqualTo("visits.*");

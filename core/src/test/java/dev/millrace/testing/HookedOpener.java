@@ -1,7 +1,11 @@
 package dev.millrace.testing;
 
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.internal.exact.TimedSource;
+import dev.millrace.internal.owner.Origin;
+import dev.millrace.internal.rounds.PollEnd;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -23,7 +27,7 @@ import java.util.UUID;
 import org.bson.BsonValue;
 
 /** Opens sources with {@link Hooks} in them. */
-record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
+record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener, Origin.Known {
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
     hooks.aliveOrThrow();
@@ -36,13 +40,29 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
     return new HookedCopySource(hooks, inner.copying(edits));
   }
 
-  private record HookedSource(Hooks hooks, Source inner) implements TimedSource {
+  private record HookedSource(Hooks hooks, Source inner)
+      implements TimedSource, PrivateFingerprints.Known, PollEnd.Reporting, ViewState.Known {
+    @Override
+    public List<ViewState> viewStates() {
+      return ViewState.of(inner);
+    }
+
+    @Override
+    public PrivateFingerprints privateFingerprints() {
+      return PrivateFingerprints.of(inner);
+    }
+
     /** Tests wait for what the stream says; a patient read would make each of them wait longer. */
     private static final long LONGEST_WAIT_MILLIS = 20;
 
     @Override
     public Position opened() {
       return inner.opened();
+    }
+
+    @Override
+    public PollEnd lastPollEnd() {
+      return PollEnd.of(inner);
     }
 
     @Override
@@ -178,5 +198,10 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener {
     public void close() {
       inner.close();
     }
+  }
+
+  @Override
+  public Origin origin(CopyState.Edits edits) {
+    return Origin.of(inner, edits);
   }
 }

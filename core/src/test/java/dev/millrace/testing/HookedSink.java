@@ -1,5 +1,8 @@
 package dev.millrace.testing;
 
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.OwningSink;
+import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
@@ -18,7 +21,7 @@ import java.util.Set;
 import org.bson.BsonValue;
 
 /** A sink with {@link Hooks} in it. */
-record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink {
+record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink, OwningSink {
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     hooks.aliveOrThrow();
@@ -179,5 +182,20 @@ record HookedSink(Hooks hooks, Sink inner) implements Sink, SweepingSink {
   @Override
   public void continuesFrom(Checkpoint stored, Set<Namespace> resumed) {
     inner.continuesFrom(stored, resumed);
+  }
+
+  @Override
+  public Optional<OwnerStore> owners() {
+    return inner instanceof OwningSink it ? it.owners() : Optional.empty();
+  }
+
+  @Override
+  public boolean softDeletes() {
+    return ((OwningSink) inner).softDeletes();
+  }
+
+  @Override
+  public void guardWith(TableGuard guard) {
+    ((OwningSink) inner).guardWith(guard);
   }
 }

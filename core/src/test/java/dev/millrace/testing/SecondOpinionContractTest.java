@@ -9,6 +9,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.SuspensionCause;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -59,6 +60,8 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     sink.close();
     Sink again = startedWith(documents);
     assertThat(again.suspended().get(ORDERS)).contains("MR-SWEEP-REFUSED", "_id 2");
+    assertThat(SuspensionCause.rootOf(again.suspended().get(ORDERS)))
+        .isEqualTo(SuspensionCause.REFUSED_SWEEP);
 
     deliverCopy(again, COPYING, new Change.Swept(ORDERS, snapshotOf(again, 1, 2)));
 

@@ -35,6 +35,15 @@ public record PipelineInfo(
     Optional<Long> savedAgeSeconds,
     long saves,
     Optional<SnapshotInfo> copy,
-    Optional<AuditInfo> audit) {
+    Optional<AuditInfo> audit,
+    List<View> views) {
   public record PostponedChange(String code, String message) {}
+
+  public record View(
+      String name,
+      String way,
+      String description,
+      List<String> missingIndexes,
+      Optional<Double> busyShare,
+      Optional<Long> lastUpdateMillis) {}
 }

@@ -13,7 +13,8 @@ public record SnapshotInfo(
     Optional<Commit> commit,
     String waitingFor,
     Optional<Edits> edits,
-    Optional<Long> historyLeftSeconds) {
+    Optional<Long> historyLeftSeconds,
+    Optional<Progress> progress) {
   public record Collection(
       String name,
       String status,
@@ -35,6 +36,10 @@ public record SnapshotInfo(
   public record Summary(
       Optional<Long> collections, Optional<Long> pending, Optional<Long> suspended) {}
 
+  /** The sum of all snapshots, while one is incomplete. */
+  public record Progress(
+      int collections, int complete, long copied, Optional<Long> remaining, boolean paused) {}
+
   public record Commit(
       Optional<String> time,
       Optional<String> clusterTime,
@@ -51,5 +56,6 @@ public record SnapshotInfo(
       @JsonUnwrapped Collection snapshot,
       long changes,
       Optional<String> lastChange,
-      Optional<Long> deadLetters) {}
+      Optional<Long> deadLetters,
+      List<String> followedBy) {}
 }

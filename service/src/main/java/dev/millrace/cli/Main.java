@@ -14,6 +14,7 @@ import dev.millrace.cli.run.RunCommand;
 import dev.millrace.codes.Codes;
 import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.MillraceException;
+import dev.millrace.progress.Terminal;
 import dev.millrace.targets.TargetTypes;
 import java.io.PrintStream;
 import java.io.PrintWriter;
@@ -60,6 +61,7 @@ public final class Main implements Runnable {
     OutOfMemoryExit.install();
     HeapTrimmer.install();
     ClassArchiveRenewal.install();
+    Terminal.install();
     int code = execute(Console.system(), args);
     System.out.flush();
     System.exit(code);

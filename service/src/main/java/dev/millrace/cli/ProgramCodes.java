@@ -27,6 +27,11 @@ public final class ProgramCodes implements CodeSection {
             "A setting, or a part of an address, has no effect. The pipeline runs without it.",
             "Remove it, or do what the message says."),
         new Code(
+            "MR-SETTINGS-DIFFER",
+            Reaction.REFUSES,
+            "A setting that shapes rows, such as `soft_deletes` or `flatten`, differs from the pipeline's last start, or an earlier release did not record it.",
+            "Give the same options or file as then. To change a setting, start the pipeline with the new file, or give `copy` the new value with `--set`."),
+        new Code(
             "MR-SETTING-CHANGED",
             Reaction.REPORTS,
             "A setting has changed since the first start, and does not apply to what the target already has.",

@@ -14,6 +14,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,6 +25,7 @@ final class CollectionRows {
   private final Map<Namespace, CollectionActivity> activity;
   private final Map<Namespace, TableAge> ages;
   private final Optional<Map<Namespace, Long>> deadLetters;
+  private final Function<Namespace, List<String>> followedBy;
 
   /** The sort order. Ties are sorted by name. */
   enum Order {
@@ -72,16 +74,19 @@ final class CollectionRows {
 
   /**
    * @param deadLetters empty if they are not known
+   * @param followedBy names the pipelines that replicate what this one leaves out, such as a view
    */
   CollectionRows(
       CopyView copy,
       Map<Namespace, CollectionActivity> activity,
       Map<Namespace, TableAge> ages,
-      Optional<Map<Namespace, Long>> deadLetters) {
+      Optional<Map<Namespace, Long>> deadLetters,
+      Function<Namespace, List<String>> followedBy) {
     copy.collections().forEach(it -> snapshots.put(it.namespace(), it));
     this.activity = activity;
     this.ages = ages;
     this.deadLetters = deadLetters;
+    this.followedBy = followedBy;
   }
 
   /**
@@ -124,6 +129,9 @@ final class CollectionRows {
             : CopyViews.collection(snapshot, row.age()),
         row.changes(),
         Optional.ofNullable(row.activity()).map(it -> Views.toSecond(it.last())),
-        deadLetters.map(known -> row.deadLetters()));
+        deadLetters.map(known -> row.deadLetters()),
+        snapshot != null && snapshot.status() == Status.NOT_COPYABLE
+            ? followedBy.apply(snapshot.namespace())
+            : List.of());
   }
 }

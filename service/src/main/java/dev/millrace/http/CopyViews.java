@@ -31,7 +31,33 @@ final class CopyViews {
         Optional.of(commit(copy.commit())),
         copy.waitingFor(),
         Optional.of(edits(copy.edits())),
-        Views.known(pipeline.metrics().historyLeftSeconds()));
+        Views.known(pipeline.metrics().historyLeftSeconds()),
+        progress(copy));
+  }
+
+  /** Complete snapshots count too, or the progress would fall each time that one ends. */
+  private static Optional<SnapshotInfo.Progress> progress(CopyView copy) {
+    List<CopyView.Collection> all =
+        copy.collections().stream()
+            .filter(it -> !it.suspended())
+            .filter(it -> it.status() == Status.PENDING || it.status() == Status.DONE)
+            .toList();
+    List<CopyView.Collection> pending =
+        all.stream().filter(it -> it.status() == Status.PENDING).toList();
+    if (pending.isEmpty()) {
+      return Optional.empty();
+    }
+    long remaining =
+        pending.stream().mapToLong(it -> Math.max(0, it.estimated() - it.copied())).sum();
+    return Optional.of(
+        new SnapshotInfo.Progress(
+            all.size(),
+            all.size() - pending.size(),
+            all.stream().mapToLong(CopyView.Collection::copied).sum(),
+            pending.stream().anyMatch(it -> it.estimated() < 0)
+                ? Optional.empty()
+                : Optional.of(remaining),
+            pending.stream().allMatch(CopyView.Collection::paused)));
   }
 
   private static List<SnapshotInfo.Collection> collections(

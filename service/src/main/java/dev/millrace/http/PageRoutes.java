@@ -1,13 +1,17 @@
 package dev.millrace.http;
 
+import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.mongo.MongoUri;
 import io.javalin.http.Context;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** The routes for a pipeline's details on the web page: collections, charts and verification. */
+/** The routes for a pipeline's details on the web page. */
 final class PageRoutes implements AutoCloseable {
   private static final int BAD_REQUEST = 400;
   private static final int MAX_LIMIT = 1_000;
@@ -33,7 +37,9 @@ final class PageRoutes implements AutoCloseable {
   }
 
   void addTo(PipelineRoutes routes) {
-    routes.get("collections", this::collections);
+    routes.get("collections", (context, it) -> collections(context, it, routes.pipelines()));
+    routes.get("history", (context, it) -> Json.answer(context, Views.history(it)));
+    routes.get("notices", (context, it) -> Json.answer(context, Views.notices(it)));
     routes.get("figures", this::chartData);
     routes.get("verify", (context, it) -> Json.answer(context, verifications.status(it.config())));
   }
@@ -46,7 +52,7 @@ final class PageRoutes implements AutoCloseable {
             () -> refuse(context, "span: expected minutes, hour or day"));
   }
 
-  private void collections(Context context, PipelineHandle pipeline) {
+  private void collections(Context context, PipelineHandle pipeline, List<PipelineHandle> all) {
     Optional<CollectionRows.Order> order =
         CollectionRows.Order.named(text(context, "order", "trouble"));
     if (order.isEmpty()) {
@@ -64,8 +70,27 @@ final class PageRoutes implements AutoCloseable {
                     pipeline.copy(),
                     pipeline.metrics().collections(),
                     pipeline.metrics().ages(),
-                    it))
+                    it,
+                    name -> following(name, hosts(pipeline), all)))
             .thenAccept(rows -> Json.answer(context, rows.page(search, order.get(), from, limit))));
+  }
+
+  /** The names of the pipelines that replicate this collection or view of these hosts. */
+  private static List<String> following(Namespace name, String hosts, List<PipelineHandle> all) {
+    return all.stream()
+        .filter(it -> hosts(it).equals(hosts) && follows(it, name))
+        .map(PipelineHandle::name)
+        .toList();
+  }
+
+  private static boolean follows(PipelineHandle pipeline, Namespace name) {
+    return pipeline.copy().collections().stream()
+        .filter(it -> it.namespace().equals(name))
+        .anyMatch(it -> it.status() != Status.NOT_COPYABLE && it.status() != Status.LEFT);
+  }
+
+  private static String hosts(PipelineHandle pipeline) {
+    return MongoUri.hosts(pipeline.config().source().uri().reveal());
   }
 
   private static void refuse(Context context, String message) {

@@ -7,6 +7,7 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -76,6 +77,11 @@ public interface PipelineHandle {
   }
 
   CopyView copy();
+
+  /** The live views; empty while the pipeline does not run. */
+  default List<ViewState> views() {
+    return List.of();
+  }
 
   /** Whether the snapshot progress is unknown, because this instance has not read it yet. */
   default boolean isCopyUnknown() {
@@ -186,6 +192,11 @@ public interface PipelineHandle {
       @Override
       public DeadLetterStore letters() {
         return deadLetters.get();
+      }
+
+      @Override
+      public List<ViewState> views() {
+        return supervisor.views();
       }
 
       @Override

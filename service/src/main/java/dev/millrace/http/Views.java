@@ -1,29 +1,34 @@
 package dev.millrace.http;
 
 import dev.millrace.api.InstanceInfo;
+import dev.millrace.api.InterruptionInfo;
+import dev.millrace.api.NoticeInfo;
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.codes.Codes;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.ha.ClusterView;
+import dev.millrace.internal.advice.NoticeGroup;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Position;
 import dev.millrace.verify.MissingValueReport;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.Stream;
 
-/**
- * Builds the HTTP API's response bodies for pipelines, the cluster and this process. This class has
- * nothing to do with MongoDB views.
- */
+/** Builds the HTTP API's response bodies for pipelines, the cluster and this process. */
 final class Views {
   private Views() {}
 
   /**
    * Describes a pipeline's state and metrics, with the progress of its snapshots ({@code
-   * CopyViews}) and of its audit, the background comparison of source and target.
+   * CopyViews}) and of its audit.
    *
    * @param listsCollections whether to list the individual collections
    */
@@ -65,7 +70,43 @@ final class Views {
         known(metrics.savedAgeSeconds()),
         metrics.saves(),
         Optional.of(CopyViews.of(pipeline, listsCollections)),
-        pipeline.audit().map(it -> new AuditViews(it, Instant.now()).summary(listsCollections)));
+        pipeline.audit().map(it -> new AuditViews(it, Instant.now()).summary(listsCollections)),
+        pipeline.views().stream().map(Views::liveView).toList());
+  }
+
+  private static PipelineInfo.View liveView(ViewState it) {
+    return new PipelineInfo.View(
+        it.name().toString(),
+        it.way(),
+        it.description(),
+        it.missingIndexes(),
+        it.cost().map(ViewState.Cost::share),
+        it.cost().flatMap(ViewState.Cost::lastUpdate).map(Duration::toMillis));
+  }
+
+  static List<NoticeInfo> notices(PipelineHandle pipeline) {
+    Stream<String> texts =
+        Stream.concat(
+            pipeline.postponedChanges().stream().map(Finding::message),
+            new MissingValueReport(pipeline.missingValues())
+                .entries().stream().map(MissingValueReport.Entry::message));
+    return NoticeGroup.of(texts.toList()).stream()
+        .map(it -> new NoticeInfo(it.text(), it.headings(), it.rows()))
+        .toList();
+  }
+
+  static List<InterruptionInfo> history(PipelineHandle pipeline) {
+    return pipeline.metrics().interruptions().stream()
+        .map(it ->
+            new InterruptionInfo(
+                word(it.kind()),
+                it.code(),
+                it.message(),
+                toSecond(it.first()),
+                toSecond(it.last()),
+                it.count(),
+                it.resumed().map(Views::toSecond)))
+        .toList();
   }
 
   /** Returns the value of a metric; empty if it is negative, which means unknown. */

@@ -44,7 +44,7 @@ public final class ProgressLines implements ProgressDisplay {
     nextNanos = nanos + EVERY_NANOS;
     inProgress.stream().limit(MOST_LINES).map(copy -> copy.line(activity)).forEach(out);
     if (inProgress.size() > MOST_LINES) {
-      out.accept(activity + " " + (inProgress.size() - MOST_LINES) + " more collections");
+      out.accept(activity + " " + (inProgress.size() - MOST_LINES) + " more");
     }
   }
 

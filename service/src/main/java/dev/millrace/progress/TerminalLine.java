@@ -1,6 +1,8 @@
 package dev.millrace.progress;
 
 import java.io.PrintStream;
+import java.util.List;
+import java.util.Optional;
 
 /** A status line. A terminal shows it in place; other output gets a new line at intervals. */
 public final class TerminalLine {
@@ -8,8 +10,7 @@ public final class TerminalLine {
 
   private final PrintStream out;
   private final long plainNanos;
-  // The launcher sets the property if stderr is a terminal.
-  private final boolean terminal = Boolean.getBoolean("millrace.terminal");
+  private final Optional<Terminal> terminal = Terminal.ofProcess();
   private long shownNanos = System.nanoTime();
 
   /**
@@ -22,29 +23,23 @@ public final class TerminalLine {
 
   /** Whether it is time for an update. */
   public boolean isDue(long nanos) {
-    return nanos - shownNanos >= (terminal ? REDRAW_NANOS : plainNanos);
+    return nanos - shownNanos >= (terminal.isPresent() ? REDRAW_NANOS : plainNanos);
   }
 
-  public void show(String text, long nanos) {
+  /** Shows the row in a terminal, and otherwise the plain text. */
+  public void show(ProgressRow row, String plain, long nanos) {
     shownNanos = nanos;
-    if (terminal) {
-      out.print("\r\u001b[2K" + text);
-      out.flush();
-    } else {
-      out.println(text);
-    }
+    terminal.ifPresentOrElse(it -> it.draw(List.of(row), nanos), () -> out.println(plain));
   }
 
-  /** Prints the final text, which stays visible. */
-  public void last(String text) {
-    out.println((terminal ? "\r\u001b[2K" : "") + text);
+  /** As {@link #show}, for the final line, which stays visible. */
+  public void last(ProgressRow row, String plain) {
+    out.println(
+        terminal.map(it -> it.fit(List.of(row), System.nanoTime()).getFirst()).orElse(plain));
   }
 
-  /** Erases the line, to make room for other output. */
+  /** Erases the line, to make room for a result on stdout. */
   public void clear() {
-    if (terminal) {
-      out.print("\r\u001b[2K");
-      out.flush();
-    }
+    terminal.ifPresent(Terminal::erase);
   }
 }

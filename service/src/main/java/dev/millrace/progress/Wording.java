@@ -51,6 +51,11 @@ public final class Wording {
     return seconds / DAY + " d " + seconds % DAY / HOUR + " h";
   }
 
+  /** {@code 85,000/s}. */
+  public static String rate(double perSecond) {
+    return number(Math.round(perSecond)) + "/s";
+  }
+
   public static String number(long number) {
     return String.format(Locale.ROOT, "%,d", number);
   }

@@ -12,6 +12,8 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan.HistoryLost;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.http.Listener;
+import dev.millrace.internal.OplogForecast;
+import dev.millrace.internal.fields.ColumnSettings;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -19,7 +21,9 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.Finding.Level;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.progress.Wording;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.OplogState;
 import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.Members.Condition;
 import dev.millrace.source.mongo.Members.Member;
@@ -37,11 +41,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The checks of {@code millrace check}. They test each part of a pipeline without moving data. */
 public final class Checks {
+  private static final Set<String> WITHOUT_OPLOG = Set.of("MR-SOURCE-OPLOG-UNKNOWN", "MR-SCAN");
 
   private final MillraceConfig config;
   private final Wiring wiring;
@@ -145,13 +153,71 @@ public final class Checks {
 
   /** Checks the source, and that the pipeline can resume from its stored position. */
   public SourceCheck source(PipelineConfig pipeline) {
-    return source(pipeline, true);
+    SourceCheck source = source(pipeline, true, Set.of());
+    if (source.findings().stream().anyMatch(it -> it.level() == Level.FAULT)) {
+      return source;
+    }
+    CopyState.Edits edits =
+        source
+            .stored()
+            .flatMap(Stored::checkpoint)
+            .map(Checkpoint::copy)
+            .orElse(CopyState.NONE)
+            .edits();
+    List<Finding> findings = new ArrayList<>(source.findings());
+    try {
+      if (findings.stream().map(Finding::code).noneMatch(WITHOUT_OPLOG::contains)) {
+        try (CopySource reader = wiring.source(pipeline).copying(edits)) {
+          reader.oplog().map(it -> longestStop(it, pipeline)).ifPresent(findings::add);
+        }
+      }
+      findings.addAll(wiring.checkFields(pipeline, edits));
+    } catch (MillraceException e) {
+      findings.add(Finding.fault(e.failure()));
+    }
+    return new SourceCheck(findings, source.stored(), source.sample(), source.ofTarget());
+  }
+
+  /** Uses the estimate of {@code millrace status}, which counts the oplog's free space too. */
+  private static Finding longestStop(OplogState oplog, PipelineConfig pipeline) {
+    long seconds = new OplogForecast(oplog).secondsLeft(oplog, oplog.newestSeconds());
+    return Finding.ok(
+        "at its average rate of writes, the oplog has room for %s. After a longer stop, %s"
+            .formatted(
+                seconds < 0
+                    ? "at least " + Wording.time(oplog.windowSeconds())
+                    : "about " + Wording.time(seconds),
+                pipeline.copy().historyLost() == HistoryLost.RESNAPSHOT
+                    ? "Millrace takes a new snapshot"
+                    : "the pipeline cannot resume, and reports an error"));
   }
 
   /**
+   * As {@link #source}, but a view that an earlier run had is no error if it cannot be read. The
+   * pipeline leaves its table as it is, and the other views must get their changes. It does not
+   * check the names of fields, because the start of the pipeline does.
+   *
    * @param readsAll whether the sample has the collections whose snapshots are complete too
    */
-  public SourceCheck source(PipelineConfig pipeline, boolean readsAll) {
+  public SourceCheck sourceOfCopy(PipelineConfig pipeline, boolean readsAll) {
+    return source(
+        pipeline, readsAll, Wiring.hasViews(pipeline) ? recordedViews(pipeline) : Set.of());
+  }
+
+  private Set<Namespace> recordedViews(PipelineConfig pipeline) {
+    try (CheckpointStore store = wiring.store(pipeline)) {
+      return store
+          .read()
+          .flatMap(Stored::checkpoint)
+          .map(it -> it.copy().collections().keySet())
+          .orElse(Set.of());
+    } catch (MillraceException e) {
+      // The check reads the store again, and reports this error after those of the source.
+      return Set.of();
+    }
+  }
+
+  private SourceCheck source(PipelineConfig pipeline, boolean readsAll, Set<Namespace> tolerated) {
     Optional<Namespace> checkpoint =
         pipeline.checkpoint() instanceof CheckpointConfig.Source in
             ? Optional.of(in.namespace())
@@ -159,7 +225,7 @@ public final class Checks {
     List<Finding> ofViews = List.of();
     MongoSourceOptions options = wiring.sourceOptions(pipeline);
     if (Wiring.hasViews(pipeline)) {
-      ViewOpener.Checked views = wiring.views(pipeline, false).check();
+      ViewOpener.Checked views = wiring.views(pipeline, false).check(tolerated);
       ofViews = views.findings();
       options = views.ofCollections();
     }
@@ -204,7 +270,7 @@ public final class Checks {
       if (pipeline.copy().isOn()) {
         CopyState progress = last.map(Checkpoint::copy).orElse(CopyState.NONE);
         try (CopySource source = wiring.source(pipeline).copying(progress.edits())) {
-          sample = SourceSample.read(source, readsAll ? CopyState.NONE : progress);
+          sample = SourceSample.read(source, readsAll ? CopyState.NONE : progress, tolerated);
         }
         findings.addAll(sample.refusals());
       }
@@ -259,6 +325,36 @@ public final class Checks {
       }
     }
     return findings;
+  }
+
+  /** As {@link #sink}, and also checks that no other pipeline owns one of the tables. */
+  public List<Finding> sinkAndOwners(PipelineConfig pipeline, SourceCheck source) {
+    List<Finding> findings = new ArrayList<>(sink(pipeline, source));
+    if (Stream.concat(findings.stream(), source.findings().stream())
+        .noneMatch(it -> it.level() == Level.FAULT)) {
+      unknownColumns(pipeline, source.sample()).ifPresent(findings::add);
+      try {
+        findings.addAll(
+            new OwnerCheck(wiring, pipeline).findings(source.stored().flatMap(Stored::checkpoint)));
+      } catch (MillraceException e) {
+        findings.add(Finding.fault(e.failure()));
+      }
+    }
+    return findings;
+  }
+
+  private static Optional<Finding> unknownColumns(PipelineConfig pipeline, SourceSample sample) {
+    Set<String> withoutRows = new TreeSet<>();
+    sample.collections().forEach(it -> withoutRows.add(it.toString()));
+    sample.documents().forEach(it -> withoutRows.remove(it.namespace().toString()));
+    return pipeline.target() instanceof ColumnSettings target
+            && target.mayHaveColumns()
+            && !withoutRows.isEmpty()
+        ? Optional.of(
+            Finding.ok(
+                "the sample has no row of %s, so Millrace chooses the columns when rows arrive"
+                    .formatted(MappingCheck.shown(withoutRows))))
+        : Optional.empty();
   }
 
   /**

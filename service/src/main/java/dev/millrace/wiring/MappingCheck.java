@@ -4,15 +4,13 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
-import dev.millrace.source.CopySource;
-import dev.millrace.source.CopySource.Entry;
+import dev.millrace.source.CopySource.Listing;
 import dev.millrace.targets.Target;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -57,18 +55,18 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
     if (!pipeline.copy().isOn() || target.unusedMappings(Set.of()).isEmpty()) {
       return Optional.empty();
     }
-    Map<Namespace, Entry> listed = list(CopyState.Edits.NONE);
-    if (target.unusedMappings(listed.keySet()).isEmpty()) {
+    Listing listed = wiring.list(pipeline, CopyState.Edits.NONE);
+    if (target.unusedMappings(listed.collections().keySet()).isEmpty()) {
       return Optional.empty();
     }
 
     Optional<Checkpoint> stored = stored();
     CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
     if (!progress.edits().equals(CopyState.Edits.NONE)) {
-      listed = list(progress.edits());
+      listed = wiring.list(pipeline, progress.edits());
     }
     Set<Namespace> known = recorded(progress);
-    known.addAll(listed.keySet());
+    known.addAll(listed.collections().keySet());
     Map<String, Set<String>> unused = target.unusedMappings(known);
     if (unused.isEmpty()) {
       return Optional.empty();
@@ -76,7 +74,7 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
 
     Set<String> endangered = foreignData(listed, progress);
     endangered.addAll(interruptedSnapshots(stored, progress, unused.keySet()));
-    String cause = describe(unused, listed.keySet());
+    String cause = describe(unused, listed.collections().keySet());
     return Optional.of(
         endangered.isEmpty()
             ? Finding.warning(
@@ -85,12 +83,6 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
                 CODE,
                 "a snapshot would DELETE data that this pipeline did not write, in %s. A mapping may be meant to prevent that, but %s. Correct the key; letter case counts. To replace that data, remove the entry"
                     .formatted(shown(endangered), cause)));
-  }
-
-  private Map<Namespace, Entry> list(CopyState.Edits edits) {
-    try (CopySource source = wiring.source(pipeline).copying(edits)) {
-      return source.list(ClusterTime.NONE).collections();
-    }
   }
 
   private Optional<Checkpoint> stored() {
@@ -115,10 +107,10 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
   /**
    * Returns the places in the target whose data the first snapshot of a collection would delete.
    */
-  private Set<String> foreignData(Map<Namespace, Entry> listed, CopyState progress) {
+  private Set<String> foreignData(Listing listed, CopyState progress) {
     Set<Namespace> recorded = recorded(progress);
-    Set<Namespace> unwritten = new HashSet<>(listed.keySet());
-    unwritten.removeIf(it -> recorded.contains(it) || !(listed.get(it) instanceof Entry.Copyable));
+    Set<Namespace> unwritten = listed.copyable().keySet();
+    unwritten.removeAll(recorded);
     return new TreeSet<>(
         pipeline.target().foreignRows(pipeline.name(), unwritten, recorded).values());
   }
@@ -160,7 +152,7 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
     return String.join(", and ", parts);
   }
 
-  private static String shown(Set<String> places) {
+  static String shown(Set<String> places) {
     String first = places.stream().limit(MAX_NAMES).collect(Collectors.joining(", "));
     return places.size() > MAX_NAMES
         ? "%s and %d more".formatted(first, places.size() - MAX_NAMES)

@@ -19,9 +19,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.IntFunction;
 
 /**
  * What a check has read of the source, as a snapshot would read it.
@@ -37,10 +37,14 @@ public record SourceSample(
   private static final int MAX_DOCUMENTS = 500;
   private static final long MAX_BYTES = 32 << 20;
 
+  /** How far to look for a row if a filter or a view leaves out the first document. */
+  private static final int SEARCHED_DOCUMENTS = 100;
+
   /**
    * @param progress the collections that it has as complete are only listed
+   * @param tolerated the collections that get no entry in {@code refusals}
    */
-  static SourceSample read(CopySource source, CopyState progress) {
+  static SourceSample read(CopySource source, CopyState progress, Set<Namespace> tolerated) {
     Map<Namespace, UUID> copied = new HashMap<>();
     progress
         .collections()
@@ -49,25 +53,18 @@ public record SourceSample(
             copied.put(name, it.uuid());
           }
         });
-    Map<Namespace, Entry.Copyable> unread = new TreeMap<>();
-    source
-        .list(ClusterTime.NONE, copied)
-        .collections()
-        .forEach((name, entry) -> {
-          if (entry instanceof Entry.Copyable it) {
-            unread.put(name, it);
-          }
-        });
+    Map<Namespace, Entry.Copyable> unread = source.list(ClusterTime.NONE, copied).copyable();
     SourceSample sample =
         new SourceSample(new TreeSet<>(unread.keySet()), new ArrayList<>(), new ArrayList<>());
     unread.keySet().removeAll(copied.keySet());
     if (!unread.isEmpty()) {
-      sample.addFirstDocuments(source, unread);
+      sample.addFirstDocuments(source, unread, tolerated);
     }
     return sample;
   }
 
-  private void addFirstDocuments(CopySource source, Map<Namespace, Entry.Copyable> unread) {
+  private void addFirstDocuments(
+      CopySource source, Map<Namespace, Entry.Copyable> unread, Set<Namespace> tolerated) {
     long now = source.now();
     long bytes = 0;
     for (Map.Entry<Namespace, Entry.Copyable> each : unread.entrySet()) {
@@ -75,16 +72,19 @@ public record SourceSample(
         return;
       }
       Namespace name = each.getKey();
-      Outcome outcome =
-          source.read(
-              new Chunk(
-                  name,
-                  each.getValue().uuid(),
-                  new Span(null, null, null),
-                  now,
-                  each.getValue().exact(),
-                  1));
-      if (outcome instanceof Outcome.Refused refused) {
+      Entry.Copyable entry = each.getValue();
+      IntFunction<Outcome> readFirst =
+          count ->
+              source.read(
+                  new Chunk(
+                      name, entry.uuid(), new Span(null, null, null), now, entry.exact(), count));
+      Outcome outcome = readFirst.apply(1);
+      if (outcome instanceof Outcome.Rows first
+          && !first.rows().iterator().hasNext()
+          && !first.complete()) {
+        outcome = readFirst.apply(SEARCHED_DOCUMENTS);
+      }
+      if (outcome instanceof Outcome.Refused refused && !tolerated.contains(name)) {
         refusals.add(
             Finding.fault(
                 "MR-CHECK-READ",
@@ -96,6 +96,7 @@ public record SourceSample(
                 new Change.Read(
                     name, row.id(), row.document(), new Generation("check", now), rows.readAt()));
             bytes += rows.bytes();
+            break;
           }
         }
       }

@@ -19,9 +19,13 @@ import dev.millrace.ha.Leadership;
 import dev.millrace.ha.RosterStore;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.ha.raft.RaftLeadership;
+import dev.millrace.internal.fields.ColumnSettings;
+import dev.millrace.internal.fields.NamedField;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -29,6 +33,7 @@ import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.LastStates;
 import dev.millrace.source.PreImage;
@@ -86,7 +91,8 @@ public final class Wiring {
     LimitsConfig limits = pipeline.limits();
     return new PipelinePlan(
             pipeline.name(),
-            limiter.ofSnapshots(source(pipeline)),
+            limiter.ofSnapshots(
+                new WarningOpener(source(pipeline), edits -> checkFields(pipeline, edits))),
             () -> {
               new MappingCheck(this, pipeline).requireHarmless();
               return sink(pipeline);
@@ -99,7 +105,8 @@ public final class Wiring {
             limits.saveEvery(),
             limits.stopWithin(),
             pipeline.copy())
-        .storing(pipeline.lastingSettings());
+        .gathering(limits.gatherFor(pipeline.target()))
+        .storing(pipeline.recordedSettings());
   }
 
   /**
@@ -204,6 +211,26 @@ public final class Wiring {
 
   public SourceOpener source(PipelineConfig pipeline) {
     return hasViews(pipeline) ? views(pipeline, false) : collections(pipeline);
+  }
+
+  /** Asks the source for the pipeline's collections or views. */
+  public CopySource.Listing list(PipelineConfig pipeline, CopyState.Edits edits) {
+    try (CopySource source = source(pipeline).copying(edits)) {
+      return source.list(ClusterTime.NONE);
+    }
+  }
+
+  /**
+   * Compares the fields that the settings name with the source. Asks no server if there are none.
+   */
+  List<Finding> checkFields(PipelineConfig pipeline, CopyState.Edits edits) {
+    List<NamedField> ofTarget =
+        pipeline.target() instanceof ColumnSettings it && it.mayHaveColumns()
+            ? it.namedFields()
+            : List.of();
+    return hasViews(pipeline)
+        ? views(pipeline, false).checkFields(ofTarget, edits)
+        : collections(pipeline).checkFields(ofTarget, edits);
   }
 
   static boolean hasViews(PipelineConfig pipeline) {

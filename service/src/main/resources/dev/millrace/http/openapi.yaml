@@ -132,7 +132,7 @@ paths:
         default: {$ref: "#/components/responses/refused"}
   /api/pipelines:
     get:
-      summary: State, lag and position of each pipeline
+      summary: State, lag, position, snapshot progress and live views of each pipeline
       parameters:
         - {name: collections, in: query, schema: {enum: [none]}, description: "leaves the list of collections out"}
       responses:
@@ -143,7 +143,7 @@ paths:
       summary: Collections with their changes, their dead letters and the progress of their snapshots
       parameters:
         - {name: search, in: query, schema: {type: string}, description: "a part of their names"}
-        - {name: order, in: query, schema: {enum: [trouble, name, changes, dead_letters], default: trouble}, description: "what comes first"}
+        - {name: order, in: query, schema: {enum: [trouble, name, age, changes, dead_letters], default: trouble}, description: "what comes first"}
         - {name: from, in: query, schema: {type: integer}, description: "how many to leave out"}
         - {name: limit, in: query, schema: {type: integer, maximum: 1000, default: 100}, description: "the most to return"}
       responses:
@@ -163,6 +163,20 @@ paths:
       summary: Rate, lag, dead letters and memory over time
       parameters:
         - {name: span, in: query, schema: {enum: [minutes, hour, day], default: hour}, description: "the last five minutes, hour or day"}
+      responses:
+        "200": {description: JSON}
+        "404": {$ref: "#/components/responses/refused"}
+  /api/pipelines/{name}/history:
+    parameters: [{$ref: "#/components/parameters/pipeline"}]
+    get:
+      summary: The last 20 errors and restarts in this process, the newest first
+      responses:
+        "200": {description: JSON}
+        "404": {$ref: "#/components/responses/refused"}
+  /api/pipelines/{name}/notices:
+    parameters: [{$ref: "#/components/parameters/pipeline"}]
+    get:
+      summary: Postponed changes and missing values for people, with each advice once
       responses:
         "200": {description: JSON}
         "404": {$ref: "#/components/responses/refused"}

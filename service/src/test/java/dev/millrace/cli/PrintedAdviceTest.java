@@ -186,6 +186,9 @@ class PrintedAdviceTest {
         "Continue it with `millrace run` and its file",
         "`millrace cutover` has ended it",
         "see `millrace run --help`",
+        "To copy it, add --scan, or set `source.scan: always`",
+        "Use it. The rows stay because of `on_drop: keep`",
+        "With `snapshot: never`, also set `full_document: lookup`",
         "`millrace explain` lists all codes"
       })
   void leavesWhatIsNoAdviceForThisPipeline(String text) {
@@ -197,7 +200,12 @@ class PrintedAdviceTest {
     Advice advice = after(EXPORTED, SOURCE, TARGET);
 
     assertThat(advice.complete("Set `sink.schema`."))
-        .contains("--set KEY=VALUE", "`millrace init \"$MONGO_URI\" \"$DW\"`");
+        .isEqualTo("Set `sink.schema`. (Without a file, add --set schema=VALUE.)");
+    assertThat(advice.complete("Or set `on_misfit: dead_letter`"))
+        .contains("--set on_misfit=dead_letter");
+    assertThat(advice.complete("Raise `limits.batch`"))
+        .contains("`millrace init \"$MONGO_URI\" \"$DW\"`")
+        .doesNotContain("--set");
     assertThat(advice.complete("Set `sink.schema`.")).isEqualTo("Set `sink.schema`.");
   }
 

@@ -113,6 +113,8 @@ class SchemaCommandTest {
         "commit_points: 'Off'",
         "audit: null",
         "audit: {interval: 1d, max_lag: PT1M, rate: '5'}",
+        "limits: {gather: 0}",
+        "limits: {gather: 50ms}",
         "limits: {read_ahead: 1.5GiB, transaction: 1000}",
         "checkpoint: 'file:p.db'",
         "checkpoint: {store: file, file: p.db}",

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.HttpConfig;
 import dev.millrace.deadletters.DeadLetter;
-import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
 import dev.millrace.ha.ClusterView;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -82,7 +82,8 @@ class ApiAnswersTest {
 
   @Test
   void pipelines() throws Exception {
-    fillWithDistinctValues(shop.metrics());
+    fillWithDistinctValues(shop.recorder());
+    shop.views = List.of(PageFixture.viewWithoutIndex());
     shop.copy = FakePipeline.someCopied();
     shop.audit = PageFixture.auditWithADifference();
     shop.letters.add(PageFixture.letter("1", "{}"));
@@ -98,8 +99,7 @@ class ApiAnswersTest {
   }
 
   /** Only a running engine records metrics, and then their values vary. */
-  private static void fillWithDistinctValues(PipelineMetrics metrics) throws Exception {
-    MetricsRecorder recorder = (MetricsRecorder) field(metrics, "recorder").get(metrics);
+  private static void fillWithDistinctValues(MetricsRecorder recorder) throws Exception {
     recorder.events.add(11);
     recorder.bytesIn.add(12_000_000_000L);
     recorder.bytesOut.add(13);
@@ -116,6 +116,25 @@ class ApiAnswersTest {
     Field field = owner.getClass().getDeclaredField(name);
     field.setAccessible(true);
     return field;
+  }
+
+  @Test
+  void history() throws Exception {
+    shop.recorder().interruptions.restartedOnRequest();
+    shop.recorder().became(shop.state);
+    shop.recorder().became(new PipelineState.Stopped(new Failure.Fatal("MR-TEST", "a reason")));
+    start(Patience.LIMIT);
+    get(SHOP + "history", "api/pipelines/bare/history");
+    assertAnswers("history");
+  }
+
+  @Test
+  void notices() throws Exception {
+    shop.postponedChanges =
+        Stream.of("a", "b", "c").map(it -> Finding.ok("table " + it + " waits")).toList();
+    start(Patience.LIMIT);
+    get(SHOP + "notices");
+    assertAnswers("notices");
   }
 
   @Test
@@ -236,7 +255,8 @@ class ApiAnswersTest {
         transcript
             .toString()
             .replaceAll("\"since\":\"[-0-9]+T[0-9:.]+Z\"", "\"since\":\"INSTANT\"")
-            .replaceAll("\"(checked|found)\":\"[-0-9]+T[0-9:]+Z\"", "\"$1\":\"SECOND\"")
+            .replaceAll(
+                "\"(checked|found|first|last|resumed)\":\"[-0-9]+T[0-9:]+Z\"", "\"$1\":\"SECOND\"")
             .replaceAll("\"(request|file|proof)\":\"[^\"]+\"", "\"$1\":\"TEXT\"")
             .replaceAll("\"until\":\\d+", "\"until\":NUMBER")
             .replaceAll("\\[(?:null,)++([^,]+),null,[^]]*]", "[null,...,$1,null,...]");

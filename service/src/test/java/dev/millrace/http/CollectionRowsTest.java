@@ -22,7 +22,8 @@ class CollectionRowsTest {
   private static JsonNode page(Order order, String search, Optional<Map<Namespace, Long>> letters) {
     Map<Namespace, CollectionActivity> changes =
         Map.of(USERS, new CollectionActivity(5, AT), EVENTS, new CollectionActivity(9, AT));
-    CollectionRows rows = new CollectionRows(FakePipeline.someCopied(), changes, Map.of(), letters);
+    CollectionRows rows =
+        new CollectionRows(FakePipeline.someCopied(), changes, Map.of(), letters, any -> List.of());
     return ApiJson.MAPPER.valueToTree(rows.page(search, order, 0, 3)).get("collections");
   }
 
@@ -39,7 +40,8 @@ class CollectionRowsTest {
             new Namespace("shop", "orders"),
             new TableAge(Optional.empty(), 5));
     CollectionRows rows =
-        new CollectionRows(FakePipeline.someCopied(), Map.of(), ages, Optional.empty());
+        new CollectionRows(
+            FakePipeline.someCopied(), Map.of(), ages, Optional.empty(), any -> List.of());
 
     assertThat(rows.page("", CollectionRows.Order.AGE, 0, 3).collections())
         .map(it -> it.snapshot())

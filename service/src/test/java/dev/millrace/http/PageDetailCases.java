@@ -3,11 +3,12 @@ package dev.millrace.http;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import dev.millrace.engine.CopyView;
+import dev.millrace.engine.CopyRequest;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** How the page shows a pipeline's audit, charts and collections. */
@@ -37,9 +38,31 @@ abstract class PageDetailCases extends PageFixture {
   void namesTheValuesThatColumnsLack() {
     shop.missingValues = Map.of(new Namespace("shop", "orders"), Map.of("zip", 50L, EVIL, 1L));
     browser.open(listener.url());
+    sees("2 notices");
+    browser.click("2 notices Columns lack 51 values");
     sees("field zip lacks 50 values");
     sees("millrace tables upgrade --retype shop.orders.zip");
     sees(EVIL);
+  }
+
+  @Test
+  void noticesAreOneLineAfterTheFiguresAndGiveTheirAdviceOnce() {
+    List<String> fields = List.of("zip", "phone", "score", "height", "weight", "floor", "visits");
+    shop.missingValues =
+        Map.of(
+            new Namespace("shop", "users"),
+            fields.stream().collect(Collectors.toMap(it -> it, any -> 10L)));
+    browser.open(listener.url());
+    sees("7 notices");
+    assertThat(browser.run("document.querySelector('.body').innerText").asString())
+        .startsWith("Delivered")
+        .doesNotContain("--retype");
+    browser.click("7 notices Columns lack 70 values");
+    sees("--retype");
+    assertThat(browser.text()).containsOnlyOnce("--retype");
+    assertThat(
+            browser.texts("[...document.querySelectorAll('.notices td')].map(it => it.innerText)"))
+        .containsAll(fields);
   }
 
   @Test
@@ -75,13 +98,58 @@ abstract class PageDetailCases extends PageFixture {
 
   @Test
   void showsNoCountForACollectionThatNeededNoSnapshot() {
-    CopyView.Collection later =
-        new CopyView.Collection(
-            new Namespace("shop", "later"), Status.DONE, "", 0, 0, 0, 0, 0, false);
-    shop.copy =
-        new CopyView(true, true, List.of(later), CopyView.NONE.commit(), "", CopyView.NONE.edits());
+    shop.copy = snapshots(snapshot("later", Status.DONE, 0, 0));
     browser.open(listener.url());
     sees("shop.later");
     assertThat(column(6)).containsExactly("complete");
+  }
+
+  @Test
+  void takesASnapshotOfTheCollectionThatItsRowShows() {
+    shop.copy = snapshots(snapshot("orders", Status.DONE, 5, 5));
+    browser.open(listener.url());
+    sees("shop.orders");
+    shop.copy =
+        snapshots(
+            snapshot("users", Status.DONE, 5, 5),
+            snapshot("users ", Status.DONE, 5, 5),
+            snapshot("view", Status.NOT_COPYABLE, 0, 0));
+    sees("shop.users");
+    String buttons =
+        "[...document.querySelectorAll('.action button')].filter(it => it.checkVisibility()).map(it => it.ariaLabel)";
+    assertThat(browser.texts(buttons)).containsExactly("New snapshot of shop.users");
+    browser.click("New snapshot of shop.users");
+    sees("DELETED");
+    confirmWithToken(TOKEN, "New snapshot");
+    sees("New snapshot of shop.users: request applied");
+    assertThat(shop.asked).containsExactly(new CopyRequest.Again(List.of("shop.users"), false));
+  }
+
+  @Test
+  void aViewShowsItsWayItsCostAndItsMissingIndex() {
+    shop.views = List.of(viewWithoutIndex());
+    browser.open(listener.url());
+    sees("1 view with a missing index");
+    assertThat(browser.text())
+        .containsSubsequence(
+            "shop.totals",
+            "by group",
+            "MongoDB computes two groups",
+            "13% of the last minute",
+            "took 1.5 s");
+    assertThat(browser.run("document.querySelector('.views code').innerText").asString())
+        .isEqualTo("db.orders.createIndex({day: 1})");
+  }
+
+  @Test
+  void namesThePipelineThatFollowsAView() {
+    shop.copy =
+        snapshots(
+            snapshot("totals", Status.NOT_COPYABLE, 0, 0),
+            snapshot("unused", Status.NOT_COPYABLE, 0, 0));
+    other.copy = snapshots(snapshot("totals", Status.DONE, 5, 5));
+    browser.open(listener.url());
+    sees("shop.unused");
+    assertThat(column(6)).containsExactly("followed by pipeline analytics", "left out");
   }
 }

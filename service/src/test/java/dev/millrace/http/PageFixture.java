@@ -8,6 +8,7 @@ import dev.millrace.config.HttpConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.engine.CopyView;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
@@ -162,6 +163,24 @@ abstract class PageFixture {
     }
     return new CopyView(
         true, true, all, new CommitPoint(0, false, "", List.of()), "", CopyState.Edits.NONE);
+  }
+
+  static CopyView snapshots(CopyView.Collection... all) {
+    return new CopyView(true, true, List.of(all), CopyView.NONE.commit(), "", CopyState.Edits.NONE);
+  }
+
+  static CopyView.Collection snapshot(String name, Status status, long copied, long estimated) {
+    return new CopyView.Collection(
+        new Namespace("shop", name), status, "", copied, estimated, 0, 1, 0, false);
+  }
+
+  static ViewState viewWithoutIndex() {
+    return new ViewState(
+        new Namespace("shop", "totals"),
+        "by group",
+        "by group: MongoDB computes two groups",
+        List.of("day has no index. Run db.orders.createIndex({day: 1})"),
+        Optional.of(new ViewState.Cost(0.125, Optional.of(Duration.ofMillis(1_500)))));
   }
 
   /** One collection is equal, and one row of another differs in a field. */

@@ -5,8 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import dev.millrace.engine.PipelineState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
@@ -58,6 +61,10 @@ abstract class PageLayoutCases extends PageFixture {
     shop.copy = collections(20);
     shop.audit = auditWithADifference();
     other.state = new PipelineState.Stopped(Failure.fatal("MR-TEST", "no more").failure());
+    other.recorder().became(other.state);
+    shop.views = List.of(viewWithoutIndex());
+    shop.missingValues =
+        Map.of(new Namespace("shop", "orders"), Map.of("z".repeat(200), 5L, "a", 6L, "b", 7L));
     browser.open(listener.url());
     sees("Dead letters: 1");
     browser.click("Dead letters: 1");
@@ -65,6 +72,8 @@ abstract class PageLayoutCases extends PageFixture {
     browser.run("sessionStorage.setItem('millrace-token', '" + TOKEN + "')");
     browser.run("document.querySelectorAll('details').forEach(d => d.open = true)");
     sees("tenant_3");
+    sees("--retype");
+    sees("Errors and restarts");
     pipelines.add(new ShownPipeline("closed"));
     sees("3 pipelines");
     try (InputStream axe = PageLayoutCases.class.getResourceAsStream("/axe.min.js")) {

@@ -4,17 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.config.HttpConfig;
+import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** How the page shows the state of a pipeline, and restarts it. */
@@ -66,6 +70,25 @@ abstract class PageStateCases extends PageFixture {
   }
 
   @Test
+  void theLateEventOfACancelledQuestionDoesNotAnswerTheNextOne() {
+    browser.open(listener.url());
+    sees("New snapshot");
+    browser.click("Restart: pipeline shop");
+
+    browser.run(
+        """
+        new Promise(closed => {
+          document.querySelector("#confirm").addEventListener("close", closed);
+          document.querySelector("#confirm [value=no]").click();
+          document.querySelector("[aria-label='Restart: pipeline shop']").click();
+        }).then(() => {})
+        """);
+    confirmWithToken(TOKEN, "Restart");
+
+    seesBeside("Restart: pipeline shop", "result good: Restart: restarted shop");
+  }
+
+  @Test
   void aStoppedPipelineIsFoundUnderstoodAndRestarted() {
     shop.state =
         new PipelineState.Stopped(
@@ -100,5 +123,53 @@ abstract class PageStateCases extends PageFixture {
 
     shop.silence = Optional.empty();
     await().until(() -> browser.run("document.title").asString().equals("Millrace"));
+  }
+
+  @Test
+  void aSnapshotShowsItsProgressInsteadOfTheLag() {
+    CopyView.Collection users = snapshot("users", Status.DONE, 100_000, 90_000);
+    shop.copy = snapshots(users, snapshot("orders", Status.PENDING, 300_000, 900_000));
+    browser.open(listener.url());
+    sees("400,000 of about 1,000,000 documents, 1 of 2 collections complete");
+    browser.run("document.querySelector('.pipeline').open = false");
+    AtomicLong copied = new AtomicLong(300_000);
+    await()
+        .untilAsserted(() -> {
+          shop.copy =
+              snapshots(users, snapshot("orders", Status.PENDING, copied.addAndGet(10), 900_000));
+          assertThat(firstLine()).contains("snapshot 4", " left").doesNotContain("running", "lag");
+        });
+
+    shop.copy = snapshots(snapshot("orders", Status.PENDING, 950_000, 900_000));
+    sees("snapshot 99%");
+    shop.copy = snapshots(users, snapshot("orders", Status.PENDING, 7, -1));
+    await().untilAsserted(() -> assertThat(firstLine()).contains("snapshot").doesNotContain("%"));
+    shop.copy =
+        snapshots(
+            new CopyView.Collection(users.namespace(), Status.PENDING, "", 1, 9, 0, 1, 0, true));
+    await().untilAsserted(() -> assertThat(firstLine()).contains("snapshot paused", "lag"));
+    shop.copy = snapshots(users);
+    await().untilAsserted(() -> assertThat(firstLine()).contains("running", "lag"));
+  }
+
+  private String firstLine() {
+    return browser.run("document.querySelector('.pipeline > summary').innerText").asString();
+  }
+
+  @Test
+  void anErrorStaysInTheHistoryAfterThePipelineHasRecovered() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      shop.recorder()
+          .became(
+              new PipelineState.Retrying(new Failure.Transient("MR-TEST", EVIL), Duration.ZERO));
+    }
+    shop.recorder().became(shop.state);
+    browser.open(listener.url());
+    sees("Errors and restarts");
+    browser.run("document.querySelector('.history summary').click()");
+    sees("MR-TEST: " + EVIL);
+    assertThat(browser.text()).contains("3 times", "running after");
+    assertThat(browser.run("document.querySelector('.history time').dateTime").asString())
+        .isEqualTo(Views.toSecond(shop.metrics().interruptions().getFirst().first()));
   }
 }

@@ -9,11 +9,14 @@ import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.verify.audit.AuditView;
+import java.lang.reflect.Field;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -33,10 +36,19 @@ final class ShownPipeline implements PipelineHandle {
   volatile Optional<AuditView> audit = Optional.empty();
   volatile Map<Namespace, Map<String, Long>> missingValues = Map.of();
   volatile List<Finding> postponedChanges = List.of();
+  volatile List<ViewState> views = List.of();
+  final List<CopyRequest> asked = new CopyOnWriteArrayList<>();
   volatile Predicate<DeadLetter> accepts = any -> true;
 
   ShownPipeline(String name) {
     config = FakePipeline.config(name, List.of());
+  }
+
+  /** Only a running engine has a way to record metrics. */
+  MetricsRecorder recorder() throws ReflectiveOperationException {
+    Field field = PipelineMetrics.class.getDeclaredField("recorder");
+    field.setAccessible(true);
+    return (MetricsRecorder) field.get(metrics);
   }
 
   @Override
@@ -85,6 +97,11 @@ final class ShownPipeline implements PipelineHandle {
   }
 
   @Override
+  public List<ViewState> views() {
+    return views;
+  }
+
+  @Override
   public CopyView copy() {
     return copy;
   }
@@ -102,6 +119,7 @@ final class ShownPipeline implements PipelineHandle {
   /** Any request is a replay. */
   @Override
   public CompletableFuture<Void> request(CopyRequest request) {
+    asked.add(request);
     letters.removeIf(accepts);
     return CompletableFuture.completedFuture(null);
   }

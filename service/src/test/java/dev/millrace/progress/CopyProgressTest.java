@@ -7,13 +7,10 @@ import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class CopyProgressTest {
@@ -47,12 +44,13 @@ class CopyProgressTest {
     assertThat(
             new CollectionProgress("p", "shop.orders", 1_200_000, 3_000_000, 85_000, 3, 8).line())
         .isEqualTo(
-            "pipeline p: snapshot of shop.orders: 1,200,000 of about 3,000,000 (40 %), 85,000/s, about 22 s left, 3 of 8 ranges");
+            "pipeline p: snapshot of shop.orders: 1,200,000 of about 3,000,000 (40 %), 85,000/s, about 22 s left, 3 of 8 ranges done");
     assertThat(new CollectionProgress("p", "shop.orders", 1_200_000, -1, -1, 0, 0).line())
-        .isEqualTo("pipeline p: snapshot of shop.orders: 1,200,000");
+        .isEqualTo("pipeline p: snapshot of shop.orders: 1,200,000 rows");
+    assertThat(new CollectionProgress("p", "c", 0, -1, 0, 0, 1).line())
+        .isEqualTo("pipeline p: snapshot of c: no rows yet");
     assertThat(new CollectionProgress("p", "c", 10, 5, 100, 0, 1).line())
-        .isEqualTo(
-            "pipeline p: snapshot of c: 10 of about 5 (100 %), 100/s, about 0 s left, 0 of 1 range");
+        .isEqualTo("pipeline p: snapshot of c: 10 of about 5 (100 %), 100/s, about 0 s left");
   }
 
   @Test
@@ -108,34 +106,13 @@ class CopyProgressTest {
   }
 
   @Test
-  void redrawsBarsInPlaceWithoutOverwritingLogLines() {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    AtomicLong others = new AtomicLong();
-    ProgressBars bars =
-        new ProgressBars(
-            new PrintStream(out, true, StandardCharsets.UTF_8), () -> 120, others::get);
-
-    bars.show(rates.at(orders(1_200_000), 0), 0);
-    assertThat(drawn(out))
-        .startsWith("p shop.orders  40% [")
-        .doesNotContain("\u001b")
-        .hasLineCount(1);
-    bars.show(rates.at(orders(1_500_000), SECOND), SECOND);
-    assertThat(drawn(out))
-        .startsWith("\r\u001b[1A\u001b[Jp shop.orders  50% [")
-        .contains("300,000/s, about 5 s left");
-    others.incrementAndGet();
-    bars.show(rates.at(orders(1_800_000), 2 * SECOND), 2 * SECOND);
-    assertThat(drawn(out)).startsWith("p shop.orders  60% [");
-    bars.close();
-    assertThat(drawn(out)).isEqualTo("\r\u001b[1A\u001b[J");
-    bars.show(List.of(), 3 * SECOND);
-    assertThat(drawn(out)).isEmpty();
-  }
-
-  private static String drawn(ByteArrayOutputStream out) {
-    String text = out.toString(StandardCharsets.UTF_8);
-    out.reset();
-    return text;
+  void countsTheRestWithoutCallingViewsCollections() {
+    List<String> said = new ArrayList<>();
+    ProgressLines lines = new ProgressLines(said::add);
+    List<CollectionProgress> views =
+        Collections.nCopies(10, new CollectionProgress("p", "shop.totals", 1, -1, -1, 0, 0));
+    lines.show(views, 0);
+    lines.show(views, SECOND);
+    assertThat(said).endsWith("snapshot of 2 more");
   }
 }

@@ -28,10 +28,34 @@ import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The file as a whole. */
 class ConfigFileTest extends ConfigFixture {
   private static final String URI = "mongodb://root:hunter2@h1:27017/shop?authSource=admin";
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          type: sqlite, file: a.db                 | {}             | 100
+          type: mongodb, uri: "mongodb://other/b"  | {}             | 100
+          type: nats                               | {}             | 0
+          type: stdout                             | {}             | 0
+          type: sqlite, file: a.db                 | {gather: 0}    | 0
+          type: nats                               | {gather: 20ms} | 20
+          """)
+  void gathersAsTheTargetPrefersUnlessItIsSet(String sink, String limits, long millis)
+      throws IOException {
+    PipelineConfig pipeline =
+        one(
+            "pipelines: [{name: a, source: {uri: 'mongodb://h/shop'}, sink: {%s}, limits: %s}]"
+                .formatted(sink, limits));
+
+    assertThat(pipeline.limits().gatherFor(pipeline.target())).hasMillis(millis);
+  }
 
   @Test
   void minimalFileIsValid() throws IOException {
@@ -132,7 +156,13 @@ class ConfigFileTest extends ConfigFixture {
     assertThat(a.limits())
         .isEqualTo(
             new LimitsConfig(
-                1 << 20, 16L << 20, Duration.ofSeconds(2), Duration.ofMinutes(1), true, false));
+                1 << 20,
+                16L << 20,
+                Duration.ofSeconds(2),
+                Duration.ofMinutes(1),
+                Optional.empty(),
+                true,
+                false));
     NatsTarget nats = (NatsTarget) a.target();
     assertThat(nats.login()).isEqualTo(new NatsLogin.UserPassword("u", new Secret("hunter2")));
     assertThat(nats.tls().orElseThrow().ca()).contains(ca);

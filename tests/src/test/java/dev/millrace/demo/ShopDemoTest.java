@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
@@ -42,6 +43,7 @@ class ShopDemoTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "sqlite", "mongodb", "kafka", "iceberg"})
+  @Peripheral
   void everyTargetHasTheSameBestSellers(String sink) {
     assertThat(runToTheEnd(300, "--sink", sink)).endsWith(BEST_SELLERS);
   }
@@ -62,6 +64,7 @@ class ShopDemoTest {
   }
 
   @Test
+  @Peripheral
   void theDemoOfASearchIndexEndsWithASearch() {
     assertThat(runToTheEnd(300, "--sink", "opensearch", "--kill", "2"))
         .containsSubsequence("expresso grindr", "Hand grinder", "House espresso");
@@ -75,6 +78,7 @@ class ShopDemoTest {
   }
 
   @Test
+  @Peripheral
   void aShopWithoutOrdersHasNoQuery() {
     assertThat(runToTheEnd(1, "--sink", "sqlite")).doesNotContain("best sellers");
   }
@@ -82,6 +86,7 @@ class ShopDemoTest {
   @ParameterizedTest
   @ValueSource(strings = {"nats", "iceberg"})
   @Repetition(except = "nats")
+  @Peripheral
   void ctrlCShowsTheBestSellersAndRemovesTheData(String sink) {
     List<String> before = demoDatabases();
     try (Relay demo =

@@ -110,6 +110,10 @@ class CodesTest {
     for (Reaction reaction : Reaction.values()) {
       page.append("- *%s*: %s\n".formatted(reaction.label(), reaction.sentence()));
     }
+    page.append("\n## Contents\n\n");
+    for (CodeSection section : Codes.all().sections()) {
+      page.append("- [%s](#%s)\n".formatted(section.title(), LinksTest.anchorOf(section.title())));
+    }
     for (CodeSection section : Codes.all().sections()) {
       page.append("\n## ").append(section.title()).append('\n');
       section.codes().forEach(code -> page.append(entry(code)));

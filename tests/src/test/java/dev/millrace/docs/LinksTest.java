@@ -96,18 +96,14 @@ class LinksTest {
   private static Set<String> anchorsOf(Path page) {
     String text = textOf(page);
     Set<String> found = new TreeSet<>();
-    HEADING.matcher(text).results().map(LinksTest::anchorOf).forEach(found::add);
+    HEADING.matcher(text).results().map(heading -> anchorOf(heading.group(1))).forEach(found::add);
     NAMED.matcher(text).results().map(named -> named.group(1)).forEach(found::add);
     return found;
   }
 
   /** As GitHub makes them: lower case, without punctuation, with a dash for each space. */
-  private static String anchorOf(MatchResult heading) {
-    return heading
-        .group(1)
-        .toLowerCase(Locale.ROOT)
-        .replaceAll("[^\\p{L}\\p{N} _-]", "")
-        .replace(' ', '-');
+  static String anchorOf(String heading) {
+    return heading.toLowerCase(Locale.ROOT).replaceAll("[^\\p{L}\\p{N} _-]", "").replace(' ', '-');
   }
 
   private static String textOf(Path page) {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Looks for words that readers did not understand, in the manual and in what the program prints.
- * CONTRIBUTING.md has the glossary of the words to use.
+ * docs/development/glossary.md has the words to use.
  */
 class WordsTest {
   /** Each word, and what to write in its place. */

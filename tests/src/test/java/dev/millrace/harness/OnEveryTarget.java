@@ -1,6 +1,5 @@
 package dev.millrace.harness;
 
-import dev.millrace.testing.Repetition;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
@@ -8,13 +7,9 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/**
- * A test in which the target has a part, so it runs on each {@link Pipe.Target}. The usual builds
- * run one target with tables, and the log.
- */
+/** A test in which the target has a part, so it runs on each {@link Pipe.Target}. */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.METHOD)
 @ParameterizedTest(name = "{0}")
 @EnumSource(Pipe.Target.class)
-@Repetition(except = {"POSTGRES", "JETSTREAM"})
 public @interface OnEveryTarget {}

@@ -97,6 +97,7 @@ public final class Pipe implements AutoCloseable {
   private @Nullable String login;
   private int parallelism = 4;
   private int batchSize;
+  private Duration gather = Duration.ZERO;
   private long transactionBytes = 16L << 20;
   private @Nullable Supervisor supervisor;
 
@@ -193,6 +194,11 @@ public final class Pipe implements AutoCloseable {
     return this;
   }
 
+  public Pipe gathering(Duration pause) {
+    gather = pause;
+    return this;
+  }
+
   public Path file() {
     return file;
   }
@@ -221,33 +227,35 @@ public final class Pipe implements AutoCloseable {
 
   private PipelinePlan plan() {
     return new PipelinePlan(
-        "copy",
-        hooks.source(
-            new MongoSourceOpener(
-                new MongoSourceOptions(
-                        uri,
-                        new Scope(database, collections, Set.of(new Namespace(database, TOKENS))),
-                        subset,
-                        EnumSet.allOf(Operation.class),
-                        fullDocument,
-                        PreImage.OFF,
-                        batchSize)
-                    .with(secondaries))),
-        hooks.sink(sink()),
-        hooks.store(this::store),
-        new StartFrom.Now(),
-        operations,
-        32L << 20,
-        transactionBytes,
-        Duration.ofMillis(100),
-        Duration.ofSeconds(10),
-        new CopyPlan(
-            snapshot,
-            parallelism,
+            "copy",
+            hooks.source(
+                new MongoSourceOpener(
+                    new MongoSourceOptions(
+                            uri,
+                            new Scope(
+                                database, collections, Set.of(new Namespace(database, TOKENS))),
+                            subset,
+                            EnumSet.allOf(Operation.class),
+                            fullDocument,
+                            PreImage.OFF,
+                            batchSize)
+                        .with(secondaries))),
+            hooks.sink(sink()),
+            hooks.store(this::store),
+            new StartFrom.Now(),
+            operations,
             32L << 20,
-            tellsCommitPoints,
-            Duration.ofMillis(20),
-            historyLost));
+            transactionBytes,
+            Duration.ofMillis(100),
+            Duration.ofSeconds(10),
+            new CopyPlan(
+                snapshot,
+                parallelism,
+                32L << 20,
+                tellsCommitPoints,
+                Duration.ofMillis(20),
+                historyLost))
+        .gathering(gather);
   }
 
   private Supplier<Sink> sink() {

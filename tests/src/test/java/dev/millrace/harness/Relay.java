@@ -309,11 +309,26 @@ public final class Relay implements AutoCloseable {
         "every pipeline " + state,
         !state.equals("stopped"),
         () -> pipelines().stream().allMatch(it -> it.path("state").asString("").equals(state)));
+    if (state.equals("stopped")) {
+      awaitLoggedStops();
+    }
+  }
+
+  /** The API shows a stop a moment before the log has its line, and tests read both. */
+  private void awaitLoggedStops() {
+    until(
+        "logging each stop",
+        false,
+        () ->
+            pipelines().stream()
+                .filter(it -> it.path("state").asString("").equals("stopped"))
+                .allMatch(it -> said().contains(it.path("name").asString() + ": stopped: ")));
   }
 
   /** Waits until the first pipeline stopped, and returns what it says. */
   public String awaitStopped() {
     until("stopped", false, () -> state().equals("stopped"));
+    awaitLoggedStops();
     return detail();
   }
 

@@ -18,7 +18,7 @@ import dev.millrace.lab.MotoServer;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.PythonProgram;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.Peripheral;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The whole program with moto as Glue and S3, and the logins that only a process can have. */
 @NeedsServers
-@SystemTest
+@Peripheral
 class IcebergGlueTest {
   private static final PythonProgram PYICEBERG =
       new PythonProgram("pyiceberg", "0.12.0", List.of("pyiceberg[pyarrow,glue]"), "python");
@@ -175,7 +175,7 @@ class IcebergGlueTest {
                   .toCollection());
       change(2);
       try (ClientSession session = Lab.mongo().client().startSession()) {
-        orders.insertOne(session, new Document("_id", "last"));
+        orders.insertOne(session, new Document("_id", 200));
         relay.awaitSaved(session.getOperationTime());
       }
       relay.terminate();

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Program;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsServers
 @SystemTest
+@Peripheral
 class ManualExamplesTest {
   @TempDir Path folder;
   @TempDir Path tools;

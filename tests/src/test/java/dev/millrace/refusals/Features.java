@@ -9,6 +9,12 @@ import org.bson.BsonValue;
 
 /** Names what a server could refuse in a request: its command, options and stages. */
 final class Features {
+  /**
+   * A timer sends this request, so any slow trial has it. A feature is refused only where it first
+   * appears, so under one name it would hide the {@code $collStats} that replaces {@code dataSize}.
+   */
+  static final String OPLOG_SIZE = "$collStats of the oplog";
+
   /** The driver adds these fields to every command. */
   private static final Set<String> OF_DRIVER =
       Set.of("$db", "$clusterTime", "$readPreference", "lsid");
@@ -52,7 +58,7 @@ final class Features {
       features.add("readConcern." + level.getValue());
     }
     for (BsonValue stage : request.getArray("pipeline", new BsonArray())) {
-      features.add(stage.asDocument().getFirstKey());
+      features.add(nameOfStage(stage.asDocument(), request));
       if (stage.asDocument().get("$changeStream") instanceof BsonDocument options) {
         options.keySet().forEach(option -> features.add("$changeStream." + option));
       }
@@ -63,5 +69,10 @@ final class Features {
       features.add(database + "." + collection.getValue());
     }
     return features;
+  }
+
+  private static String nameOfStage(BsonDocument stage, BsonDocument request) {
+    boolean isOnOplog = new BsonString("oplog.rs").equals(request.get("aggregate"));
+    return isOnOplog && stage.containsKey("$collStats") ? OPLOG_SIZE : stage.getFirstKey();
   }
 }

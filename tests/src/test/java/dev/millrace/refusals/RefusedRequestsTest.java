@@ -62,6 +62,7 @@ class RefusedRequestsTest {
       Set.of(
           "$changeStreamSplitLargeEvent",
           "$collStats",
+          Features.OPLOG_SIZE,
           "$sample",
           "bulkWrite",
           "collStats",

@@ -86,7 +86,6 @@ class SuspendedCollectionTest extends Scenario {
   @ParameterizedTest
   @EnumSource(names = {"SQLITE", "POSTGRES"})
   @DisplayName("a crash before the pipeline knows of the suspension loses nothing")
-  @Repetition(except = "POSTGRES")
   void recoversAfterACrashInTheMomentOfSuspension(Pipe.Target target) throws Exception {
     Origin origin = origin().fill("a", 0, 30).fill("b", 0, 30);
     Pipe pipe = pipe(target);
@@ -103,7 +102,6 @@ class SuspendedCollectionTest extends Scenario {
   @ParameterizedTest
   @EnumSource(names = {"SQLITE", "POSTGRES"})
   @DisplayName("a crash during the new snapshot of a suspended collection loses nothing")
-  @Repetition(except = "POSTGRES")
   void recoversAfterACrashDuringItsNewSnapshot(Pipe.Target target) throws Exception {
     Origin origin = origin().fill("a", 0, 30).fill("b", 0, 30);
     Pipe pipe = pipe(target);

@@ -7,6 +7,7 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.mongodb.MongoCommandException;
+import dev.millrace.engine.CopyRequest;
 import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.lab.MongoServers;
@@ -23,6 +24,7 @@ import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -111,6 +113,39 @@ class ExactCommitsTest extends Scenario {
     start();
     finish();
     assertThat(commits).anyMatch(it -> it.sum() != 0);
+  }
+
+  @Test
+  void roundsStayExact() {
+    begin(pipe(Pipe.Target.SQLITE).gathering(Duration.ofMillis(100)), 0);
+    start();
+    pipe.awaitCommit();
+    bank.transfer(30);
+    finish();
+    assertAllExact();
+  }
+
+  @Test
+  void steadyTransactionsWaitForTheirRoundButASnapshotDoesNot() throws Exception {
+    begin(pipe(Pipe.Target.SQLITE).gathering(Duration.ofDays(1)), 0);
+    start();
+    pipe.awaitCommit();
+    // Three rounds need no pause, and each lasts while transactions arrive faster than the polls.
+    // Use them up one by one. The snapshot makes the reader finish a round, even if it pauses.
+    for (int round = 0; round < 3; round++) {
+      bank.transfer(1);
+      pipe.request(new CopyRequest.Again(List.of()));
+      pipe.await("the snapshot", view -> view.commit().consistent());
+    }
+    commits.clear();
+    bank.transfer(40);
+    assertThat(commits.stream().map(Seen::bookings).distinct()).hasSizeLessThan(10);
+
+    long last = origin.update("savings", 1, "last").time();
+    pipe.request(new CopyRequest.Again(List.of()));
+    pipe.awaitCommit(last);
+    pipe.stop();
+    assertThat(pipe.compare().exactlyOnceInOrder()).isTrue();
   }
 
   @Test

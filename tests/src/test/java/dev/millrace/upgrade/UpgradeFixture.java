@@ -4,19 +4,24 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
 import dev.millrace.cli.Main;
 import dev.millrace.cli.common.Console;
 import dev.millrace.harness.Relay;
+import dev.millrace.lab.Comparison;
+import dev.millrace.lab.SinkImage;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
@@ -55,8 +60,12 @@ abstract class UpgradeFixture {
     return released.file(name).toString();
   }
 
+  MongoDatabase database(String name) {
+    return released.mongo.client().getDatabase(name);
+  }
+
   MongoCollection<Document> collection(String database, String name) {
-    return released.mongo.client().getDatabase(database).getCollection(name);
+    return database(database).getCollection(name);
   }
 
   BsonTimestamp now() {
@@ -98,5 +107,37 @@ abstract class UpgradeFixture {
         .containsPattern(
             "pipeline %s: term ([2-9]|\\d{2,}), starting from position 82[0-9A-F]+ \\(stored position\\)"
                 .formatted(pipeline));
+  }
+
+  void assertResumedWithoutSnapshot(String pipeline) {
+    assertResumed(pipeline);
+    assertThat(relay.said()).doesNotContain(snapshotLine(pipeline));
+  }
+
+  static String snapshotLine(String pipeline) {
+    return "pipeline %s: snapshot of ".formatted(pipeline);
+  }
+
+  void awaitConsistent(String pipeline) {
+    relay.until(
+        "consistent", true, () -> pipeline(pipeline).at("/copy/commit/consistent").asBoolean());
+  }
+
+  Path sqliteFile(String name) {
+    return released.folder.resolve(name + ".db");
+  }
+
+  static void assertHas(SinkImage image, MongoDatabase source, String... names) {
+    for (String name : names) {
+      Comparison found = compare(image, source, name);
+      assertThat(found.equal()).as("%s", found).isTrue();
+      assertThat(found.documents()).isPositive();
+    }
+  }
+
+  static Comparison compare(SinkImage image, MongoDatabase source, String name) {
+    MongoCollection<BsonDocument> documents = source.getCollection(name, BsonDocument.class);
+    return Comparison.compare(
+        documents.getNamespace(), documents.find().into(new ArrayList<>()), image);
   }
 }

@@ -8,7 +8,6 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.millrace.harness.Relay;
-import dev.millrace.lab.Comparison;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PostgresImage;
@@ -28,7 +27,6 @@ import java.util.Objects;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AutoClose;
@@ -234,22 +232,8 @@ class UpgradeFromC7fd6c4bTest extends UpgradeFixture {
     assertIndexHas("rebuilt_items", collection("rebuilt", "items"));
   }
 
-  private void assertResumedWithoutSnapshot(String pipeline) {
-    assertResumed(pipeline);
-    assertThat(relay.said()).doesNotContain(snapshotLine(pipeline));
-  }
-
-  private static String snapshotLine(String pipeline) {
-    return "pipeline %s: snapshot of ".formatted(pipeline);
-  }
-
-  private void awaitConsistent(String pipeline) {
-    relay.until(
-        "consistent", true, () -> pipeline(pipeline).at("/copy/commit/consistent").asBoolean());
-  }
-
   private MongoDatabase shop() {
-    return released.mongo.client().getDatabase("shop");
+    return database("shop");
   }
 
   /** Checks the view's table, and returns the summary. */
@@ -278,30 +262,12 @@ class UpgradeFromC7fd6c4bTest extends UpgradeFixture {
     items.insertOne(new Document("_id", 100).append("n", 100));
   }
 
-  private Path sqliteFile(String name) {
-    return released.folder.resolve(name + ".db");
-  }
-
   private SinkImage sqlite(String name) throws Exception {
     return SqliteImage.read(sqliteFile(name));
   }
 
   private SinkImage postgres(String schema) throws Exception {
     return PostgresImage.read(released.postgres(), schema);
-  }
-
-  private static void assertHas(SinkImage image, MongoDatabase source, String... names) {
-    for (String name : names) {
-      Comparison found = compare(image, source, name);
-      assertThat(found.equal()).as("%s", found).isTrue();
-      assertThat(found.documents()).isPositive();
-    }
-  }
-
-  private static Comparison compare(SinkImage image, MongoDatabase source, String name) {
-    MongoCollection<BsonDocument> documents = source.getCollection(name, BsonDocument.class);
-    return Comparison.compare(
-        documents.getNamespace(), documents.find().into(new ArrayList<>()), image);
   }
 
   private void assertIndexHas(String index, MongoCollection<Document> source) {

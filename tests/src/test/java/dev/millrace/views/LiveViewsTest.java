@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.MillraceConfig;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.Hooks.Point;
@@ -167,6 +168,20 @@ class LiveViewsTest extends ViewScenario {
   }
 
   @Test
+  void aNewPrivateFieldCausesASnapshotOfItsViewAlone() throws Exception {
+    String rules = ", private: {collections: {bills: {mask: [buyer.email]}%s}}";
+    configure(sqlite(""), rules.formatted(""), "");
+    startAndAwaitSnapshots();
+    stop();
+    configure(sqlite(""), rules.formatted(", names: {mask: [name]}"), "");
+    start();
+    awaitCommit();
+
+    assertThat(sql("SELECT name FROM names")).containsOnly("***");
+    assertThat(furtherSnapshots()).containsExactly("names");
+  }
+
+  @Test
   void verifyFindsTamperedRowsAndTheAuditRepairsThem() throws Exception {
     MillraceConfig audited = configure(sqlite(""), "", ", audit: {repair: true, max_lag: 1h}");
     startAndAwaitSnapshots();
@@ -181,5 +196,21 @@ class LiveViewsTest extends ViewScenario {
     try (program) {
       await("the repair").until(() -> tableEquals("bills"));
     }
+  }
+
+  @Test
+  void reportsTheCostOfAViewAndItsMissingIndexesUntilTheyExist() throws Exception {
+    startAndAwaitSnapshots();
+    set("customers", 1, "name", "Ada");
+    awaitEqualTables();
+    ViewState bills = supervisor().views().getFirst();
+    assertThat(bills.way()).isEqualTo("by row");
+    assertThat(bills.cost().flatMap(ViewState.Cost::lastUpdate)).isPresent();
+    assertThat(bills.missingIndexes()).hasSize(2);
+
+    run("{createIndexes: 'orders', indexes: [{key: {customer: 1}, name: 'i'}]}");
+    run("{createIndexes: 'lines', indexes: [{key: {order: 1}, name: 'i'}]}");
+    until("no advice", () -> supervisor().views().getFirst().missingIndexes().isEmpty());
+    assertThat(supervisor().metrics().interruptions()).isEmpty();
   }
 }

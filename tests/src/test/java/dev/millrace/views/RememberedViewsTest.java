@@ -110,6 +110,27 @@ class RememberedViewsTest extends ViewScenario {
   }
 
   @Test
+  void aRedefinedViewCostsTheOtherNoSnapshot() throws Exception {
+    define("lines", BY_ORDER, "");
+    startAndAwaitSnapshots();
+    for (int round = 1; round <= 2; round++) {
+      run(
+          "{collMod: 'names', viewOn: 'customers', pipeline: [{$set: {round: %d}}]}"
+              .formatted(round));
+      AtomicInteger writes = new AtomicInteger();
+      until(
+          "the new rows",
+          () -> {
+            set("lines", writes.incrementAndGet() % ORDERS, "order", writes.get() + ORDERS);
+            return tableEquals("names");
+          });
+      delete("lines", round);
+      awaitSameRows();
+    }
+    assertThat(furtherSnapshots()).containsExactly("names");
+  }
+
+  @Test
   void verifyAcceptsAnotherOrderAndOtherLastDigits() throws Exception {
     define("lines", BY_ORDER, "");
     startAndAwaitSnapshots();

@@ -26,11 +26,9 @@ import org.jspecify.annotations.Nullable;
  * Compares source and target, but only for the documents that have changed since an earlier
  * comparison. Each instance serves one comparison, and stores its results at the end.
  *
- * <p>The stored result for one collection is a {@link Proof}. Its <em>mark</em> is the position in
- * the change histories of source and target at which the comparison began. Its <em>open</em> ids
- * are the documents that were not found equal to their rows. So the next comparison needs to read
- * only the open ids, and the documents that have changed since the mark. A collection without a
- * usable proof is compared completely.
+ * <p>The stored result for one collection is a {@link Proof}. The next comparison needs to read
+ * only the proof's open ids, and the documents that have changed since its mark. A collection
+ * without a usable proof is compared completely.
  */
 final class IncrementalScan {
   /**

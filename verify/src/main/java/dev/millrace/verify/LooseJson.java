@@ -18,6 +18,9 @@ final class LooseJson {
   /** A double has about 16 digits, and the order of a sum changes only the last few. */
   private static final double RELATIVE_ERROR = 1e-13;
 
+  /** A decimal with fewer digits was not rounded. */
+  private static final int DECIMAL_DIGITS = 34;
+
   private final Leeway leeway;
 
   /**
@@ -71,7 +74,10 @@ final class LooseJson {
   private Value string(JsonParser json) {
     String text = json.getString();
     boolean mayBeJson =
-        text.startsWith("[") || text.startsWith("{") || "$numberDouble".equals(json.currentName());
+        text.startsWith("[")
+            || text.startsWith("{")
+            || "$numberDouble".equals(json.currentName())
+            || ("$numberDecimal".equals(json.currentName()) && text.length() > DECIMAL_DIGITS);
     byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     Value inside = mayBeJson ? JsonValue.read(bytes, bytes.length, this::value) : null;
     return inside == null

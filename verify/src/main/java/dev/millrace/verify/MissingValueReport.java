@@ -31,6 +31,7 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
               String key =
                   Stream.of(
                           field,
+                          MissingValues.ofUnknownType(field),
                           MissingValues.ofIndex(field),
                           MissingValues.ofKeptIndexField(field),
                           MissingValues.ofUnmappedIndexField(field))

@@ -24,8 +24,8 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Compares all collections with their tables once, and collects the <em>suspects</em>: rows that
- * seem to differ, but may only lag behind. {@link Recheck} examines the suspects afterwards.
+ * Compares all collections with their tables once, and collects the suspects. {@link Recheck}
+ * examines the suspects afterwards.
  *
  * <p>A collection's pages of documents are read in order, because each page begins after the last
  * id of the previous page. Several pages are compared with their rows at once. Idle workers begin

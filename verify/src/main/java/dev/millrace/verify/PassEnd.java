@@ -9,10 +9,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Determines at which document and at which row one pass of the audit ends. The <em>audit</em> is
- * the comparison of source and target that runs in the background. A <em>pass</em> reads all
- * documents of a collection, and then all keys of its table. Without fixed ends, a pass would never
- * finish while an application inserts faster than the audit reads.
+ * Determines at which document and at which row one pass of the audit ends. A <em>pass</em> reads
+ * all documents of a collection, and then all keys of its table. Without fixed ends, a pass would
+ * never finish while an application inserts faster than the audit reads.
  *
  * <p>This object owns no connection, so a pass can keep using it after reconnecting with a new
  * {@link RangeComparison}. Not thread-safe.

@@ -25,6 +25,11 @@ public interface Progress {
    */
   void at(Namespace namespace, Part part, long done, long estimated);
 
+  /** Whether the user gets this table's result from the verification of another pipeline. */
+  default boolean reportsSeparately(Namespace namespace) {
+    return false;
+  }
+
   /** Shows a notice to the user. */
   void say(String line);
 }

@@ -33,13 +33,9 @@ import org.bson.BsonValue;
  * Compares source and target like a {@link Verification}, but one range of documents or rows at a
  * time, so that the caller can pause and continue later. Not thread-safe.
  *
- * <p>A <em>pass</em> compares all ranges of one collection. Its stored result is a {@link Proof},
- * which lets a later comparison skip the documents that have not changed since the pass began. The
- * proof's <em>mark</em> is that starting moment, and its <em>scope</em> is a fingerprint of the
- * settings that select and alter documents.
- *
- * <p>A {@code CopyState} is the progress of the pipeline's snapshots. A collection's
- * <em>generation</em> changes whenever it is created, renamed or gets a new snapshot.
+ * <p>The stored result of a {@linkplain PassEnd pass} over all ranges of one collection is a {@link
+ * Proof}, which lets a later comparison skip the documents that have not changed since the pass
+ * began.
  */
 public final class RangeComparison implements AutoCloseable {
   private final VerificationParts parts;

@@ -246,9 +246,9 @@ final class Recheck {
   /**
    * Whether the target had the whole collection all the time between two reads of the checkpoint
    * store. That requires two things. First, no snapshot was pending or has begun (which changes the
-   * collection's <em>generation</em>): during a snapshot, a row may be outdated although the stream
-   * has no change. Second, no leader has taken over (which changes the <em>term</em>): a new leader
-   * may resume at an earlier position, or with another filter.
+   * collection's generation): during a snapshot, a row may be outdated although the stream has no
+   * change. Second, no leader has taken over (which changes the term): a new leader may resume at
+   * an earlier position, or with another filter.
    */
   private static boolean wasComplete(Namespace namespace, Stored before, Stored after) {
     CopyState first = before.checkpoint().orElseThrow(Verification::neverRan).copy();

@@ -1,5 +1,10 @@
 package dev.millrace.verify;
 
+import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.internal.owner.OwnedTables;
+import dev.millrace.internal.owner.OwnerMessages;
+import dev.millrace.internal.owner.Owners;
+import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -10,6 +15,7 @@ import dev.millrace.table.TableView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -32,46 +38,69 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
       Progress progress) {
     Map<Namespace, Entry.Copyable> followed = new TreeMap<>();
     Set<Namespace> gone = new TreeSet<>();
+    Set<Namespace> views = new TreeSet<>();
     List<String> pending = new ArrayList<>();
+    Optional<Owners> owners = OwnedTables.ownersOf(tables).map(Owners::read);
+    Map<Namespace, String> ofOthers = new TreeMap<>();
     listing
         .collections()
         .forEach((namespace, entry) -> {
           if (entry instanceof Entry.Copyable copyable) {
-            if (isPending(copy, namespace)) {
+            List<Writer> others = owners.map(it -> it.othersOf(namespace)).orElse(List.of());
+            if (!others.isEmpty()) {
+              ofOthers.put(namespace, "the table belongs to " + OwnerMessages.described(others));
+            } else if (isPending(copy, namespace)) {
               pending.add(namespace.toString());
             } else {
               followed.put(namespace, copyable);
             }
+          } else if (entry instanceof Entry.NotCopyable(String reason)
+              && SkippedViews.isReason(reason)) {
+            views.add(namespace);
           } else if (entry instanceof Entry.NotCopyable(String reason)) {
             progress.say("not replicated: %s (%s)".formatted(namespace, reason));
           }
         });
+    int leftOut = pending.size() + ofOthers.size();
     List<String> notIncluded = new ArrayList<>();
     List<String> kept = new ArrayList<>();
     for (Namespace namespace : new TreeSet<>(tables.collections())) {
       if (listing.collections().get(namespace) instanceof Entry.Copyable) {
         continue;
       }
-      if (!source.follows(namespace) || holdsViewOrTimeSeries(listing, copy, namespace)) {
-        notIncluded.add(namespace.toString());
+      List<Writer> others = owners.map(it -> it.othersOf(namespace)).orElse(List.of());
+      if (!source.follows(namespace) || isUnreadView(listing, copy, namespace)) {
+        views.remove(namespace);
+        if (!progress.reportsSeparately(namespace)) {
+          notIncluded.add(namespace.toString());
+        }
+      } else if (!others.isEmpty()) {
+        ofOthers.put(
+            namespace,
+            "the source has no such collection, and the table belongs to "
+                + OwnerMessages.described(others));
       } else if (drops) {
         gone.add(namespace);
       } else {
         kept.add(namespace.toString());
       }
     }
+    if (!views.isEmpty()) {
+      progress.say(SkippedViews.summary(views));
+    }
     say(progress, "not compared, because their snapshot is not complete: ", pending);
     say(progress, "not compared, because this pipeline does not include them: ", notIncluded);
     say(progress, "not compared, because they were dropped and their rows are kept: ", kept);
-    return new Selection(followed, gone, pending.size());
+    OwnerMessages.grouped(ofOthers).forEach(it -> progress.say("not compared: " + it));
+    return new Selection(followed, gone, leftOut);
   }
 
   /**
-   * Whether the rows with this name may come from a view or a time series that this pipeline leaves
-   * out. Another pipeline may write them, so a repair must not delete them. False if this pipeline
-   * still has a record of a former collection with that name, because the rows are then its own.
+   * Whether the source has a view or a time series of this name, which this run does not read. An
+   * earlier run may have scanned it, so nothing shows that its rows are extra. False if the rows
+   * are those of a former collection with that name.
    */
-  private static boolean holdsViewOrTimeSeries(Listing listing, CopyState copy, Namespace name) {
+  private static boolean isUnreadView(Listing listing, CopyState copy, Namespace name) {
     CollectionCopy known = copy.collections().get(name);
     return listing.hasWithoutStream(name)
         && (known == null || known.uuid() == null || listing.isLeftToScans(name, known));

@@ -24,6 +24,8 @@ class LooseJsonTest {
           [{"a": 1, "b": 2}, {"a": 3, "b": 4}] | [{"a": 1, "b": 4}, {"a": 3, "b": 2}] | never
           {"a": "0.6"} | {"a": "0.6000000000000001"} | never
           {"a": 1} | {"b": 1} | never
+          {"$numberDecimal": "1.333333333333333333333333333333333"} | {"$numberDecimal": "1.333333333333333333333333333333334"} | digits
+          {"$numberDecimal": "100000000000000.01"} | {"$numberDecimal": "100000000000000.02"} | never
           """)
   void acceptsOnlyWhatTheLeewayAllows(String one, String other, String needs) {
     for (boolean order : List.of(false, true)) {

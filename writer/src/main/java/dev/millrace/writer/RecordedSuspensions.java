@@ -9,9 +9,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps track of the suspended collections in a storage without transactions. A collection is
- * <em>suspended</em> while its changes are skipped, usually because its table rejects writes. A new
- * snapshot can then repair the table.
+ * Keeps track of the suspended collections in a storage without transactions. A new snapshot can
+ * repair the table of such a collection.
  *
  * <p>The superclass ends a suspension when that snapshot begins. That is unsafe here, because the
  * checkpoint is saved later and elsewhere: a crash in between would leave no record that the table

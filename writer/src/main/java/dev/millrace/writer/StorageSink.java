@@ -1,7 +1,10 @@
 package dev.millrace.writer;
 
+import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -20,6 +23,7 @@ import dev.millrace.table.TableStep;
 import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.batch.TableWriter;
 import dev.millrace.writer.batch.WritingThread;
+import dev.millrace.writer.internal.ThreadBoundOwners;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableStorage;
 import java.time.Duration;
@@ -28,16 +32,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Writes each collection to a table of a {@link TableStorage}, with one row for each document.
  *
  * <p>There are no transactions. The resume position is stored elsewhere, and changes are repeated
- * after a crash. That is harmless: each row has a <em>version</em>, which sorts like the change
- * stream, and no write replaces or deletes a row with a newer version.
+ * after a crash. That is harmless: each row has a {@linkplain dev.millrace.table.RowVersion
+ * version}, and no write replaces or deletes a row with a newer version.
  *
- * <p>Each leader has a <em>term</em>, a number that grows with each takeover. A former leader
- * notices a takeover only at the start of its next batch.
+ * <p>A former leader notices a takeover only at the start of its next batch.
  *
  * <p>A delayed write from a broken connection or a former leader can restore a deleted row. Soft
  * deletes prevent this: the row then stays, with the version of the delete. A storage can also
@@ -48,6 +52,7 @@ final class StorageSink extends TableWriter {
   private final TableStorage storage;
   private final TableOptions options;
   private final String pipeline;
+  private final @Nullable PositionKeeper positions;
 
   /** The settings for converting documents to rows. */
   private final TableParcel.Form form;
@@ -64,13 +69,21 @@ final class StorageSink extends TableWriter {
    */
   private Optional<String> dataId = Optional.empty();
 
-  StorageSink(TableStorage storage, TableOptions options, TableParcel.Form form, String pipeline) {
+  StorageSink(
+      TableStorage storage,
+      TableOptions options,
+      TableParcel.Form form,
+      String pipeline,
+      @Nullable PositionKeeper positions) {
     super(options);
     this.storage = storage;
     this.options = options;
     this.form = form;
     this.pipeline = pipeline;
-    this.tables = new StorageTables(new StorageCalls(storage, new Escalation()), options, pipeline);
+    this.positions = positions;
+    this.tables =
+        new StorageTables(
+            new StorageCalls(storage, new Escalation()), options, pipeline, positions);
     // WrittenBeside supplies an executor with one background thread.
     this.thread =
         new WritingThread(
@@ -96,7 +109,7 @@ final class StorageSink extends TableWriter {
    */
   @Override
   public void escalateWith(Escalation escalation) {
-    tables = new StorageTables(new StorageCalls(storage, escalation), options, pipeline);
+    tables = new StorageTables(new StorageCalls(storage, escalation), options, pipeline, positions);
     if (storage instanceof RecoveringSink recovering) {
       recovering.escalateWith(escalation);
     }
@@ -114,6 +127,16 @@ final class StorageSink extends TableWriter {
     return tables.books();
   }
 
+  @Override
+  public Optional<OwnerStore> owners() {
+    return Optional.of(new ThreadBoundOwners(tables.ownerStore(), thread));
+  }
+
+  @Override
+  public Optional<OwnerStore> ownersBeforeFence() {
+    return owners();
+  }
+
   /**
    * Takes the pipeline over from former leaders, and returns the checkpoint to resume from.
    * Collections whose tables are missing get a new snapshot.
@@ -121,14 +144,15 @@ final class StorageSink extends TableWriter {
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     String id = thread.call(() -> takeOver(term, stored.map(Checkpoint::mark).orElse("")));
+    Owners owners = thread.call(() -> load(stored));
     dataId = Optional.of(id);
     // review() returns the collections whose tables are missing, and leftOut() marks their
     // snapshots as pending in the checkpoint.
     return stored.map(checkpoint ->
         new MissingTables(storage.name(), errorCode("TABLE-GONE"))
             .leftOut(
-                thread.call(
-                    () -> tables.catalog().review(checkpoint.copy().collections().keySet())),
+                thread.call(() ->
+                    tables.catalog().review(checkpoint.copy().collections().keySet(), owners)),
                 checkpoint,
                 "")
             .marked(id));
@@ -146,8 +170,13 @@ final class StorageSink extends TableWriter {
     }
     String id = tables.records().takeOver(term);
     storage.takeOver(() -> tables.records().requireTerm(term));
-    tables.load();
     return id;
+  }
+
+  private Owners load(Optional<Checkpoint> stored) {
+    Owners owners = Owners.read(tables.ownerStore(), stored);
+    tables.load(owners);
+    return owners;
   }
 
   @Override
@@ -184,8 +213,8 @@ final class StorageSink extends TableWriter {
 
   /**
    * Returns the ids of the dead letters to retry next. Returns none with the setting {@code
-   * on_misfit: stop}, under which a rejected document (a "misfit") stops the pipeline: a failed
-   * retry would stop it too.
+   * on_misfit: stop}, under which a rejected document stops the pipeline: a failed retry would stop
+   * it too.
    */
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
@@ -212,7 +241,7 @@ final class StorageSink extends TableWriter {
                     "the pipeline was not taken over before the first write")));
     return thread.start(() -> {
       // sweepCheck() must agree before the rows that a snapshot did not find are deleted.
-      tables.writeBatch(steps, withDataId, sweepCheck());
+      tables.writeBatch(steps, withDataId, sweepCheck(), guard());
       return withDataId;
     })
         ::get;

@@ -1,5 +1,9 @@
 package dev.millrace.writer;
 
+import dev.millrace.checkpoint.internal.PositionKeeper;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
+import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.model.Checkpoint;
@@ -19,6 +23,7 @@ import dev.millrace.writer.batch.Tables;
 import dev.millrace.writer.catalog.DropsAndRenames;
 import dev.millrace.writer.catalog.TableCatalog;
 import dev.millrace.writer.catalog.TableEntries;
+import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.records.RowRecords;
 import dev.millrace.writer.rows.MissingValueCounts;
 import dev.millrace.writer.rows.RowWrites;
@@ -42,14 +47,6 @@ import org.slf4j.LoggerFactory;
 /**
  * Applies the batches of one pipeline to its tables in a {@link TableStorage}. The methods that use
  * the storage must run on the sink's writing thread.
- *
- * <p>A collection is <em>suspended</em> while its changes are skipped, usually because its table
- * rejects writes. A <em>commit point</em> tells readers whether the tables are consistent, and as
- * of which time.
- *
- * <p>A <em>sweep</em> ends a snapshot: it removes the <em>stale</em> rows, whose documents the
- * snapshot did not find. A <em>version</em> is a text that sorts in the order of the changes in the
- * source.
  */
 final class StorageTables implements Tables<RuntimeException> {
   private static final Logger LOG = LoggerFactory.getLogger(StorageTables.class);
@@ -63,6 +60,7 @@ final class StorageTables implements Tables<RuntimeException> {
   /** The records that show which collection has which table. */
   private final TableEntries entries;
 
+  private final StorageOwners ownerStore;
   private final TableCatalog catalog;
   private final RowWrites rows;
   private final DropsAndRenames dropsAndRenames;
@@ -77,11 +75,16 @@ final class StorageTables implements Tables<RuntimeException> {
    */
   private final Map<Namespace, String> refusedSweeps = new LinkedHashMap<>();
 
-  StorageTables(StorageCalls calls, TableOptions options, String pipeline) {
+  StorageTables(
+      StorageCalls calls,
+      TableOptions options,
+      String pipeline,
+      @Nullable PositionKeeper positions) {
     this.calls = calls;
     this.options = options;
     this.records = RowRecords.of(calls, pipeline);
     this.entries = new TableEntries(records, calls.storage(), options.name(), pipeline);
+    this.ownerStore = new StorageOwners(calls, entries, positions);
     this.catalog = new TableCatalog(calls, options.name(), entries);
     this.rows = new RowWrites(calls, records, options.misfits());
     this.dropsAndRenames = new DropsAndRenames(calls, options, entries, catalog, rows);
@@ -115,6 +118,10 @@ final class StorageTables implements Tables<RuntimeException> {
     return books;
   }
 
+  OwnerStore ownerStore() {
+    return ownerStore;
+  }
+
   TableCatalog catalog() {
     return catalog;
   }
@@ -132,17 +139,21 @@ final class StorageTables implements Tables<RuntimeException> {
    * Reads what Millrace has stored about tables, dead letters and suspensions, and completes
    * interrupted drops and renames. Call it after this instance has taken over the pipeline.
    */
-  void load() {
+  void load(Owners owners) {
     entries.read();
-    dropsAndRenames.finishOwnSteps();
+    dropsAndRenames.finishOwnSteps(owners);
     Set<String> tables =
-        entries.all().values().stream().map(TableEntry::table).collect(Collectors.toSet());
+        collections().stream()
+            .filter(it -> !owners.isForeign(it))
+            .flatMap(it -> entries.tableOf(it).stream())
+            .collect(Collectors.toSet());
     calls.storage().userTables().ifPresent(it -> it.review(tables));
     rows.deadLetters().load(records);
     suspensions.restore(records.readSuspensions());
   }
 
-  void writeBatch(List<TableStep> steps, Checkpoint checkpoint, SweepCheck check) {
+  void writeBatch(
+      List<TableStep> steps, Checkpoint checkpoint, SweepCheck check, TableGuard guard) {
     batchCheckpoint = checkpoint;
     sweepCheck = check;
     refusedSweeps.clear();
@@ -151,17 +162,17 @@ final class StorageTables implements Tables<RuntimeException> {
         calls.errorCode("SUSPENDED"),
         calls.storage().name(),
         "the table millrace_suspended");
-    // Check that no newer leader has taken over. A batch that only writes commit points can skip
-    // this request, because writing a commit point makes the same check. Withdrawing one (marking
-    // it as inconsistent) does not.
+    // Check that no newer leader has taken over, and no other pipeline has taken a table. A batch
+    // that only writes commit points can skip this request, because writing a commit point makes
+    // the same check. Withdrawing one (marking it as inconsistent) does not.
     long commitPointCount = steps.stream().filter(TableStep.Commit.class::isInstance).count();
     boolean mayWithdraw = checkpoint.copy().isAnyPending() || !suspensions.all().isEmpty();
     if (commitPointCount < steps.size() || mayWithdraw) {
       records.requireTerm(checkpoint.term());
     }
     BatchSteps<Records, RuntimeException> batch =
-        new BatchSteps<>(options, books, records, this, checkpoint);
-    batch.apply(steps);
+        new BatchSteps<>(options, books, records, this, checkpoint, guard);
+    batch.apply(guard.admit(steps, checkpoint));
     // A request for a snapshot is stored as a suspension. Make it only after the batch's steps,
     // because the step that ends a snapshot removes the collection's suspension.
     refusedSweeps.forEach((name, reason) -> suspensions.requestSnapshot(name, reason, checkpoint));
@@ -171,6 +182,7 @@ final class StorageTables implements Tables<RuntimeException> {
     }
     batch.finish();
     books.committed();
+    guard.committed();
   }
 
   @Override
@@ -282,16 +294,9 @@ final class StorageTables implements Tables<RuntimeException> {
     }
   }
 
-  /**
-   * Returns the database's collections whose tables are recorded as this pipeline's. A table
-   * without a recorded owner may be another pipeline's, so it is dropped only by an event that
-   * names its collection.
-   */
   @Override
   public List<Namespace> collections(String database) {
-    return collections().stream()
-        .filter(it -> it.database().equals(database) && entries.isOwn(it))
-        .toList();
+    return collections().stream().filter(it -> it.database().equals(database)).toList();
   }
 
   /**

@@ -1,6 +1,9 @@
 package dev.millrace.writer;
 
+import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.owner.OwnedTables;
+import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -8,6 +11,7 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
 import dev.millrace.writer.catalog.TableEntries;
+import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.records.RowRecords;
 import dev.millrace.writer.storage.Records;
 import dev.millrace.writer.storage.StorageCalls;
@@ -23,12 +27,11 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the tables of a {@link TableStorage} for {@code millrace verify} and for the audit, which
- * is the same comparison in the background. Extend it if the storage returns documents in another
- * form than it received them.
+ * Reads the tables of a {@link TableStorage} for {@code millrace verify} and for the audit. Extend
+ * it if the storage returns documents in another form than it received them.
  */
 @Unlisted
-public class StorageView implements TableView {
+public class StorageView implements OwnedTables {
   private final TableTarget target;
   private final String pipeline;
   private final StorageCalls calls;
@@ -145,6 +148,12 @@ public class StorageView implements TableView {
   @Override
   public boolean isBehind(Namespace collection) {
     return records.readSuspensions().containsKey(collection);
+  }
+
+  @Override
+  public Optional<OwnerStore> owners() {
+    return Optional.of(
+        new StorageOwners(calls, entries(), target instanceof PositionKeeper it ? it : null));
   }
 
   /** Opens a further view of the same target, so that rows can be read in parallel. */

@@ -1,7 +1,9 @@
 package dev.millrace.writer;
 
+import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -14,6 +16,7 @@ import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
 import dev.millrace.writer.catalog.TableEntries;
+import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.records.RowRecords;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableStorage;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A target whose author implements only a {@link TableStorage}. The default methods build the rest
@@ -78,7 +82,8 @@ public interface TableTarget extends TargetWithTables {
   @Override
   default Sink open(String pipeline, DeclaredTypes types) {
     TableStorage storage = openStorage(pipeline, types);
-    return new StorageSink(storage, tables().with(types), form(storage), pipeline);
+    return new StorageSink(
+        storage, tables().with(types), form(storage), pipeline, positionKeeper());
   }
 
   /**
@@ -109,11 +114,15 @@ public interface TableTarget extends TargetWithTables {
       TableEntries entries =
           new TableEntries(RowRecords.of(calls, pipeline), storage, tables().name(), pipeline)
               .read();
+      Owners owners = Owners.read(new StorageOwners(calls, entries, positionKeeper()));
       Predicate<String> existing = calls.existingTables();
       Map<Namespace, String> found = new HashMap<>();
       for (Namespace collection : collections) {
         String table = entries.presentOrFreeName(collection);
-        boolean isOwn = entries.of(collection).isPresent() && recorded.contains(collection);
+        boolean isOwn =
+            entries.of(collection).isPresent()
+                && recorded.contains(collection)
+                && owners.othersOf(collection).isEmpty();
         if (!isOwn && existing.test(table) && !calls.isEmpty(table)) {
           found.put(collection, "table " + table);
         }
@@ -131,6 +140,10 @@ public interface TableTarget extends TargetWithTables {
   @Override
   default Optional<TableView> tables(String pipeline) {
     return Optional.of(new StorageView(this, openStorage(pipeline), pipeline));
+  }
+
+  private @Nullable PositionKeeper positionKeeper() {
+    return this instanceof PositionKeeper it ? it : null;
   }
 
   /**

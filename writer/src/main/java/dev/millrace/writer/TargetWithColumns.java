@@ -1,6 +1,7 @@
 package dev.millrace.writer;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.fields.ColumnSettings;
 import dev.millrace.model.Finding;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
@@ -18,7 +19,7 @@ import java.util.Optional;
  * {@link #with}, and calls the copy's overload that has no such parameter.
  */
 @Unlisted
-public interface TargetWithColumns extends TargetWithTables, ColumnTarget {
+public interface TargetWithColumns extends TargetWithTables, ColumnTarget, ColumnSettings {
   /** Returns a copy of this target whose table settings, {@link #tables()}, include these types. */
   Target with(DeclaredTypes types);
 

@@ -2,9 +2,11 @@ package dev.millrace.writer;
 
 import dev.millrace.model.LastingSetting;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.VerifiableTarget;
 import java.util.List;
+import java.util.Map;
 
 /**
  * A target that stores collections in tables. The default methods derive its properties, such as
@@ -24,6 +26,11 @@ public interface TargetWithTables extends DeadLetterTarget, VerifiableTarget {
    * Returns the settings whose effect lasts in the stored data: if a user changes such a setting,
    * the existing rows stay as they were written under the old value.
    */
+  @Override
+  default Map<String, String> rowSettings() {
+    return RowSettings.of(tables(), Map.of());
+  }
+
   @Override
   default List<LastingSetting> lastingSettings() {
     return tables().lastingSettings();
@@ -47,5 +54,10 @@ public interface TargetWithTables extends DeadLetterTarget, VerifiableTarget {
   @Override
   default boolean keepsDropped() {
     return tables().keepOnDrop();
+  }
+
+  @Override
+  default boolean gathersChanges() {
+    return true;
   }
 }

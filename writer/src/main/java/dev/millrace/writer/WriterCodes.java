@@ -10,9 +10,7 @@ import java.util.List;
  * Describes the error codes that begin with {@code MR-TABLES}. This module reports them for each
  * target whose storage has not chosen another prefix for its codes.
  *
- * <p>Each entry has the code, the pipeline's reaction, the meaning, and what the user should do. A
- * <em>misfit</em> is a document that a table rejects. A collection is <em>suspended</em> while its
- * changes are skipped, because its table rejects writes.
+ * <p>Each entry has the code, the pipeline's reaction, the meaning, and what the user should do.
  */
 @Unlisted
 public final class WriterCodes implements CodeSection {

@@ -37,6 +37,9 @@ final class MemoryTarget implements TableTarget {
   /** Whether a document makes its write fail with an error that names no cause. */
   volatile Predicate<String> poisons = json -> false;
 
+  /** Runs once, before the next write. */
+  volatile Runnable beforeWrite = () -> {};
+
   volatile int maxBytes = Integer.MAX_VALUE;
   volatile TableOptions options = TableOptions.USUAL;
 
@@ -104,6 +107,9 @@ final class MemoryTarget implements TableTarget {
       if (isWriting) {
         throw Failure.fatal("MR-INTERNAL", "a write began within another one");
       }
+      Runnable due = beforeWrite;
+      beforeWrite = () -> {};
+      due.run();
       isWriting = true;
       try {
         store(table, batch);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.internal.owner.Ownership;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -22,10 +23,12 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.Guards;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -203,5 +206,57 @@ class StorageSinkTest extends StorageContractTest {
     assertThatThrownBy(() -> deliverCopy(old, COPYING, point))
         .hasMessageContaining("has taken over");
     assertThat(committed()).isEmpty();
+  }
+
+  private Sink otherPipeline() {
+    Sink sink = target.open("other");
+    sink.fence(FIRST, Optional.empty());
+    return sink;
+  }
+
+  @Test
+  void ofTwoPipelinesThatClaimATableAtOnceOnlyTheFirstWrites() {
+    CopyState copied = CopyStates.copied(ORDERS);
+    Sink slow = Guards.guarded(started());
+    try (Sink fast = Guards.guarded(otherPipeline())) {
+      target.beforeWrite = () -> deliverCopy(fast, copied, source.insert(ORDERS, doc(1, "fast")));
+
+      deliverCopy(slow, copied, source.insert(ORDERS, doc(2, "slow")));
+    }
+
+    assertHolds(ORDERS, doc(1, "fast"));
+    assertThat(slow.suspended().get(ORDERS)).contains("pipeline other");
+  }
+
+  @Test
+  void aFormerOwnerWritesNeitherRowsNorACommitPoint() {
+    CopyState copied = CopyStates.copied(ORDERS);
+    Change point = new Change.Committed(new CommitPoint(source.time(), true, "", List.of()));
+    Sink owner = Guards.guarded(started());
+    deliverCopy(owner, copied, source.insert(ORDERS, doc(1, "a")), point);
+
+    Guards.seizing(otherPipeline(), ORDERS).close();
+
+    for (Change next : List.of(point, source.drop(ORDERS))) {
+      assertThatThrownBy(() -> deliverCopy(owner, copied, next))
+          .hasMessageContaining("has taken over a table");
+    }
+    assertHolds(ORDERS, doc(1, "a"));
+    assertThat(committed().orElseThrow().consistent()).isFalse();
+  }
+
+  @Test
+  void aDeletedClaimCanReturnDespiteSoftDeletes() {
+    target.options = new TableOptions(JsonMode.RELAXED, TableName.OF_COLLECTION, false, true);
+    Namespace temporary = new Namespace("shop", "tmp.agg_out." + UUID.randomUUID());
+    Change[] changes = {source.insert(temporary, doc(1, "a")), source.rename(temporary, ORDERS)};
+    deliverCopy(Guards.guarded(started()), CopyState.NEW, changes);
+
+    Sink again = started();
+    Ownership ownership = Guards.register(again);
+    assertThat(ownership.owners().isOwn(temporary)).isFalse();
+    ownership.seize(Map.of(temporary, UUID.randomUUID()));
+
+    assertThat(Guards.register(started()).owners().isOwn(temporary)).isTrue();
   }
 }

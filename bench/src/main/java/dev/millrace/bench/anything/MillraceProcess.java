@@ -13,11 +13,13 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.Document;
 
 /** Millrace with one pipeline: one {@link Instance}, or a cluster whose instances share a log. */
 final class MillraceProcess implements AutoCloseable {
+  private static final Pattern HELD_BY_FILTER = Pattern.compile("(\\S+) \\(MR-FILTER-HELD");
   private final Path folder;
   private final String pipeline;
   private final List<Instance> instances = new ArrayList<>();
@@ -101,6 +103,12 @@ final class MillraceProcess implements AutoCloseable {
       // As a person would, instead of waiting for the next retry.
       post("deadletters/replay", "{\"all\": true}");
     }
+    // The walk's filters are meant, also if they match nothing.
+    HELD_BY_FILTER
+        .matcher(status.getEmbedded(List.of("copy", "waiting_for"), ""))
+        .results()
+        .forEach(
+            it -> post("snapshot", new Document("collections", List.of(it.group(1))).toJson()));
     return "running".equals(status.get("state"))
         && status.getEmbedded(List.of("copy", "commit", "consistent"), false);
   }

@@ -24,12 +24,13 @@ import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.bson.BsonDocument;
+import org.bson.types.ObjectId;
 
 /**
  * Debezium, a Kafka broker and Debezium's JDBC sink, from the orders into a table that has only a
  * primary key and the document as {@code jsonb}.
  */
-final class DebeziumToPostgres implements AutoCloseable {
+final class DebeziumToPostgres implements Follower, AutoCloseable {
   private static final String TABLE = "debezium_orders";
   private static final List<String> JVM = List.of("-Xmx2g", "-XX:+UseG1GC");
   private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
@@ -152,8 +153,8 @@ final class DebeziumToPostgres implements AutoCloseable {
     BsonDocument newest =
         Objects.requireNonNull(orders.find().sort(Sorts.descending("_id")).first());
     String query =
-        "SELECT count(*) FROM %s WHERE id = '{\"$oid\": \"%s\"}'"
-            .formatted(TABLE, newest.getObjectId("_id").getValue());
+        "SELECT count(*) FROM %s WHERE id = '%s'"
+            .formatted(TABLE, key(newest.getObjectId("_id").getValue()));
     long start = System.nanoTime();
     while (target.number(query) == 0) {
       if (worker.hasFailed() || System.nanoTime() - start > DEADLINE.toNanos()) {
@@ -163,8 +164,23 @@ final class DebeziumToPostgres implements AutoCloseable {
     }
   }
 
-  /** Fails unless the table has exactly the documents of the collection. */
-  void verify() throws SQLException {
+  @Override
+  public String table() {
+    return TABLE;
+  }
+
+  @Override
+  public String key(ObjectId order) {
+    return "{\"$oid\": \"%s\"}".formatted(order);
+  }
+
+  @Override
+  public List<Long> pids() {
+    return List.of(kafka.pid(), worker.server().pid());
+  }
+
+  @Override
+  public void verify() throws SQLException {
     try (MongoCursor<BsonDocument> documents =
         orders.find().sort(Sorts.ascending("_id")).cursor()) {
       target.forEachText(

@@ -49,7 +49,11 @@ public final class ComparedPipeline implements AutoCloseable {
 
   /** Selects this view instead of the database's collections. */
   public ComparedPipeline ofView(String name) {
-    views = List.of(name);
+    return ofViews(List.of(name));
+  }
+
+  public ComparedPipeline ofViews(List<String> names) {
+    views = names;
     return this;
   }
 
@@ -93,10 +97,13 @@ public final class ComparedPipeline implements AutoCloseable {
 
     /** What {@code millrace status} shows. */
     public PipelineInfo status() throws IOException {
+      return pipelines().getFirst();
+    }
+
+    public List<PipelineInfo> pipelines() throws IOException {
       return RunningInstance.of(new HttpConfig(HttpConfig.LOOPBACK, port))
           .pipelineInfos()
-          .orElseThrow(() -> new IOException("Millrace does not answer"))
-          .getFirst();
+          .orElseThrow(() -> new IOException("Millrace does not answer"));
     }
 
     /** The documents and rows that its audit has read. Fails after a false alarm. */

@@ -2,6 +2,7 @@ package dev.millrace.bench.process;
 
 import com.mongodb.client.MongoClient;
 import dev.millrace.lab.Ports;
+import dev.millrace.lab.QuickJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -50,6 +51,14 @@ public final class Program {
     return new Program(command, Map.of(), log());
   }
 
+  /** As {@link #file}, in a {@link QuickJvm} with this JVM's classes, so tests need no jar. */
+  public static Program onClassPath(Path file, String... jvmOptions) throws IOException {
+    List<String> command = QuickJvm.command(jvmOptions);
+    command.addAll(List.of("-cp", System.getProperty("java.class.path")));
+    command.addAll(List.of("dev.millrace.cli.Main", "run", file.toString()));
+    return new Program(command, Map.of(), log());
+  }
+
   /** As {@link #file}, started by the launcher. */
   public static Program launched(Path file) throws IOException {
     List<String> command = new ArrayList<>(launcher());
@@ -59,8 +68,13 @@ public final class Program {
 
   /** Starts a command other than {@code run} with the launcher. */
   public static Program launched(String... arguments) throws IOException {
+    return launchedBy(home().resolve("millrace"), arguments);
+  }
+
+  /** Starts a command with the launcher of any release. */
+  public static Program launchedBy(Path launcher, String... arguments) throws IOException {
     return new Program(
-        Stream.concat(Stream.of(launcher().getFirst()), Stream.of(arguments)).toList(),
+        Stream.concat(Stream.of(launcher.toString()), Stream.of(arguments)).toList(),
         Map.of(),
         log());
   }

@@ -74,6 +74,11 @@ public final class Soak {
                   + " (default 1)",
               StallTrial::run),
           new Entry(
+              "leaks",
+              "runs a mirror, a scan, the audit and views for --rounds (default 3,000); live objects,"
+                  + " threads, open files and temporary space must level off",
+              LeakTrial::run),
+          new Entry(
               "idle",
               "counts the writes of the resume position without any changes, for --minutes (default 1)",
               IdleTrial::run));

@@ -41,10 +41,15 @@ record DailyShop(MongoDatabase database, int days) {
         List.of(
             Document.parse(
                 "{$group: {_id: {$dateToString: {date: '$placed_at', format: '%Y-%m-%d'}}, revenue: {$sum: '$total'}}}")));
+    // $first keeps this view from being read by ranges.
     database.createView(
         BEST_DAYS,
-        BY_DAY,
-        List.of(Document.parse("{$sort: {revenue: -1}}"), Document.parse("{$limit: 10}")));
+        ORDERS,
+        List.of(
+            Document.parse(
+                "{$group: {_id: {$dateToString: {date: '$placed_at', format: '%Y-%m-%d'}}, revenue: {$sum: '$total'}, opened: {$first: '$placed_at'}}}"),
+            Document.parse("{$sort: {revenue: -1}}"),
+            Document.parse("{$limit: 10}")));
   }
 
   private static Document order(Instant placed) {

@@ -15,6 +15,7 @@ import dev.millrace.lab.PostgresServer;
 import dev.millrace.model.Namespace;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +29,9 @@ public final class ViewsBench {
         --orders N      rows of the smaller view; the larger has ten times as many (default 100,000)
         --changes N     renamed customers, or new orders, in each round, for each pipeline (default 100)
         --rounds R      rounds of snapshots, and of changes (default 3)
-        --only PART     joins or groups (default both)
+        --seconds N     duration of the dashboard's writes (default 60)
+        --rate N        the dashboard's writes a second (default 200)
+        --only PARTS    some of joins, groups, totals and dashboard (default all)
       """;
 
   private static final String LEGEND =
@@ -43,6 +46,8 @@ public final class ViewsBench {
 
   private final int customers;
   private final int changes;
+  private final Duration writesFor;
+  private final long writesPerSecond;
   private final Rounds rounds;
   private final Results results = new Results();
   private final Report report = new Report(results, "row", "postgres", LEGEND);
@@ -51,6 +56,8 @@ public final class ViewsBench {
     this.customers =
         Math.toIntExact(options.number("--orders", 100_000) / JoinedShop.ORDERS_PER_CUSTOMER);
     this.changes = Math.toIntExact(options.number("--changes", 100));
+    this.writesFor = Duration.ofSeconds(options.number("--seconds", 60));
+    this.writesPerSecond = options.number("--rate", 200);
     this.rounds = new Rounds(options, 3, 1);
     long needed = (rounds.rounds() + 1L) * changes;
     if (customers < needed) {
@@ -61,27 +68,44 @@ public final class ViewsBench {
   }
 
   public static Report main(List<String> args) throws Exception {
-    Set<String> valued = Set.of("--orders", "--changes", "--rounds", "--only", "--json-lines");
+    Set<String> valued =
+        Set.of(
+            "--orders", "--changes", "--rounds", "--seconds", "--rate", "--only", "--json-lines");
     return new ViewsBench(new Options(args, valued, Set.of())).run();
   }
 
   private Report run() throws Exception {
-    Set<String> parts = rounds.only(Set.of("joins", "groups"));
+    Set<String> parts = rounds.only(Set.of("joins", "groups", "totals", "dashboard"));
     if (parts.contains("joins")) {
       joins();
     }
+    int orders = customers * JoinedShop.ORDERS_PER_CUSTOMER;
     if (parts.contains("groups")) {
-      groups();
+      onNewServers((mongo, postgres) ->
+          new GroupsBench(mongo, postgres, rounds, results, report)
+              .run(orders, SIZE_FACTOR, changes));
+    }
+    if (parts.contains("totals")) {
+      onNewServers((mongo, postgres) ->
+          new TotalsBench(mongo, postgres, rounds, results, report)
+              .run(orders, SIZE_FACTOR, changes));
+    }
+    if (parts.contains("dashboard")) {
+      onNewServers((mongo, postgres) ->
+          new DashboardBench(mongo, postgres, report).run(orders, writesPerSecond, writesFor));
     }
     return report;
   }
 
-  private void groups() throws Exception {
+  private interface Part {
+    void run(MongoServers mongo, PostgresServer postgres) throws Exception;
+  }
+
+  private void onNewServers(Part part) throws Exception {
     try (MongoServers mongo = MeasuredMongo.start();
         PostgresServer postgres = SqlBench.server()) {
       report.versions(mongo.client(), SqlBench.versions(postgres));
-      new GroupsBench(mongo, postgres, rounds, results, report)
-          .run(customers * JoinedShop.ORDERS_PER_CUSTOMER, SIZE_FACTOR, changes);
+      part.run(mongo, postgres);
     }
   }
 

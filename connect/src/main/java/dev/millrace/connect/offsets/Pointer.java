@@ -15,10 +15,10 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Kafka Connect offset that records where the resume position of a collection is stored. A {@link
- * Run} is the work of one task on one set of collections, which share one resume position under the
- * run's id. When a run begins, its task writes a pointer with that id for its collections. A task
- * that later takes over a collection follows the pointer to find the position.
+ * A Kafka Connect offset that records where the resume position of a collection is stored. The
+ * collections of a {@link Run} share one resume position under the run's id. When a run begins, its
+ * task writes a pointer with that id for its collections. A task that later takes over a collection
+ * follows the pointer to find the position.
  *
  * @param run the run's id; empty if the user has requested a new snapshot
  * @param since the 64-bit cluster time at which the run began. If a collection has two pointers,
@@ -42,8 +42,7 @@ public record Pointer(String run, long since) {
   static final Pointer SNAPSHOT_AGAIN = new Pointer("", Long.MAX_VALUE);
 
   /**
-   * The pointer of the <em>catch-all task</em>, which follows all collections that are not assigned
-   * to a task by name.
+   * The pointer of the catch-all task.
    *
    * @param scope the collections to which the pointer applies, as name patterns and excluded names
    */

@@ -17,8 +17,6 @@ import org.jspecify.annotations.Nullable;
  * on it exactly once, whenever its task starts. So the first range that sees the request stamps it
  * with a time just after the start of the newest run of any of the collection's ranges. A range
  * takes the snapshot if its stored {@link Run} began before that time.
- *
- * <p>A run is the work of one task on the range, across restarts.
  */
 public final class RangeOffsets {
   static final String RANGE = "range";

@@ -66,10 +66,9 @@ public final class ResumedOpener implements SourceOpener {
   }
 
   /**
-   * Replaces the hashed scope of a stored checkpoint (the text that identifies what the pipeline
-   * follows) with the full text. If the scope has changed or another task stored the resume token,
-   * this stream may not contain the token's event. The result then has an empty scope, so that the
-   * source can resume by cluster time.
+   * Replaces the hashed scope of a stored checkpoint with the full text. If the scope has changed
+   * or another task stored the resume token, this stream may not contain the token's event. The
+   * result then has an empty scope, so that the source can resume by cluster time.
    */
   private static Checkpoint withFullScope(
       Checkpoint stored, String fullScope, boolean isFromOtherRun) {

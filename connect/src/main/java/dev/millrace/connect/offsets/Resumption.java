@@ -19,12 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Where a task resumes, derived from the offsets of earlier tasks.
  *
- * <p>A <em>run</em> is the work of one task on one set of collections, across restarts. A
- * <em>pointer</em> is an offset that names the run which holds a collection's resume position. The
- * <em>catch-all task</em> follows all collections that are not assigned to a task by name. In names
- * such as {@code CopyState}, <em>copy</em> means snapshot.
- *
- * @param run the id of the run to continue; empty to begin a new run
+ * @param run the id of the {@link Run} to continue; empty to begin a new run
  * @param checkpoint the resume position and the snapshot progress; empty for a first start
  * @param delivered how far earlier tasks have delivered each collection
  * @param snapshotRequests the collections for which the user has requested a new snapshot
@@ -43,8 +38,7 @@ public record Resumption(
    * Begins a new run at a position that was stored elsewhere, for example by another connector that
    * this one replaces.
    *
-   * @param checkpoint its scope (the description of the followed collections) must be that of the
-   *     new run
+   * @param checkpoint its scope must be that of the new run
    */
   public static Resumption at(Checkpoint checkpoint) {
     return new Resumption(
@@ -217,7 +211,7 @@ public record Resumption(
   private static final class CheckpointMerger {
     private @Nullable Checkpoint oldest;
 
-    /** The highest term of the runs. A term is a number that grows with each new leader. */
+    /** The highest term of the runs. */
     private Term term = Term.NONE;
 
     /**

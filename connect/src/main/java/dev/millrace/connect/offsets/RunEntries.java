@@ -17,10 +17,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Converts the checkpoints of one run to offset entries, and back. Each batch stores the position.
- * Large snapshot progress goes into {@link SnapshotPages}. Not thread-safe.
- *
- * <p>A <em>run</em> is the work of one task on one set of collections, across restarts.
+ * Converts the checkpoints of one {@link Run} to offset entries, and back. Each batch stores the
+ * position. Large snapshot progress goes into {@link SnapshotPages}. Not thread-safe.
  */
 public final class RunEntries {
   private static final Logger LOG = LoggerFactory.getLogger(RunEntries.class);

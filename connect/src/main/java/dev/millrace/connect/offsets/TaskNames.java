@@ -14,8 +14,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Stores the collection names of each task under the task's number. This lets the catch-all task
  * find collections of earlier tasks that have since been dropped, and so are no longer assigned.
- *
- * <p>The <em>catch-all task</em> follows all collections that are not assigned to another task.
  */
 public final class TaskNames {
   static final String TASK = "task";

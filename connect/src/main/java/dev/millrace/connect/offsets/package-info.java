@@ -1,8 +1,7 @@
 /**
  * Stores resume positions in the offsets of Kafka Connect.
  *
- * <p>A <em>run</em> is the work of one task on one set of collections, across restarts. The
- * <em>catch-all task</em> follows all collections that no other task has.
+ * <p>The <em>catch-all task</em> follows all collections that no other task has.
  *
  * <p>A task cannot list its connector's offsets, so it looks them up by collection name: {@link
  * dev.millrace.connect.offsets.Pointer} leads to a {@link dev.millrace.connect.offsets.Run}, and

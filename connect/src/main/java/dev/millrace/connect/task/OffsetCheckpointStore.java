@@ -141,8 +141,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
   /**
    * Tells the queue where the pipeline resumes.
    *
-   * @param first returns the offset entries to store if a new run (the work of one task on one set
-   *     of collections) begins, given the run's id
+   * @param first returns the offset entries to store if a new run begins, given the run's id
    */
   private void begin(Resumption found, Function<String, List<Entry>> first) {
     String run = found.run().orElseGet(() -> UUID.randomUUID().toString());

@@ -130,7 +130,20 @@ class StructTypeTest {
     for (BsonValue value : EdgeValues.values()) {
       BsonDocument document = new BsonDocument("value", value);
       type.learn(document);
-      type.struct(document).validate();
+      Struct struct = type.struct(document);
+      struct.validate();
+      if (showsItsType(value)) {
+        assertThat(struct.schema().fields())
+            .as("the fields that hold %s", value)
+            .filteredOn(field -> struct.get(field) != null)
+            .hasSize(1);
+      }
     }
+  }
+
+  private static boolean showsItsType(BsonValue value) {
+    return value.isArray()
+        ? value.asArray().stream().anyMatch(StructTypeTest::showsItsType)
+        : !value.isNull();
   }
 }

@@ -22,9 +22,6 @@ import org.bson.json.JsonWriterSettings;
  * CollectionCopy}) is another. With many collections the parts are large in total, but they seldom
  * change. So a delta has the whole head, but only the changed parts.
  *
- * <p>The <em>scope</em> is a fingerprint of the followed collections and their rules, such as
- * filters.
- *
  * @param head the checkpoint without any part
  * @param parts the changed parts in their stored form, by {@link #SCOPE} or the collection's full
  *     name. A collection that was removed has BSON null.

@@ -18,9 +18,6 @@ import org.bson.BsonValue;
  * cannot address a name with a dot. For such a pipeline, MongoDB writes only the difference between
  * the old and the new document to the oplog. That difference includes fields whose order has
  * changed. To keep it small, the update adds new collections after the existing ones.
- *
- * <p>The <em>scope</em> is a fingerprint of the followed collections and their rules, such as
- * filters.
  */
 public final class CheckpointUpdate {
   private CheckpointUpdate() {}
@@ -38,7 +35,7 @@ public final class CheckpointUpdate {
     }
     CheckpointDelta delta = CheckpointDelta.between(base.get(), next);
     // The delta's parts are the scope and each collection's snapshot progress, if they have
-    // changed. Its head has all other fields, such as the resume position.
+    // changed.
     BsonDocument head = delta.head().toDocument();
     BsonDocument collections = delta.parts().clone();
     BsonValue scope = collections.remove(CheckpointDelta.SCOPE);

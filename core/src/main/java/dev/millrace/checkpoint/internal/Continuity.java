@@ -11,15 +11,8 @@ import java.util.Optional;
  * Checks that a target still has the previous batch before it receives the next write. This applies
  * to targets that store the checkpoint together with their data. A target can lose its last commits
  * while the connection survives, as in a failover behind a proxy. The target then still has the
- * current leader's number (the term), so the check for a newer leader passes. Only the
- * <em>mark</em> in its checkpoint shows the loss. A mark ({@link DataMark}) consists of an id of
- * the target and a number that grows with each batch.
- *
- * <p>The <em>head</em> of a checkpoint is the checkpoint without its scope and the snapshot
- * progress of its collections.
- *
- * <p>The <em>scope</em> is a fingerprint of the followed collections and their rules, such as
- * filters.
+ * current leader's term, so the check for a newer leader passes. Only the {@link DataMark} in its
+ * checkpoint shows the loss.
  */
 public final class Continuity {
   private Continuity() {}

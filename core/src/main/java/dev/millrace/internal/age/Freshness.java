@@ -21,11 +21,8 @@ import java.util.Set;
  * checkpoint can show too late a time: the engine builds it before it learns that the target has
  * skipped changes of the batch.
  *
- * <p>The <em>time of a table</em> is usually the cluster time before which it has all changes. For
- * an incomplete ("damaged") table, it shows since when a snapshot has been needed. A collection is
- * <em>suspended</em> while the target skips its changes, because its table rejects writes. Its
- * <em>bookmark</em> is the stream position at which the skipping began. A bookmark is valid only if
- * it has the <em>generation</em> (the id) of the collection's latest snapshot.
+ * <p>The {@link Bookmark} of a suspended collection is valid only if it has the generation of the
+ * collection's latest snapshot.
  */
 public final class Freshness {
   private final Position position;

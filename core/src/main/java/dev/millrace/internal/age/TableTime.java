@@ -10,10 +10,6 @@ import java.util.Optional;
  * Up to which time one table has all changes of its collection. A document that the target has
  * rejected and stored as a dead letter counts as delivered.
  *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream. A <em>generation</em> identifies one snapshot of a collection, and has the time at
- * which it began. A {@code CollectionCopy} is the snapshot progress of one collection.
- *
  * @param time a cluster time, whose meaning depends on {@code kind}. The table's <em>age</em>,
  *     which users see, is how long ago this time was
  */

@@ -6,6 +6,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -19,18 +20,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Checks a sweep before it deletes anything. A <em>sweep</em> ends a snapshot, and removes the
- * <em>stale</em> rows: those that were last written before the snapshot began. Their documents
- * should no longer exist, so this class looks up a sample of them in the source. That stops a wrong
- * sweep whatever its cause is: an incomplete snapshot, a wrong write time stored with a row, or an
- * outdated list of stale rows from the target.
+ * Checks a {@linkplain dev.millrace.model.Change.Swept sweep} before it deletes anything. The
+ * documents of the stale rows should no longer exist, so this class looks up a sample of them in
+ * the source. That stops a wrong sweep whatever its cause is: an incomplete snapshot, a wrong write
+ * time stored with a row, or an outdated list of stale rows from the target.
  *
  * <p>A stale row can have a document without any error: the document may have been inserted again
  * after the snapshot had passed its id. To recognize that case, the document is read again as of
  * the time up to which the table has all changes. If it existed then, the snapshot has missed it,
- * and the sweep is refused. Some sources cannot read the past, as in a pipeline that <em>scans</em>
- * (repeats snapshots without a change stream). Every stale row is then looked up, and only those
- * without a document are deleted.
+ * and the sweep is refused. Some sources cannot read the past, as in a pipeline that scans. Every
+ * stale row is then looked up, and only those without a document are deleted.
  */
 public final class SecondOpinion implements SweepCheck, AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SecondOpinion.class);
@@ -189,8 +188,9 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
 
   private static Verdict refuse(Namespace collection, long rows, String why) {
     String reason =
-        "%s: Millrace deletes no rows of %s. Its snapshot would have deleted %d, but %s. Millrace takes another snapshot; if that is refused too, run `millrace explain SWEEP-REFUSED`"
-            .formatted(Verdict.Refused.CODE, collection, rows, why);
+        SuspensionCause.REFUSED_SWEEP.reason(
+            "Millrace deletes no rows of %s. Its snapshot would have deleted %d, but %s. Millrace takes another snapshot; if that is refused too, run `millrace explain SWEEP-REFUSED`"
+                .formatted(collection, rows, why));
     LOG.warn("{}", reason);
     return new Verdict.Refused(reason);
   }

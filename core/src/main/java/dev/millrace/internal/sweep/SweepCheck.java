@@ -5,10 +5,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import java.util.function.Consumer;
 
-/**
- * Decides what a sweep may delete. A sweep ends a snapshot, and deletes the <em>stale</em> rows:
- * those that neither the snapshot nor a later change has written. Thread-safe.
- */
+/** Decides what a {@linkplain dev.millrace.model.Change.Swept sweep} may delete. Thread-safe. */
 public interface SweepCheck {
   /** Allows every sweep. It serves a sink that no pipeline drives, such as that of a trial. */
   SweepCheck NONE =

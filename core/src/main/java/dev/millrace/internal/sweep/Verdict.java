@@ -17,12 +17,5 @@ public sealed interface Verdict {
    * The sweep must delete nothing. The target suspends the collection with this reason, so that the
    * engine takes another snapshot.
    */
-  record Refused(String reason) implements Verdict {
-    static final String CODE = "MR-SWEEP-REFUSED";
-
-    /** Whether a refused sweep has caused the suspension that has this reason. */
-    public static boolean isCauseOf(String suspension) {
-      return suspension.contains(CODE);
-    }
-  }
+  record Refused(String reason) implements Verdict {}
 }

@@ -15,9 +15,6 @@ import org.bson.json.JsonParseException;
  * The change stream position from which Millrace can replay the changes that a suspended collection
  * has missed. A target stores the bookmark as text.
  *
- * <p>A collection is <em>suspended</em> while the target skips its changes, because its table
- * rejects writes.
- *
  * @param generation identifies the collection's last snapshot; a new snapshot invalidates the
  *     bookmark
  * @param position the target has all documents and all changes of the collection up to here

@@ -27,12 +27,6 @@ import org.jspecify.annotations.Nullable;
  * the skipped changes from a stored position, called a bookmark.
  */
 public class Suspensions {
-  /**
-   * The prefix that {@code requestSnapshot} puts before its reason. In that case the table accepts
-   * writes, but lacks values that only a new snapshot can supply.
-   */
-  protected static final String INCOMPLETE = "a new snapshot is due: ";
-
   /** The suspensions, including the changes of the open transaction. */
   private Map<Namespace, Suspension> current = new HashMap<>();
 
@@ -196,7 +190,7 @@ public class Suspensions {
   public final void requestSnapshot(Namespace collection, String reason, Checkpoint checkpoint) {
     Suspension earlier = current.get(collection);
     if (earlier == null) {
-      suspend(collection, INCOMPLETE + reason, checkpoint);
+      suspend(collection, SuspensionCause.SNAPSHOT_DUE.reason(reason), checkpoint);
     } else {
       current.put(collection, new Suspension(earlier.reason(), earlier.time()));
     }
@@ -210,7 +204,8 @@ public class Suspensions {
    */
   public final boolean acceptsRows(Namespace collection) {
     Suspension suspension = current.get(collection);
-    return suspension == null || suspension.reason().startsWith(INCOMPLETE);
+    return suspension == null
+        || SuspensionCause.of(suspension.reason()) == SuspensionCause.SNAPSHOT_DUE;
   }
 
   /** Ends a suspension whose missing changes no longer matter, for example after a drop. */
@@ -243,8 +238,8 @@ public class Suspensions {
   }
 
   /**
-   * Whether the suspensions forbid a commit point, which is a report that the target equals the
-   * source as of a cluster time. They do if a suspended collection is still replicated.
+   * Whether the suspensions forbid a commit point. They do if a suspended collection is still
+   * replicated.
    */
   public final boolean preventCommitPoint(Checkpoint checkpoint) {
     return checkpoint.copy().isMissingAny(current.keySet());

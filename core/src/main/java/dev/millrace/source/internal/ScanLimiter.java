@@ -1,5 +1,6 @@
 package dev.millrace.source.internal;
 
+import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.source.CopySource;
@@ -66,7 +67,7 @@ public final class ScanLimiter {
   }
 
   private record Opener(SourceOpener opener, UnaryOperator<CopySource> limited)
-      implements SourceOpener {
+      implements SourceOpener, Origin.Known {
     @Override
     public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
       return opener.open(checkpoint, first, edits);
@@ -80,6 +81,11 @@ public final class ScanLimiter {
     @Override
     public CopySource copying(CopyState.Edits edits) {
       return limited.apply(opener.copying(edits));
+    }
+
+    @Override
+    public Origin origin(CopyState.Edits edits) {
+      return Origin.of(opener, edits);
     }
   }
 }

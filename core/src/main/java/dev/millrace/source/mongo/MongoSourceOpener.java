@@ -221,8 +221,8 @@ public final class MongoSourceOpener implements SourceOpener {
     if (checkpoint.scope().equals(context.options().fingerprint())) {
       return openAfter(context, checkpoint.position());
     }
-    // The checkpoint's scope is a fingerprint of the followed collections and their rules. If it is
-    // empty, those are unknown, so do not log that they have changed.
+    // If the checkpoint's scope is empty, the followed collections and their rules are unknown, so
+    // do not log that they have changed.
     if (!checkpoint.scope().isEmpty()) {
       LOG.info(
           "the collections, the filter, the projection or the private fields have changed since the resume position was stored; opening the change stream at its cluster time");

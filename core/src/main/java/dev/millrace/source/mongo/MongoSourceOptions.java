@@ -3,6 +3,7 @@ package dev.millrace.source.mongo;
 import com.mongodb.MongoCommandException;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.Internal;
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -14,8 +15,8 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.privacy.KeyedHash;
 import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
+import dev.millrace.source.mongo.internal.privacy.RuleHashes;
 import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -52,8 +53,6 @@ public record MongoSourceOptions(
     EventRules rules,
     IdRange range,
     Secondaries secondaries) {
-  private static final int FINGERPRINT_LENGTH = 16;
-
   public MongoSourceOptions {
     operations = Set.copyOf(operations);
   }
@@ -148,6 +147,21 @@ public record MongoSourceOptions(
   /** Applies the collections that operators have added or removed. */
   MongoSourceOptions edited(CopyState.Edits edits) {
     return with(scope.edited(edits), range);
+  }
+
+  MongoSourceOptions withoutPrivateFields() {
+    return new MongoSourceOptions(
+        uri,
+        scope,
+        subset,
+        operations,
+        fullDocument,
+        preImage,
+        batchSize,
+        PrivateFields.NONE,
+        rules,
+        range,
+        secondaries);
   }
 
   /** Returns a copy that does not follow these collections. */
@@ -272,25 +286,15 @@ public record MongoSourceOptions(
   }
 
   private String documentsFingerprint(Subset documents) {
-    return Stream.of(documents.fingerprint(), rules.fingerprint(), privateFieldsFingerprint())
+    return Stream.of(documents.fingerprint(), rules.fingerprint(), RuleHashes.ofAll(privateFields))
         .filter(each -> !each.isEmpty())
         .collect(Collectors.joining("+"));
   }
 
-  /**
-   * The fingerprint of the private fields. It depends on the hash key, because a new key changes
-   * every hashed value.
-   */
-  private String privateFieldsFingerprint() {
-    if (privateFields.isNone()) {
-      return "";
-    }
-    String all =
-        privateFields.fields().stream()
-            .map(each -> each.treatment() + " " + each.collections() + " " + each.path())
-            .sorted()
-            .collect(Collectors.joining("\n"));
-    return new KeyedHash(privateFields.hashKey()).of(all).substring(0, FINGERPRINT_LENGTH);
+  /** The details of the private fields in {@link #fingerprint}. */
+  @Internal
+  public PrivateFingerprints privateFingerprints() {
+    return RuleHashes.ofCollections(privateFields, scope.database());
   }
 
   private String eventsFingerprint() {

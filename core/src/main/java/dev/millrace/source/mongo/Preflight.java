@@ -8,6 +8,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.connection.ClusterConnectionMode;
 import dev.millrace.internal.Mongosh;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -147,7 +148,6 @@ public final class Preflight {
     findings.addAll(unused.ofFilters());
     findings.addAll(unused.ofAmbiguousNames());
     findings.addAll(unused.ofPrivateCollections());
-    findings.addAll(unused.ofPrivateFields());
     namedByTarget.forEach((setting, names) -> findings.addAll(unused.ofTarget(setting, names)));
   }
 
@@ -225,7 +225,7 @@ public final class Preflight {
               absent
                   + near.map(": did you mean %s?"::formatted)
                       .orElseGet(() -> ": this deployment has " + listed(others))
-                  + " If the name is right, create the first collection, then check again"));
+                  + " If it was dropped, the target may have the last copy, so back that up: once the database has a collection again, a run can DELETE the old rows"));
     } else {
       findings.add(
           Finding.warning(
@@ -281,6 +281,22 @@ public final class Preflight {
    * the configuration names explicitly, because another check reports them as errors.
    */
   private void checkViewsAndTimeSeries(MongoClient client) {
+    List<String> views = unnamedOfType(client, "view");
+    if (!views.isEmpty()) {
+      findings.add(
+          Finding.warning("MR-SOURCE-NO-STREAM", "the pipeline " + SkippedViews.withCure(views)));
+    }
+    List<String> series = unnamedOfType(client, "timeseries");
+    if (!series.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              "MR-SOURCE-NO-STREAM",
+              "the pipeline leaves out time-series collections, because MongoDB has no change streams for them: "
+                  + String.join(", ", series)));
+    }
+  }
+
+  private List<String> unnamedOfType(MongoClient client, String type) {
     Scope scope = options.scope();
     List<String> names = new ArrayList<>();
     try {
@@ -289,7 +305,7 @@ public final class Preflight {
             .getDatabase(database)
             .listCollectionNames()
             .authorizedCollections(true)
-            .filter(Filters.ne("type", "collection"))
+            .filter(Filters.eq("type", type))
             .map(name -> new Namespace(database, name))
             .into(new TreeSet<>())
             .stream()
@@ -300,13 +316,7 @@ public final class Preflight {
       MongoRefusals.doWithout(
           notAllowed, "listCollections", "it cannot warn of views and time series");
     }
-    if (!names.isEmpty()) {
-      findings.add(
-          Finding.warning(
-              "MR-SOURCE-NO-STREAM",
-              "Millrace does not replicate views and time-series collections, because MongoDB has no change streams for them: "
-                  + String.join(", ", names)));
-    }
+    return names;
   }
 
   private List<String> databases(MongoClient client) {
@@ -333,14 +343,11 @@ public final class Preflight {
       findings.add(
           Finding.fault(
               "MR-SOURCE-NO-STREAM",
-              "%s is a %s, and MongoDB has no change stream for it%s"
-                  .formatted(
-                      name,
-                      type.equals("timeseries") ? "time-series collection" : type,
-                      type.equals("view")
-                          ? ": follow it with `source.views` or `--views`, or replicate the collection that it reads, "
-                              + info.getDocument("options").getString("viewOn").getValue()
-                          : "")));
+              type.equals("view")
+                  ? name + " is " + SkippedViews.MISTAKEN
+                  : "%s is a %s, and MongoDB has no change stream for it"
+                      .formatted(
+                          name, type.equals("timeseries") ? "time-series collection" : type)));
     }
   }
 
@@ -385,10 +392,7 @@ public final class Preflight {
         return;
       }
       int seconds = newest.getTimestamp("ts").getTime() - oldest.getTimestamp("ts").getTime();
-      findings.add(
-          Finding.ok(
-              "the oplog covers the last %s: if Millrace is stopped for longer than the oplog covers, changes are lost"
-                  .formatted(duration(seconds))));
+      findings.add(Finding.ok("the oplog covers the last %s".formatted(duration(seconds))));
     } catch (MongoCommandException e) {
       findings.add(
           Finding.warning(

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
@@ -65,7 +66,7 @@ public final class ScanCheck {
   }
 
   private static Finding withAdviceToScan(Finding it) {
-    return it.code().equals(LEFT_OUT)
+    return it.code().equals(LEFT_OUT) && !it.message().endsWith(SkippedViews.CURE)
         ? new Finding(
             it.level(),
             it.code(),
@@ -92,6 +93,7 @@ public final class ScanCheck {
 
   private List<Finding> leftOut() {
     List<Namespace> named = options.scope().named();
+    List<Namespace> views = new ArrayList<>();
     List<Finding> findings = new ArrayList<>();
     try (CopySource source = opener.copying(CopyState.Edits.NONE)) {
       new TreeMap<>(source.list(ClusterTime.NONE).collections())
@@ -100,12 +102,18 @@ public final class ScanCheck {
               findings.add(
                   Finding.warning(
                       "MR-SOURCE-ABSENT", name + " " + Entry.NotCopyable.ABSENT.reason()));
+            } else if (entry instanceof Entry.NotCopyable(String reason)
+                && SkippedViews.isReason(reason)) {
+              views.add(name);
             } else if (entry instanceof Entry.NotCopyable(String reason)) {
               Finding.Level level =
                   named.contains(name) ? Finding.Level.FAULT : Finding.Level.WARNING;
               findings.add(new Finding(level, LEFT_OUT, name + " is " + reason));
             }
           });
+    }
+    if (!views.isEmpty()) {
+      findings.add(Finding.warning(LEFT_OUT, "the pipeline " + SkippedViews.withCure(views)));
     }
     return findings;
   }

@@ -2,11 +2,16 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.fields.NamedField;
+import dev.millrace.internal.fields.UnknownFields;
+import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Scanning;
@@ -18,6 +23,7 @@ import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.fields.SourceFields;
 import dev.millrace.source.mongo.internal.scan.EmptyStream;
 import dev.millrace.source.mongo.internal.scan.SameServer;
 import dev.millrace.source.mongo.internal.scan.ScanClock;
@@ -25,6 +31,7 @@ import dev.millrace.source.mongo.internal.scan.ScanReader;
 import dev.millrace.source.mongo.internal.scan.ScannedServer;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
@@ -35,20 +42,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Opens the source of a pipeline, which either follows the change stream or <em>scans</em>: it
- * repeats snapshots at an interval, with an {@link EmptyStream} in place of the change stream. The
- * setting {@code source.scan} and the server determine which. This class also decides whether a
- * checkpoint that was written in one mode may be continued in the other.
+ * Opens the source of a pipeline, which either follows the change stream or {@linkplain Scanning
+ * scans}, with an {@link EmptyStream} in place of the change stream. The setting {@code
+ * source.scan} and the server determine which. This class also decides whether a checkpoint that
+ * was written in one mode may be continued in the other.
  *
- * <p>The <em>version</em> of a row records the cluster time of the event or read that wrote it. A
- * scanned server may have no cluster times, so {@code ScanClock} generates substitutes.
+ * <p>A scanned server may have no cluster times for the versions of rows, so {@code ScanClock}
+ * generates substitutes.
  *
  * <p>A <em>start</em> is each opening of the source, including those after an error. The {@code
  * edits} parameters hold the collections that an operator has added to or removed from the
  * configured ones.
  */
 @Unlisted
-public final class ScanningOpener implements SourceOpener {
+public final class ScanningOpener implements SourceOpener, Origin.Known {
   private static final Logger LOG = LoggerFactory.getLogger(ScanningOpener.class);
 
   /** The codes of the errors that mean that the server has no usable change stream. */
@@ -111,6 +118,20 @@ public final class ScanningOpener implements SourceOpener {
         stream.close();
       }
     };
+  }
+
+  /** Compares the fields in the source's settings, and these of the target, with the documents. */
+  @Internal
+  public List<Finding> checkFields(List<NamedField> ofTarget, CopyState.Edits edits) {
+    List<NamedField> fields = SourceFields.with(ofTarget, options);
+    if (fields.isEmpty()) {
+      return List.of();
+    }
+    return withClient(client -> {
+      UnusedRules rules =
+          new UnusedRules(client, options.edited(edits), scanning.when() == When.ALWAYS);
+      return new UnknownFields(fields, rules.fieldSamples(), System::nanoTime).findings();
+    });
   }
 
   /**
@@ -279,7 +300,12 @@ public final class ScanningOpener implements SourceOpener {
     serverGuard = new SameServer(server, edited);
     isScanning = true;
     return new EmptyStream(
-        clock, server.id(), edited.fingerprint(), scanning.every(), !continuesScan);
+        clock,
+        server.id(),
+        edited.fingerprint(),
+        edited.privateFingerprints(),
+        scanning.every(),
+        !continuesScan);
   }
 
   /**
@@ -377,5 +403,11 @@ public final class ScanningOpener implements SourceOpener {
     } catch (MongoException e) {
       throw MongoFailures.of(e, "asking the server what it is");
     }
+  }
+
+  @Internal
+  @Override
+  public Origin origin(CopyState.Edits edits) {
+    return new Origin(MongoUri.hosts(options.uri()), options.scope().edited(edits)::includes);
   }
 }

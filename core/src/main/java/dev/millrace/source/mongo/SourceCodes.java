@@ -4,6 +4,8 @@ import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import java.util.List;
 
 /**
@@ -75,6 +77,11 @@ public final class SourceCodes implements CodeSection {
             "The user may not read the database `config` of a sharded cluster. Millrace would accept the resume position of another cluster, and before MongoDB 8.0 miss the changes of a removed shard.",
             "Grant the role `clusterMonitor`, or `read` on the database `config`."),
         new Code(
+            "MR-FILTER-HELD",
+            Reaction.CONTINUES,
+            "A changed filter matches no document of a collection, so its snapshot would delete every row. The rows stay, and get no changes. Other collections continue, but commit points wait.",
+            "Correct the filter, and run `millrace reload`. If the filter is right, `millrace snapshot NAME` DELETES the rows."),
+        new Code(
             "MR-FILTER-EMPTY",
             Reaction.REPORTS,
             "A collection's filter matches no document in its snapshot, or none of the last 1,000 in `check`. The target keeps only documents that match.",
@@ -90,15 +97,22 @@ public final class SourceCodes implements CodeSection {
             "A filter compares text in a collection that has a collation, which a change stream cannot use. For `$expr`, this is only a warning of `check`.",
             "Test the text with `$regex`, which no collation affects. Or give the collection another filter in `source.per_collection`."),
         new Code(
+            "MR-FIELD-UNKNOWN",
+            Reaction.CONTINUES,
+            "A projection, a filter or a setting for columns names a field that no document in a sample has. A misspelt projection can deliver a field that it is meant to leave out.",
+            "Correct the path; letter case counts. If the field is rare or comes later, nothing."),
+        new Code(
             "MR-PRIVATE-UNUSED",
             Reaction.CONTINUES,
-            "A name in `private.collections` matches no collection, or `check` finds a private field in no document. So the rule hides nothing.",
-            "Correct the name; letter case counts. If the collection or field comes later, nothing."),
+            "A name in `private.collections` matches no collection, or no document in a sample has a private field. So the rule hides nothing.",
+            "Correct a misspelt name; letter case counts. If the collection or field comes later, nothing. "
+                + PrivateFieldRewriter.ADVICE_AFTER_RENAME),
         new Code(
             "MR-PRIVATE-RENAMED",
             Reaction.CONTINUES,
             "A collection was renamed to a name that lacks some of its private fields. Further changes and snapshots deliver them readable.",
-            "Add the new name to `private.collections`, or remove the collection from the pipeline."),
+            PrivateFieldRewriter.ADVICE_AFTER_RENAME
+                + " Or remove the collection from the pipeline."),
         new Code(
             "MR-SOURCE-ELECTION",
             Reaction.RETRIES,
@@ -302,7 +316,9 @@ public final class SourceCodes implements CodeSection {
             "MR-SOURCE-NO-STREAM",
             Reaction.REPORTS,
             "MongoDB has no change streams for views and time series collections.",
-            "Remove it from `collections`. Follow a view with `source.views`, or name the collection that it reads."),
+            "To copy a view, "
+                + SkippedViews.CURE
+                + ". To copy a time series, add --scan, or set `source.scan: always`."),
         new Code(
             "MR-SOURCE-DIRECT",
             Reaction.REPORTS,

@@ -4,6 +4,8 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
+import dev.millrace.internal.fields.FieldSample;
+import dev.millrace.internal.fields.NamedField;
 import dev.millrace.model.Finding;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
@@ -11,16 +13,20 @@ import dev.millrace.model.Nearest;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.source.mongo.internal.fields.CollectionSample;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.privacy.PrivateFieldRewriter;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
@@ -30,13 +36,11 @@ import org.jspecify.annotations.Nullable;
  * Skips a check if the MongoDB user lacks the privilege for it.
  */
 final class UnusedRules {
-  private static final String EXPOSURE_WARNING =
-      "fields that are meant to be private may reach the target readable, because ";
   private static final int SAMPLED_DOCUMENTS = 1_000;
   private static final Bson NEWEST_FIRST = Sorts.descending("_id");
   private static final Bson OLDEST_FIRST = Sorts.ascending("_id");
 
-  /** The most collections that are sampled for the types of filters, or for one private field. */
+  /** The most collections that are sampled for the types of filters. */
   private static final int MAX_COLLECTIONS = 200;
 
   private final MongoClient client;
@@ -65,11 +69,16 @@ final class UnusedRules {
 
   List<Finding> ofPrivateCollections() {
     return ifAllowed(() ->
-        unmatched(
-                "private.collections",
-                fields.stream().map(Field::collections).toList(),
-                this::matches)
-            .map(why -> Finding.warning("MR-PRIVATE-UNUSED", EXPOSURE_WARNING + why)));
+        withoutMatch(fields.stream().map(Field::collections).toList(), this::matches)
+            .map(pattern ->
+                Finding.warning(
+                    "MR-PRIVATE-UNUSED",
+                    "%s, because %s in `private.collections` matches no collection. %s Otherwise, %s"
+                        .formatted(
+                            NamedField.Use.PRIVATE.risk(),
+                            pattern,
+                            PrivateFieldRewriter.ADVICE_AFTER_RENAME,
+                            advice(pattern)))));
   }
 
   /** Reports source patterns that match nothing. {@link Preflight} checks the plain names. */
@@ -197,37 +206,33 @@ final class UnusedRules {
             .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
   }
 
-  List<Finding> ofPrivateFields() {
-    return ifAllowed(() ->
-        fields.stream()
-            .filter(this::isInNoDocument)
-            .map(field ->
-                Finding.warning(
-                    "MR-PRIVATE-UNUSED",
-                    EXPOSURE_WARNING
-                        + "no document in a sample has the private field %s: correct the path, unless the field is rare or new; letter case counts"
-                            .formatted(field.path())))
-            .distinct());
+  /** The samples of the pipeline's collections, which read nothing until they are used. */
+  Map<Namespace, FieldSample> fieldSamples() {
+    return ifAllowed(() -> existing().stream().filter(scope::includes)).stream()
+        .collect(Collectors.toMap(it -> it, it -> new CollectionSample(reads, it)));
   }
 
-  private static List<Finding> ifAllowed(Supplier<Stream<Finding>> findings) {
+  private static <T> List<T> ifAllowed(Supplier<Stream<T>> request) {
     return MongoRefusals.preferred(
             "a look at the collections",
             "it cannot warn of settings that match nothing",
-            () -> findings.get().toList())
+            () -> request.get().toList())
         .orElse(List.of());
   }
 
   /** A sentence for each pattern that matches no collection. */
   private Stream<String> unmatched(
       String setting, Collection<String> patterns, BiPredicate<String, Namespace> matches) {
+    return withoutMatch(patterns, matches)
+        .map(it -> "%s in `%s` matches no collection: %s".formatted(it, setting, advice(it)));
+  }
+
+  private Stream<String> withoutMatch(
+      Collection<String> patterns, BiPredicate<String, Namespace> matches) {
     return new TreeSet<>(patterns)
         .stream()
             .filter(pattern -> !pattern.equals("*") && !scope.isSecondSpelling(pattern, patterns))
-            .filter(pattern -> existing().stream().noneMatch(name -> matches.test(pattern, name)))
-            .map(pattern ->
-                "%s in `%s` matches no collection: %s"
-                    .formatted(pattern, setting, advice(pattern)));
+            .filter(pattern -> existing().stream().noneMatch(name -> matches.test(pattern, name)));
   }
 
   private String advice(String pattern) {
@@ -243,17 +248,6 @@ final class UnusedRules {
 
   private boolean matches(String pattern, Namespace name) {
     return NamePattern.matches(pattern, scope.nameForPatterns(name));
-  }
-
-  private boolean isInNoDocument(Field field) {
-    List<Namespace> places =
-        existing().stream()
-            .filter(name -> scope.includes(name) && field.isIn(scope.nameForPatterns(name)))
-            .toList();
-    Bson hasField = Filters.exists(field.path().replaceFirst("\\.\\*$", ""));
-    return places.size() <= MAX_COLLECTIONS
-        && places.stream().noneMatch(name -> sampleHas(name, hasField))
-        && places.stream().anyMatch(name -> sampleHas(name, Filters.empty()));
   }
 
   /**

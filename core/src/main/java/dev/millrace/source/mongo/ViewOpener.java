@@ -2,7 +2,14 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.fields.FieldSample;
+import dev.millrace.internal.fields.NamedField;
+import dev.millrace.internal.fields.RowSample;
+import dev.millrace.internal.fields.UnknownFields;
+import dev.millrace.internal.owner.Origin;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -19,7 +26,9 @@ import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.source.mongo.internal.fields.SourceFields;
 import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
+import dev.millrace.source.mongo.internal.views.RememberedViews;
 import dev.millrace.source.mongo.internal.views.ResolvedViews;
 import dev.millrace.source.mongo.internal.views.Topology;
 import dev.millrace.source.mongo.internal.views.ViewCheck;
@@ -28,7 +37,10 @@ import dev.millrace.source.mongo.internal.views.ViewSource;
 import dev.millrace.source.mongo.internal.views.ViewStream;
 import dev.millrace.source.mongo.internal.views.ViewTypes;
 import dev.millrace.table.DeclaredTypes;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -42,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * stream and its snapshots use the same ones.
  */
 @Unlisted
-public final class ViewOpener implements SourceOpener {
+public final class ViewOpener implements SourceOpener, Origin.Known {
   private static final Logger LOG = LoggerFactory.getLogger(ViewOpener.class);
 
   private final MongoSourceOptions options;
@@ -93,13 +105,33 @@ public final class ViewOpener implements SourceOpener {
 
   @Override
   public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
+    Start before = last;
+    RememberedViews earlier =
+        before != null && before.use() instanceof ViewSnapshots.Use.Following it
+            ? it.remembered()
+            : null;
+    try {
+      Source source = start(checkpoint, first, edits);
+      if (earlier != null && source instanceof ViewSource it && checkpoint.isPresent()) {
+        it.continueFrom(earlier);
+      }
+      return source;
+    } finally {
+      Optional.ofNullable(earlier).ifPresent(RememberedViews::discardKept);
+    }
+  }
+
+  private Source start(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
     CopyState stored = checkpoint.map(Checkpoint::copy).orElse(CopyState.NONE);
     boolean hasStreamed = checkpoint.filter(it -> !it.position().isOfScan()).isPresent();
     remembered.addAll(hasStreamed ? ResolvedViews.rememberedIn(stored) : List.of());
     return passingOnClient(client -> {
       ResolvedViews views = validated(client, edits);
+      List<ViewState> states = List.of();
       if (!compares) {
-        report(new ViewCheck(client, views).run(), checkpoint.isPresent(), views);
+        ViewCheck check = new ViewCheck(client, views);
+        report(check.run(), checkpoint.isPresent(), views);
+        states = check.states();
       }
       // The opener learns how long a slow server needs, and has the clock of scans, so keep it.
       Start before = last;
@@ -119,10 +151,13 @@ public final class ViewOpener implements SourceOpener {
       }
       if (stream.scanEvery().isPresent()) {
         client.close();
-        return new ViewStream(stream, views);
+        ViewStream scanned = new ViewStream(stream, views);
+        scanned.checked(states);
+        return scanned;
       }
       ViewSource source =
           new ViewSource(stream, client, views, hasStreamed ? stored : CopyState.NONE, compares);
+      source.checked(states);
       last = new Start(edits, views, inputs, new ViewSnapshots.Use.Following(source.remembered()));
       return source;
     });
@@ -202,14 +237,57 @@ public final class ViewOpener implements SourceOpener {
   }
 
   public Checked check() {
+    return check(Set.of());
+  }
+
+  /**
+   * @param tolerated the views whose refusal is no finding
+   */
+  public Checked check(Set<Namespace> tolerated) {
     try {
       return asking(client -> {
         ResolvedViews views = validated(client, CopyState.Edits.NONE);
-        return new Checked(new ViewCheck(client, views).run(), views.ofCollections());
+        List<Finding> findings = new ArrayList<>(new ViewCheck(client, views).run());
+        views
+            .refused()
+            .forEach((name, why) -> {
+              if (tolerated.contains(name)) {
+                findings.remove(Finding.fault(why));
+              }
+            });
+        return new Checked(findings, views.ofCollections());
       });
     } catch (MillraceException e) {
       Failure explained = Members.explain(options.uri(), e.failure());
       return new Checked(List.of(Finding.fault(explained)), options);
+    }
+  }
+
+  /**
+   * As {@link ScanningOpener#checkFields}, with the rows of the views. Private rules also apply to
+   * the collections that the views read.
+   */
+  @Internal
+  public List<Finding> checkFields(List<NamedField> ofTarget, CopyState.Edits edits) {
+    List<Namespace> views = options.scope().edited(edits).named();
+    List<NamedField> fields =
+        SourceFields.with(
+            ofTarget.stream().map(it -> it.onlyIn(views::contains)).toList(), options);
+    if (fields.isEmpty()) {
+      return List.of();
+    }
+    // With the private rules, the rows would lack the very fields that those rules exclude.
+    ViewOpener unmasked =
+        new ViewOpener(
+            options.edited(edits).withoutPrivateFields(), configured, false, scanning, obstacle);
+    try (DeclaredTypes rows = unmasked.types()) {
+      return asking(client -> {
+        MongoSourceOptions inputs = new ResolvedViews(client, request(client, edits)).ofInputs();
+        Map<Namespace, FieldSample> samples =
+            new HashMap<>(new UnusedRules(client, inputs).fieldSamples());
+        views.forEach(it -> samples.put(it, new RowSample(() -> rows.sample(it))));
+        return new UnknownFields(fields, samples, System::nanoTime).findings();
+      });
     }
   }
 
@@ -263,5 +341,11 @@ public final class ViewOpener implements SourceOpener {
           ? MongoFailures.of(it, "reading the definitions of views")
           : e;
     }
+  }
+
+  @Internal
+  @Override
+  public Origin origin(CopyState.Edits edits) {
+    return new Origin(MongoUri.hosts(options.uri()), options.scope().edited(edits)::includes);
   }
 }

@@ -63,7 +63,7 @@ class CollectionListTest {
     assertThat(capped.exact()).isFalse();
     Entry.Copyable clustered = (Entry.Copyable) entry(listing, "clustered");
     assertThat(clustered.exact()).isTrue();
-    assertThat(((Entry.NotCopyable) entry(listing, "view")).reason()).contains("a view", "plain");
+    assertThat(((Entry.NotCopyable) entry(listing, "view")).reason()).contains("a view", "--views");
     assertThat(((Entry.NotCopyable) entry(listing, "times")).reason()).contains("time-series");
   }
 

@@ -125,9 +125,11 @@ class EvidenceTest {
               "create series NOT_REPLICATED");
       assertThat(new Preflight(r.options(), Optional.empty()).run())
           .filteredOn(finding -> finding.code().equals("MR-SOURCE-NO-STREAM"))
-          .singleElement()
-          .matches(
-              finding -> finding.message().endsWith(r.named("series") + ", " + r.named("view")));
+          .satisfiesExactly(
+              views ->
+                  assertThat(views.message())
+                      .contains("the view " + r.named("view") + ".", "--views"),
+              series -> assertThat(series.message()).endsWith(": " + r.named("series")));
     }
   }
 

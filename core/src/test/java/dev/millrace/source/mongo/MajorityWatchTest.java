@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo;
 
 import static dev.millrace.source.mongo.Reading.doc;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.WriteConcern;
@@ -12,6 +13,7 @@ import dev.millrace.source.mongo.internal.stream.MajorityWatch.Writes;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 
@@ -34,12 +36,17 @@ class MajorityWatchTest {
 
   @Test
   void acceptsAMajorityThatIsSlowOrHasNothingToDo() {
-    for (int second = 0; second < 30; second++) {
-      look(100 + second, 70 + second, second);
-    }
-    for (int second = 30; second < 60; second++) {
-      look(130, 130, second);
-    }
+    assertThatNoException()
+        .as("a majority that stays 30 s behind")
+        .isThrownBy(() -> IntStream.range(0, 30).forEach(at -> look(100 + at, 70 + at, at)));
+    assertThatNoException()
+        .as("an idle primary")
+        .isThrownBy(() -> IntStream.range(30, 60).forEach(at -> look(130, 130, at)));
+
+    // The idle time does not count towards a later standstill.
+    look(131, 130, 60);
+    look(131, 130, 64);
+    assertThatThrownBy(() -> look(131, 130, 65)).hasMessageContaining("MR-SOURCE-NO-MAJORITY");
   }
 
   /** One of two members votes, so that the primary stays one, but no longer replicates. */

@@ -8,13 +8,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ClientSessionOptions;
+import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.RenameCollectionOptions;
+import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -36,6 +40,7 @@ import dev.millrace.testing.NeedsServers;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -75,6 +80,43 @@ class MongoSourceTest {
       Change.Delete delete = (Change.Delete) take(source, 1).get(0);
       assertThat(delete.id().type()).isEqualTo((byte) 0x10);
       assertThat(changes.get(1).event().position()).isLessThan(changes.get(2).event().position());
+    }
+  }
+
+  @Test
+  void reportsWhetherAPollLeavesChangesBehind() {
+    var collection = r.in("a").withWriteConcern(WriteConcern.MAJORITY);
+    collection.insertOne(doc("{_id: 0}"));
+    try (Source source = r.now()) {
+      collection.insertMany(Stream.generate(BsonDocument::new).limit(12).toList());
+      assertThat(take(source, 1)).as("the first reply is limited").hasSize(10);
+      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.UNFINISHED);
+      take(source, 2);
+      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.CAUGHT_UP);
+      source.poll(1);
+      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.QUIET);
+
+      collection.insertOne(new BsonDocument("large", new BsonBinary(new byte[2 << 20])));
+      take(source, 1);
+      assertThat(PollEnd.of(source)).isEqualTo(PollEnd.UNFINISHED);
+    }
+  }
+
+  @Test
+  void endsARoundOnlyWhenItsTransactionIsKnownToBeComplete() {
+    r.in("a").withWriteConcern(WriteConcern.MAJORITY).insertOne(doc("{_id: 0}"));
+    try (Source source = r.now();
+        var session = r.client().startSession()) {
+      session.withTransaction(() -> r.in("a").insertOne(session, doc("{_id: 1}")));
+      long time = ClusterTime.NONE;
+      Batch batch;
+      do {
+        batch = source.poll(1_000);
+        for (var changes = batch.changes(); changes.hasNext(); ) {
+          time = changes.next().event().clusterTime();
+        }
+      } while (time == ClusterTime.NONE || PollEnd.of(source) == PollEnd.UNFINISHED);
+      assertThat(batch.frontier()).isGreaterThan(time);
     }
   }
 

@@ -243,7 +243,10 @@ class PreflightTest {
     String misspelled = r.database.replace("warehouse", "warehuose");
     Finding fault = only(check(options(r.servers.uri(), misspelled)), Level.FAULT);
     assertThat(fault.code()).isEqualTo("MR-SOURCE-DATABASE");
-    assertThat(fault.message()).contains("did you mean " + r.database + "?");
+    assertThat(fault.message())
+        .contains("did you mean " + r.database + "?")
+        .doesNotContain("create")
+        .contains("DELETE");
 
     // One in which nothing but positions is stored was made by an earlier start.
     r.servers

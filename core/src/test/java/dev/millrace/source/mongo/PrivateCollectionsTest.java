@@ -57,22 +57,10 @@ class PrivateCollectionsTest {
     assertThat(new Preflight(r.options(), Optional.empty()).run())
         .filteredOn(it -> it.code().equals("MR-PRIVATE-UNUSED"))
         .singleElement()
+        .matches(it -> it.message().contains("After a rename, add the new name"))
         .matches(it -> it.message().endsWith("did you mean Users?"));
     r.db().createCollection("users");
     assertThat(new UnusedRules(r.client(), r.options()).ofPrivateCollections()).isEmpty();
-  }
-
-  @Test
-  void checkReportsAFieldThatNoDocumentHas() {
-    r.db().createCollection("users");
-    UnusedRules unused = new UnusedRules(r.client(), r.options());
-    assertThat(unused.ofPrivateFields()).isEmpty();
-    r.in("users").insertOne(doc("{Email: 'ada@example.org'}"));
-    assertThat(unused.ofPrivateFields())
-        .singleElement()
-        .matches(it -> it.message().contains("field email"));
-    r.in("users").insertOne(doc("{email: 'ada@example.org'}"));
-    assertThat(unused.ofPrivateFields()).isEmpty();
   }
 
   @Test

@@ -6,8 +6,11 @@ import dev.millrace.internal.advice.MessageTemplate;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.internal.advice.Shell;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.io.JsonStringEncoder;
@@ -40,9 +43,10 @@ public final class Advice {
 
   private volatile Arguments arguments = new Arguments("", false, "");
   private volatile List<String> pipelines = List.of();
+  private volatile Map<String, String> wordsByPipeline = Map.of();
   private volatile @Nullable String currentPipeline;
-  private boolean hasExplainedExports;
-  private boolean hasExplainedSettings;
+
+  private final Set<String> givenHints = new HashSet<>();
 
   public Advice() {
     this(Messages::all);
@@ -62,6 +66,12 @@ public final class Advice {
 
   void use(Arguments given) {
     arguments = given;
+  }
+
+  /** For addresses that give several pipelines, sets the arguments that give each one alone. */
+  void useByPipeline(Map<String, String> words) {
+    wordsByPipeline = Map.copyOf(words);
+    pipelines = List.copyOf(words.keySet());
   }
 
   /** Sets the pipelines of a configuration that has several, and the selected one. */
@@ -107,22 +117,13 @@ public final class Advice {
   private synchronized String explanation(Message message) {
     Arguments given = arguments;
     String more = "";
-    if (given.hasAddresses() && !hasExplainedSettings && !message.settings().isEmpty()) {
-      hasExplainedSettings = true;
-      more =
-          message.parts().stream().anyMatch(it -> it.text().contains("--set"))
-              ? ""
-              : " (Without a file, give a setting of the target as --set %s. For other settings, `millrace init` writes a file.)"
-                  .formatted(
-                      message.settings().contains("sink.collections")
-                          ? "'collections.NAME={KEY: VALUE}' in every run"
-                          : "KEY=VALUE");
+    if (given.hasAddresses()) {
+      more = SettingHint.of(message).filter(givenHints::add).map(it -> " (" + it + ")").orElse("");
     }
-    // The hint about settings, if `more` has it, also suggests a command: `millrace init`.
     boolean advisesCommand =
-        !more.isEmpty() || message.commands().stream().anyMatch(Command::takesUserArguments);
-    if (!given.exports().isEmpty() && !hasExplainedExports && advisesCommand) {
-      hasExplainedExports = true;
+        Message.joining(List.of(message, MessageReader.byBackticks(more))).commands().stream()
+            .anyMatch(Command::takesUserArguments);
+    if (!given.exports().isEmpty() && advisesCommand && givenHints.add(given.exports())) {
       more += " (" + given.exports() + ")";
     }
     return render(MessageReader.byBackticks(more), false);
@@ -149,7 +150,7 @@ public final class Advice {
 
   private String withoutPlaceholders(Command command) {
     String line = command.line().replace(" -f FILE", "");
-    // SOURCE TARGET define exactly one pipeline, so -p is not needed.
+    // The options of SOURCE TARGET select the pipeline, so -p is not needed.
     return arguments.hasAddresses() ? line.replace(" -p NAME", "") : line;
   }
 
@@ -157,7 +158,10 @@ public final class Advice {
     Arguments given = arguments;
     String words = given.words().isEmpty() ? "" : " " + given.words();
     if (given.hasAddresses()) {
-      return words;
+      return switch (command.name()) {
+        case "copy", "init", "run" -> words;
+        default -> pipelineOf(message).map(wordsByPipeline::get).map(" "::concat).orElse(words);
+      };
     }
     return switch (command.name()) {
       case "copy", "init" -> "";
@@ -169,11 +173,15 @@ public final class Advice {
     };
   }
 
-  /**
-   * Returns the {@code -p} option for the pipeline that the message names. Falls back on the
-   * pipeline that the output is about, and then on the one in the current thread's name.
-   */
   private String pipelineOption(Message message) {
+    return pipelineOf(message).map(name -> " -p " + Shell.word(name)).orElse("");
+  }
+
+  /**
+   * Returns the pipeline that the message names. Falls back on the pipeline that the output is
+   * about, and then on the one in the current thread's name.
+   */
+  private Optional<String> pipelineOf(Message message) {
     List<String> all = pipelines;
     List<String> named = message.pipelines().stream().filter(all::contains).distinct().toList();
     String thread = Thread.currentThread().getName() + "-";
@@ -182,8 +190,6 @@ public final class Advice {
         .or(() ->
             all.stream()
                 .filter(name -> thread.startsWith("millrace-" + name + "-"))
-                .max(Comparator.comparingInt(String::length)))
-        .map(name -> " -p " + Shell.word(name))
-        .orElse("");
+                .max(Comparator.comparingInt(String::length)));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.cli.common;
 
 import java.io.PrintStream;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 
 /** Completes the {@link Advice} in each text that it prints. Bytes pass unchanged. */
 @SuppressWarnings("AnnotateFormatMethod") // It overrides the methods of PrintStream.
@@ -41,5 +42,10 @@ final class AdvisingStream extends PrintStream {
   public PrintStream format(Locale locale, String format, Object... arguments) {
     print(String.format(locale, format, arguments));
     return this;
+  }
+
+  /** Prints a line whose layout depends on the length of the completed commands. */
+  void printLaidOut(String line, UnaryOperator<String> layout) {
+    stream.println(layout.apply(advice.complete(line)));
   }
 }

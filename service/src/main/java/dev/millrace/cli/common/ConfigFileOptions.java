@@ -46,6 +46,7 @@ public class ConfigFileOptions extends LogOptions {
 
   private @Nullable AddressArguments addresses;
   private @Nullable CommandSpec command;
+  private boolean acceptsTwoPipelines;
 
   @Option(
       names = {"-f", "--file"},
@@ -68,6 +69,11 @@ public class ConfigFileOptions extends LogOptions {
   public void acceptAddresses(CommandSpec owner) {
     command = owner;
     addresses = new AddressArguments(owner);
+  }
+
+  /** Declares that the command handles addresses with both collections and views. */
+  public void acceptTwoPipelines() {
+    acceptsTwoPipelines = true;
   }
 
   public AddressArguments addresses() {
@@ -144,6 +150,9 @@ public class ConfigFileOptions extends LogOptions {
     MillraceConfig config = PipelineArguments.read(arguments.draft(console.environment()));
     // Add these arguments to the commands that messages suggest.
     arguments.advise(console);
+    if (!acceptsTwoPipelines) {
+      arguments.requireOnePipeline(console);
+    }
     return config.alone(new HttpConfig(HttpConfig.LOOPBACK, 0, config.http().token()));
   }
 
@@ -217,7 +226,7 @@ public class ConfigFileOptions extends LogOptions {
       case ConfigResult.Valid valid -> {
         useLog(valid.config().log(), maxLevel);
         List<String> names = valid.config().pipelines().stream().map(PipelineConfig::name).toList();
-        if (names.size() > 1) {
+        if (names.size() > 1 && !hasAddresses()) {
           console
               .advice()
               .chooseAmong(
@@ -245,6 +254,11 @@ public class ConfigFileOptions extends LogOptions {
           "found an address in place of a configuration file: give two addresses, first MongoDB and then the target");
     }
     return CommandFailure.configErrors(from.toString(), problems);
+  }
+
+  /** As {@link #selected}. With addresses, however, the name gives the pipelines their names. */
+  public List<PipelineConfig> pipelines(MillraceConfig config, @Nullable String name) {
+    return selected(config, hasAddresses() ? null : name);
   }
 
   /** Returns the named pipeline, or all if the name is null. */
@@ -275,5 +289,10 @@ public class ConfigFileOptions extends LogOptions {
                         Files.isRegularFile(Path.of(name))
                             ? ", or -f %s for the configuration file".formatted(name)
                             : "")));
+  }
+
+  /** Refuses addresses whose options lack a setting of the pipeline's last start. */
+  public void refuseForgottenSettings(MillraceConfig config) {
+    addresses().given().ifPresent(it -> it.refuseForgottenSettings(config));
   }
 }

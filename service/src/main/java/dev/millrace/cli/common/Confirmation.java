@@ -7,6 +7,8 @@ public final class Confirmation {
   /** Prompts the user, and returns whether the answer is anything but "yes". */
   @SuppressWarnings("SystemConsoleNull") // In Java 21, System.console() can be null.
   public static boolean isRefused() {
+    // The default console of Java 22 to 24 is JLine, which removes the JVM's handler of SIGINT.
+    System.setProperty("jdk.console", "java.base");
     java.io.Console terminal = System.console();
     return terminal != null
         && isTerminal(terminal)

@@ -42,6 +42,7 @@ public final class ExitCode {
   private static final Set<String> USAGE_CODES =
       Set.of(
           "MR-CONFIG",
+          OwnerSettings.CODE,
           "MR-CONFORMANCE-COMMANDS",
           "MR-CONFORMANCE-DATABASES",
           "MR-CONFORMANCE-URI",

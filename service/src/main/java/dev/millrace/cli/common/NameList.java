@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.UnaryOperator;
 
 /** Prints the tables and columns of a pipeline that have unexpected names. */
 public final class NameList {
@@ -17,7 +18,8 @@ public final class NameList {
   private NameList() {}
 
   /** Never fails, because the list is only an addition to a command's result. */
-  public static void print(PipelineConfig pipeline, PrintStream out) {
+  public static void print(
+      PipelineConfig pipeline, PrintStream out, UnaryOperator<List<String>> shorten) {
     if (!pipeline.target().canBeAudited()) {
       return;
     }
@@ -26,10 +28,17 @@ public final class NameList {
             .orTimeout(WAIT_SECONDS, TimeUnit.SECONDS)
             .exceptionally(error -> List.of("unknown, because this command cannot read the target"))
             .join();
-    if (!lines.isEmpty()) {
+    // A line with a code warns of a table's definition, and does not fit the heading.
+    new NoticePrinter(out).print(lines.stream().filter(NameList::hasCode).toList());
+    List<String> names = lines.stream().filter(it -> !hasCode(it)).toList();
+    if (!names.isEmpty()) {
       out.printf("Names that differ from MongoDB's, in pipeline %s:%n", pipeline.name());
-      lines.forEach(line -> out.println("  " + line));
+      shorten.apply(names).forEach(line -> out.println("  " + line));
     }
+  }
+
+  private static boolean hasCode(String line) {
+    return line.startsWith("MR-");
   }
 
   private static List<String> read(PipelineConfig pipeline) {

@@ -1,14 +1,18 @@
 package dev.millrace.cli.common;
 
 import dev.millrace.checkpoint.internal.PositionKeeper;
+import dev.millrace.config.CollectionNames;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.NamePattern;
 import dev.millrace.settings.Addresses;
 import dev.millrace.settings.Passwords;
 import dev.millrace.source.mongo.MongoUri;
 import dev.millrace.targets.Target;
+import dev.millrace.wiring.Wiring;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +37,9 @@ import picocli.CommandLine.Parameters;
 /**
  * The arguments of {@code copy}, which the other commands take in place of a configuration file.
  * The same arguments and target always give the same pipeline.
+ *
+ * <p>{@code --collections} with {@code --views} gives two pipelines: those that two separate
+ * commands would give. So users can change between one command and two.
  */
 public final class PipelineArguments {
   @Parameters(
@@ -64,7 +72,7 @@ public final class PipelineArguments {
       paramLabel = "NAME",
       split = ",",
       description =
-          "Keep these views current, with their joins and computed fields, in place of collections. Default: none.")
+          "Keep these views current, with their joins and computed fields. Collections are then copied only with --collections, such as --collections '*'. Default: none.")
   private List<String> views = new ArrayList<>();
 
   @Option(
@@ -105,6 +113,9 @@ public final class PipelineArguments {
   /** Chosen once, because a command may read its configuration repeatedly. */
   private @Nullable String defaultName;
 
+  /** With collections and views, the arguments of each pipeline, once they are needed. */
+  private List<PipelineArguments> parts = List.of();
+
   /** The options. Their values are the fields of this object. */
   List<OptionSpec> options() {
     return CommandSpec.forAnnotatedObject(this).options();
@@ -125,13 +136,45 @@ public final class PipelineArguments {
    * @throws CommandFailure if they are wrong
    */
   public void advise(Console console) {
+    console.advice().use(forAdvice(console));
+    if (!parts.isEmpty()) {
+      console
+          .advice()
+          .useByPipeline(
+              parts.stream()
+                  .collect(
+                      Collectors.toMap(
+                          PipelineArguments::chosenName, it -> it.forAdvice(console).words())));
+    }
+  }
+
+  /** Refuses two pipelines, and prints the options of each. Call it after {@link #draft}. */
+  void requireOnePipeline(Console console) {
+    if (!parts.isEmpty()) {
+      throw CommandFailure.usage(
+          "this command acts on one pipeline, but collections and views have one each. Give it the options of one:%n  %s%n  %s"
+              .formatted(
+                  parts.getFirst().optionWords(console), parts.getLast().optionWords(console)));
+    }
+  }
+
+  private String optionWords(Console console) {
+    Advice.Arguments it = withOptions(new ShellArguments(console.environment()));
+    return it.words() + (it.exports().isEmpty() ? "" : "    # " + it.exports());
+  }
+
+  private Advice.Arguments forAdvice(Console console) {
     ShellArguments line = new ShellArguments(console.environment());
-    Set<String> secretKeys = choice(database()).address().secretKeys();
     boolean isTargetSecret =
         Addresses.hasSecret(target)
             || !TargetChoice.of(target, database()).address().secretKeys().isEmpty();
     line.add("", source, Addresses.hasSecret(source), "the whole SOURCE", "MONGO_URI");
     line.add("", target, isTargetSecret, "the whole TARGET", "TARGET_URL");
+    return withOptions(line);
+  }
+
+  private Advice.Arguments withOptions(ShellArguments line) {
+    Set<String> secretKeys = choice(database()).address().secretKeys();
     for (String setting : settings) {
       String[] parts = setting.replaceFirst("^sink\\.", "").split("=", 2);
       String variable = "TARGET_" + parts[0].toUpperCase(Locale.ROOT).replaceAll("\\W", "_");
@@ -157,7 +200,18 @@ public final class PipelineArguments {
         line.add(option.longestName() + "=" + Passwords.hidden(text));
       }
     }
-    console.advice().use(line.forAdvice());
+    return line.forAdvice();
+  }
+
+  /** Refuses arguments that lack a setting of the pipeline's last start. */
+  public void refuseForgottenSettings(MillraceConfig config) {
+    Set<String> given =
+        choice(database()).address().settings().keySet().stream()
+            .map("sink."::concat)
+            .collect(Collectors.toSet());
+    for (PipelineConfig pipeline : config.pipelines()) {
+      OwnerSettings.of(new Wiring(config), pipeline).requireNoneForgotten(given);
+    }
   }
 
   private TargetChoice choice(String copied) {
@@ -187,34 +241,110 @@ public final class PipelineArguments {
    *     resume positions that cannot be read. Without views, this connects to no server
    */
   public ConfigDraft draft(Map<String, String> environment) {
-    return draft(environment, ViewPipelineNames::inTarget);
+    return draft(environment, any -> {});
+  }
+
+  /** As {@link #draft(Map)}, and lets {@code finish} add settings to each pipeline. */
+  public ConfigDraft draft(Map<String, String> environment, Consumer<ConfigDraft> finish) {
+    return draft(environment, finish, ViewPipelineNames::inTarget);
   }
 
   /** As {@link #draft}, for a target that has none of the views yet. Connects to no server. */
-  public ConfigDraft draftOfNewPipeline(Map<String, String> environment) {
-    return draft(environment, ViewPipelineNames::ofNewPipeline);
+  public ConfigDraft draftOfNewPipeline(
+      Map<String, String> environment, Consumer<ConfigDraft> finish) {
+    return draft(environment, finish, ViewPipelineNames::ofNewPipeline);
   }
 
   private ConfigDraft draft(
-      Map<String, String> environment, Function<ViewPipelineNames, String> nameOfViews) {
-    if (name != null) {
-      return draftNamed(name, environment);
+      Map<String, String> environment,
+      Consumer<ConfigDraft> finish,
+      Function<ViewPipelineNames, String> nameOfViews) {
+    ConfigDraft draft = new ConfigDraft(environment);
+    if (collections.isEmpty() || views.isEmpty()) {
+      if (name == null && defaultName == null && !views.isEmpty()) {
+        defaultName = nameOfViews.apply(viewNames(environment));
+      }
+      finish.accept(write(draft, chosenName(), environment));
+      return draft;
     }
-    if (defaultName == null) {
-      String ofDatabase = pipelineName(database() + choice(database()).address().nameSuffix());
-      defaultName =
-          views.isEmpty()
-              ? ofDatabase
-              : nameOfViews.apply(
-                  new ViewPipelineNames(ofDatabase, it -> read(draftNamed(it, environment))));
+    if (parts.isEmpty()) {
+      parts = split(environment, nameOfViews);
     }
-    return draftNamed(defaultName, environment);
+    finish.accept(parts.getFirst().write(draft, parts.getFirst().chosenName(), environment));
+    draft.addPipeline();
+    finish.accept(parts.getLast().write(draft, parts.getLast().chosenName(), environment));
+    return draft;
   }
 
-  private ConfigDraft draftNamed(String pipeline, Map<String, String> environment) {
+  private String chosenName() {
+    if (name != null) {
+      return name;
+    }
+    return defaultName != null
+        ? defaultName
+        : pipelineName(database() + choice(database()).address().nameSuffix());
+  }
+
+  private ViewPipelineNames viewNames(Map<String, String> environment) {
+    return new ViewPipelineNames(
+        chosenName(), it -> read(write(new ConfigDraft(environment), it, environment)));
+  }
+
+  /** Returns the arguments for the collections, and those for the views. */
+  private List<PipelineArguments> split(
+      Map<String, String> environment, Function<ViewPipelineNames, String> nameOfViews) {
+    PipelineArguments ofCollections = withoutSelection();
+    ofCollections.collections = collections;
+    ofCollections.excluded.addAll(excluded);
+    Target configured = read(ofCollections.draft(environment)).pipelines().getFirst().target();
+    // Otherwise this pipeline would report the views as skipped, or compete for their tables.
+    ofCollections.excluded.addAll(viewsAmongCollections());
+    SettingsSplit split = new SettingsSplit(configured, database(), stripped(views));
+    ofCollections.settings = settings.stream().filter(split::concernsCollections).toList();
+
+    PipelineArguments ofViews = withoutSelection();
+    ofViews.views = views;
+    ofViews.settings = settings.stream().filter(split::concernsViews).toList();
+    ViewPipelineNames names = ofViews.viewNames(environment);
+    String chosen = nameOfViews.apply(names);
+    names.requireRoomForCollections(chosen);
+    ofViews.defaultName = chosen;
+    ofViews.name = name == null ? null : chosen;
+    return List.of(ofCollections, ofViews);
+  }
+
+  private PipelineArguments withoutSelection() {
+    PipelineArguments part = new PipelineArguments();
+    part.setAddresses(source, target);
+    part.database = database;
+    part.scan = scan;
+    part.scanEvery = scanEvery;
+    part.settings = settings;
+    part.name = name;
+    return part;
+  }
+
+  /** The views that a pattern in {@code --collections} matches too. */
+  private List<String> viewsAmongCollections() {
+    List<String> patterns =
+        CollectionNames.withAndWithoutDatabase(stripped(collections), Optional.of(database()));
+    for (String view : stripped(views)) {
+      if (patterns.contains(view)) {
+        throw CommandFailure.usage(
+            "both --collections and --views name %s: remove it from one".formatted(view));
+      }
+    }
+    return stripped(views).stream().filter(it -> NamePattern.matchesAny(patterns, it)).toList();
+  }
+
+  private static List<String> stripped(List<String> names) {
+    return names.stream().map(String::strip).toList();
+  }
+
+  /** Fills the last pipeline of the draft, and returns the draft. */
+  private ConfigDraft write(ConfigDraft draft, String pipeline, Map<String, String> environment) {
     String copied = database();
     TargetChoice choice = choice(copied);
-    ConfigDraft draft = new ConfigDraft(environment);
     draft.set("name", pipeline);
     if (Addresses.hasSecret(source)) {
       draft.setSecret("source.uri", source, "MONGO_URI");
@@ -222,17 +352,17 @@ public final class PipelineArguments {
       draft.set("source.uri", source);
     }
     draft.set("source.database", copied);
-    draft.set("source.collections", collections.stream().map(String::strip).toList());
+    draft.set("source.collections", stripped(collections));
     draft.set(
         "source.exclude",
         excluded.stream().map(String::strip).filter(it -> !it.isEmpty()).toList());
-    draft.set("source.views", views.stream().map(String::strip).toList());
+    draft.set("source.views", stripped(views));
     draft.set("source.scan", scan ? "always" : "auto");
     if (scanEvery != null) {
       draft.set("source.scan_every", scanEvery);
     }
     choice.writeTo(draft);
-    Target configured = read(draft).pipelines().getFirst().target();
+    Target configured = read(draft).pipelines().getLast().target();
     String file = "%s-%s-%s.db".formatted(pipeline, choice.type().name(), hash(choice.identity()));
     if (configured instanceof PositionKeeper) {
       draft.set("checkpoint.store", "sink");
@@ -278,7 +408,7 @@ public final class PipelineArguments {
     String argument =
         problem
             .key()
-            .replace("pipelines[0].", "")
+            .replaceFirst("^pipelines\\[\\d]\\.", "")
             .replaceFirst("^name$", "--pipeline")
             .replaceFirst("^source\\.uri", "SOURCE")
             .replaceFirst("^source\\.scan_every", "--scan-every")

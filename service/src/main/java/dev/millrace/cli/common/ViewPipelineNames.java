@@ -89,6 +89,25 @@ final class ViewPipelineNames {
     return candidates.stream().filter(this::followsAView).findFirst().orElse(newName);
   }
 
+  /** Refuses a name for the views that the pipeline of the collections needs. */
+  void requireRoomForCollections(String chosen) {
+    if (!chosen.equals(defaultName)) {
+      return;
+    }
+    String obstacle = "pipeline %s already has the views. Copy the collections".formatted(chosen);
+    if (ofNewPipeline().equals(defaultName)) {
+      obstacle =
+          target(defaultName)
+              .exclusive()
+              .map(it -> "each needs a %s of its own. Copy the views".formatted(it.kind()))
+              .orElse(
+                  "the target names its namespace after the pipeline. Choose one for both with --set namespace=NAME, or copy the views");
+    }
+    throw CommandFailure.usage(
+        "collections and views have one pipeline each, but %s with a second command, and give it a new name with --pipeline"
+            .formatted(obstacle));
+  }
+
   /**
    * Derives a pipeline name from a view. Never change this format, because resume positions are
    * stored under these names.

@@ -6,6 +6,8 @@ import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.Instances;
+import dev.millrace.cli.common.NoticePrinter;
+import dev.millrace.cli.common.OwnerSettings;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.CollectionNames;
 import dev.millrace.config.LogConfig;
@@ -21,6 +23,7 @@ import dev.millrace.targets.RebuildableTarget;
 import dev.millrace.targets.RebuildableTarget.Rebuild;
 import dev.millrace.targets.RebuildableTarget.State;
 import dev.millrace.verify.MissingValueReport;
+import dev.millrace.wiring.Wiring;
 import java.io.IOException;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Path;
@@ -111,6 +114,10 @@ public final class RebuildCommand implements Callable<Integer> {
         return ExitCode.OK;
       }
     }
+    if (options.hasAddresses()) {
+      // The new index is created before the request starts the pipeline.
+      OwnerSettings.of(new Wiring(config), pipeline).requireSame();
+    }
     try (Rebuild rebuild = target.rebuild(pipeline.name(), collection);
         InstanceRequests requests =
             InstanceRequests.about(pipeline.name(), config, options, console)) {
@@ -154,7 +161,7 @@ public final class RebuildCommand implements Callable<Integer> {
                       ? field
                       : MissingValues.ofKeptIndexField(field),
                   count));
-      new MissingValueReport(left.counts()).lines().forEach(console.out()::println);
+      new NoticePrinter(console.out()).print(new MissingValueReport(left.counts()).lines());
     }
   }
 

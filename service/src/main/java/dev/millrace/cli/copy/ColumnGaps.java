@@ -1,10 +1,13 @@
 package dev.millrace.cli.copy;
 
+import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
 import dev.millrace.verify.MissingValueReport;
+import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +30,15 @@ record ColumnGaps(
         .forEach((name, counts) -> {
           // If both agree, the pipeline's counts also show which values have the right type.
           if (!counts.equals(MissingValues.byField(missing.of(name)))) {
-            missing.set(name, counts);
+            Set<String> ofOtherTypes = missing.of(name).keySet();
+            missing.forget(name);
+            counts.forEach((field, count) ->
+                missing.add(
+                    name,
+                    ofOtherTypes.contains(MissingValues.shown(field))
+                        ? field
+                        : MissingValues.ofUnknownType(field),
+                    count));
           }
         });
     return new ColumnGaps(missing.counts(), new TreeMap<>(tables.droppedColumns(collections)));
@@ -45,11 +56,26 @@ record ColumnGaps(
     return missingValues.containsKey(collection) ? ", but columns lack values" : "";
   }
 
-  List<String> lines() {
-    List<String> lines = new ArrayList<>(new MissingValueReport(missingValues).lines());
+  /** Removes the warnings whose advice {@link #print} gives. */
+  void removeCovered(List<String> warnings) {
+    missingValues.forEach((name, fields) ->
+        fields.keySet().stream()
+            .map(field -> ColumnAdvice.retyping(name, field))
+            .forEach(advice -> warnings.removeIf(it -> it.endsWith(advice))));
+  }
+
+  void print(PrintStream out) {
+    if (isEmpty()) {
+      return;
+    }
+    List<String> dropped = new ArrayList<>();
     droppedColumns.forEach((name, parts) ->
         parts.forEach(
-            it -> lines.add(name + ": " + it.advice().orElse(it.name() + " is missing"))));
-    return lines;
+            it -> dropped.add(name + ": " + it.advice().orElse(it.name() + " is missing"))));
+    NoticePrinter printer = new NoticePrinter(out);
+    out.println();
+    printer.printBriefly(new MissingValueReport(missingValues).lines(), "`millrace verify`");
+    printer.print(dropped);
+    out.println();
   }
 }

@@ -10,9 +10,9 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.Throttling;
 import dev.millrace.internal.advice.Messages;
+import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
@@ -21,12 +21,11 @@ import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.sink.internal.KeptRows;
-import dev.millrace.source.CopySource;
-import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.mongo.ViewOpener;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.wiring.Checks;
+import dev.millrace.wiring.OwnerCheck;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -45,8 +44,7 @@ import org.jspecify.annotations.Nullable;
  * millrace check}, and stricter checks that protect the target's existing data. Moves no data.
  *
  * <p>A <em>copy</em> is a run of that command. In {@code CopyState}, {@code CollectionCopy} and
- * {@code CopySource}, however, the word means a snapshot. The <em>scope</em> of a checkpoint is a
- * text that identifies the replicated collections and their rules, such as filters.
+ * {@code CopySource}, however, the word means a snapshot.
  */
 final class CopyCheck {
   /**
@@ -58,7 +56,6 @@ final class CopyCheck {
           "MR-SOURCE-NO-STREAM",
           "MR-HISTORY-LOST",
           "MR-SOURCE-RESTORED",
-          "MR-VIEW-INDEX",
           "MR-SOURCE-DIRECT",
           "MR-SOURCE-OPLOG-UNKNOWN");
 
@@ -128,7 +125,7 @@ final class CopyCheck {
 
   private Passed runOnce(boolean overwrite) {
     Checks checks = new Checks(config);
-    Checks.SourceCheck source = checks.source(pipeline, /* readsAll= */ overwrite);
+    Checks.SourceCheck source = checks.sourceOfCopy(pipeline, /* readsAll= */ overwrite);
     refuseErrors(
         source.findings().stream()
             .filter(it -> !overwrite || !it.code().equals(POSITION_OF_OTHER_SOURCE))
@@ -158,19 +155,34 @@ final class CopyCheck {
     if (!before.active()
         || !source.sample().documents().isEmpty()
         || !pipeline.target().storesPosition()) {
-      refuseErrors(checks.sink(pipeline, source.withFirst(TRIED_COLLECTIONS)));
+      refuseErrors(
+          checks.sink(pipeline, source.withFirst(TRIED_COLLECTIONS)).stream()
+              .filter(it -> !overwrite || !it.code().equals(OwnerMessages.FOREIGN))
+              .toList());
     }
 
     Map<Namespace, String> foreign =
         new HashMap<>(
             pipeline.target().foreignRows(pipeline.name(), collections, recordedIn(before)));
     foreign.keySet().removeIf(it -> awaitsOverwriting(before.collections().get(it)));
+    Map<Namespace, String> owned =
+        overwrite
+            ? Map.of()
+            : new OwnerCheck(wiring, pipeline).othersAmong(collections, checkpoint);
+    owned.keySet().forEach(it -> foreign.putIfAbsent(it, "the table of " + it));
     if (!foreign.isEmpty() && !overwrite) {
       throw refusal(
           CopyCodes.OCCUPIED,
-          "this copy would replace or DELETE data that it did not write, in %s. To keep the data, choose another target, other names with --set, or --exclude these collections. To replace it, add --overwrite%s"
+          "this copy would replace or DELETE data that it did not write, in %s.%s To keep the data, choose another target, other names with --set, or %s. To replace it, add --overwrite%s"
               .formatted(
                   String.join(", ", new TreeSet<>(foreign.values())),
+                  owned.isEmpty()
+                      ? ""
+                      : " The owner is %s."
+                          .formatted(String.join(" and ", new TreeSet<>(owned.values()))),
+                  pipeline.source().views().isNone()
+                      ? "--exclude these collections"
+                      : "leave out these views",
                   pipeline.source().views().isNone()
                       ? ""
                       : ". If an earlier copy wrote it, add --pipeline with the name of that copy's pipeline"));
@@ -255,7 +267,7 @@ final class CopyCheck {
     errors.stream().skip(1).map(CopyCheck::line).forEach(lines::add);
     if (first.code().equals(POSITION_OF_OTHER_SOURCE)) {
       lines.add(
-          "The target has a copy from another MongoDB. If MongoDB has lost its data, that may be the last copy, so restore MongoDB first. Otherwise choose another target. To replace that copy, add --overwrite.");
+          "The target has a copy from another MongoDB. If MongoDB has lost its data, that may be the last copy, so restore MongoDB first. Otherwise choose another target or schema; other table names are not enough. To replace that copy, add --overwrite. That DELETES its rows, also in the tables of collections that this MongoDB lacks.");
     }
     if (first.code().equals("MR-POSITION-FUTURE")) {
       lines.add(
@@ -327,18 +339,7 @@ final class CopyCheck {
    * during an earlier run.
    */
   private Set<Namespace> collections() {
-    Set<Namespace> found = new TreeSet<>();
-    try (CopySource source = wiring.source(pipeline).copying(CopyState.Edits.NONE)) {
-      source
-          .list(ClusterTime.NONE)
-          .collections()
-          .forEach((name, entry) -> {
-            if (entry instanceof Entry.Copyable) {
-              found.add(name);
-            }
-          });
-    }
-    return found;
+    return wiring.list(pipeline, CopyState.Edits.NONE).copyable().keySet();
   }
 
   /**

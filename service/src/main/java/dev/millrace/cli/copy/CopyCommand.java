@@ -4,26 +4,33 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.NameList;
+import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.cli.common.OutOfMemoryExit;
 import dev.millrace.cli.common.PipelineArguments;
 import dev.millrace.cli.common.PositionFolders;
 import dev.millrace.cli.common.SignalHook;
 import dev.millrace.cli.common.StopDeadline;
+import dev.millrace.cli.log.HeldWarnings;
 import dev.millrace.cli.log.LogOptions;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigDraft;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Values;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,7 +54,8 @@ import picocli.CommandLine.Option;
       "",
       "Examples:",
       "  ./millrace copy \"$MONGO_URI\" shop.db",
-      "  ./millrace copy \"$MONGO_URI\" shop.db --follow --exclude 'sessions,tmp_*'"
+      "  ./millrace copy \"$MONGO_URI\" shop.db --follow --exclude 'sessions,tmp_*'",
+      "  ./millrace copy \"$MONGO_URI\" shop.db --collections '*' --views sales"
     })
 public final class CopyCommand implements Callable<Integer> {
   private static final Duration STOP_WITHIN = Duration.ofSeconds(25);
@@ -93,54 +101,115 @@ public final class CopyCommand implements Callable<Integer> {
     logging.useLog(LogConfig.DEFAULT, LogConfig.Level.ERROR);
     MillraceConfig config = configuration();
     console.err().println("Checking the source and the target");
-    CopyCheck.Passed checked = new CopyCheck(config).run(overwrite);
-    checked.warnings().forEach(console.err()::println);
+    // No pipeline starts unless all pass.
+    List<Part> parts =
+        config.pipelines().stream().map(it -> check(config.with(List.of(it)))).toList();
+    printWarnings(parts);
 
     logging.useLog(config.log(), LogConfig.Level.WARN);
+    HeldWarnings held = logging.holdWarnings(config.log());
+    parts.forEach(it -> held.omit(it.checked().warnings()));
     OutOfMemoryExit.useExitCode(ExitCode.OUT_OF_MEMORY);
-    if (!follow) {
-      // Otherwise small collections would be delivered again while a large one is still scanned.
-      config = config.with(List.of(config.pipelines().getFirst().scanningOnce()));
-    }
-    RunningProgram program = start(overwrite ? overwriting(config, checked) : config);
-    SignalHook onSignal = new SignalHook(() -> interrupted(program));
+    RunningProgram program = start(config.with(parts.stream().map(Part::pipeline).toList()));
+    SignalHook onSignal = new SignalHook(() -> interrupted(program, held));
     onSignal.install();
     try (program) {
       console
           .err()
           .printf(
               "%s; details at %s%n",
-              checked.before().active() ? "Continuing the earlier copy" : "Copying", program.url());
-      Supervisor pipeline = program.supervisors().getFirst();
-      CopySummary summary;
-      try (CopyWatch watch =
-          new CopyWatch(
-              pipeline, follow ? Optional.empty() : Optional.of(retryLimit), console.err())) {
-        summary =
-            new CopySteps(config, pipeline, watch).run(checked, overwrite, console.err()::println);
-      }
+              parts.stream().anyMatch(it -> it.checked().before().active())
+                  ? "Continuing the earlier copy"
+                  : "Copying",
+              program.url());
+      List<CopySummary> summaries =
+          parts.stream().map(it -> await(it, program, retryLimit, held)).toList();
+      printHeld(held, summaries);
       PrintStream out = isPipe(config) ? console.err() : console.out();
-      NameList.print(config.pipelines().getFirst(), out);
-      summary.print(Duration.ofNanos(System.nanoTime() - begun), out);
-      int exitCode = report(summary.gaps());
-      return follow ? follow(pipeline, checked.scans()) : exitCode;
+      config.pipelines().forEach(it -> NameList.print(it, out, all -> all));
+      CopySummary.print(
+          summaries, Duration.ofNanos(System.nanoTime() - begun), console.advice(), out);
+      int exitCode = report(summaries);
+      console.advice().about("");
+      return follow ? follow(program, parts.getFirst().checked().scans()) : exitCode;
     } finally {
+      printHeld(held, List.of());
       onSignal.remove();
+    }
+  }
+
+  /** One pipeline of the copy, in a configuration of its own. */
+  private record Part(MillraceConfig config, CopyCheck.Passed checked) {
+    PipelineConfig pipeline() {
+      return config.pipelines().getFirst();
+    }
+  }
+
+  private Part check(MillraceConfig config) {
+    PipelineConfig pipeline = config.pipelines().getFirst();
+    console.advice().about(pipeline.name());
+    CopyCheck.Passed checked = new CopyCheck(config).run(overwrite);
+    if (!overwrite) {
+      arguments.refuseForgottenSettings(config);
+    }
+    // Repeated scans would deliver small collections again while a large one is still scanned.
+    MillraceConfig planned = follow ? config : config.with(List.of(pipeline.scanningOnce()));
+    return new Part(overwrite ? overwriting(planned, checked) : planned, checked);
+  }
+
+  /** Prints a warning about the servers once, although each pipeline has it. */
+  private void printWarnings(List<Part> parts) {
+    Set<String> printed = new HashSet<>();
+    for (Part part : parts) {
+      console.advice().about(part.pipeline().name());
+      new NoticePrinter(console.err())
+          .print(part.checked().warnings().stream().filter(printed::add).toList());
+    }
+    console.advice().about("");
+  }
+
+  private CopySummary await(
+      Part part, RunningProgram program, Duration retryLimit, HeldWarnings held) {
+    Supervisor pipeline =
+        program.supervisors().stream()
+            .filter(it -> it.name().equals(part.pipeline().name()))
+            .findFirst()
+            .orElseThrow();
+    try (CopyWatch watch =
+        new CopyWatch(
+            pipeline, follow ? Optional.empty() : Optional.of(retryLimit), console.err())) {
+      if (follow) {
+        // This wait may never end, so it must hide neither a warning nor the other pipeline's stop.
+        watch.whileBlocked(() -> {
+          printHeld(held, List.of());
+          program.supervisors().forEach(CopyWatch::requireNotStopped);
+        });
+      }
+      return new CopySteps(part.config(), pipeline, watch)
+          .run(part.checked(), overwrite, console.err()::println);
+    } catch (CommandFailure | MillraceException e) {
+      console.advice().about(pipeline.name());
+      throw e;
     }
   }
 
   private MillraceConfig configuration() {
     ConfigDraft draft;
     try {
-      draft = arguments.draft(console.environment());
+      draft = arguments.draft(console.environment(), this::forgetPositionOfPipe);
     } catch (MillraceException unreadable) {
       throw CopyCheck.refusal(unreadable.failure().code(), unreadable.failure().message());
     }
+    // Only the draft has found the names of the pipelines.
+    arguments.advise(console);
+    return PipelineArguments.read(draft);
+  }
+
+  /** The program that reads a pipe has no data from an earlier run, so start from scratch. */
+  private void forgetPositionOfPipe(ConfigDraft draft) {
     if (!follow && isPipe(PipelineArguments.read(draft))) {
-      // The program that reads the pipe has no data from an earlier run, so start from scratch.
       draft.set("checkpoint", "file:" + PositionFolders.temporaryFile(console.environment()));
     }
-    return PipelineArguments.read(draft);
   }
 
   static MillraceConfig overwriting(MillraceConfig config, CopyCheck.Passed checked) {
@@ -157,8 +226,8 @@ public final class CopyCommand implements Callable<Integer> {
         config.alone(new HttpConfig(HttpConfig.LOOPBACK, 0)).withoutWarnings());
   }
 
-  private int report(List<String> gaps) {
-    if (gaps.isEmpty()) {
+  private int report(List<CopySummary> summaries) {
+    if (summaries.stream().allMatch(it -> it.gaps().isEmpty())) {
       return ExitCode.OK;
     }
     console
@@ -167,21 +236,36 @@ public final class CopyCommand implements Callable<Integer> {
             "%s: the target lacks documents. Remove these causes; %s:%n",
             CopyCodes.INCOMPLETE,
             follow ? "Millrace keeps trying" : "then run the same command again");
-    gaps.forEach(gap -> console.err().println("  " + gap));
+    for (CopySummary summary : summaries) {
+      console.advice().about(summary.pipeline().name());
+      new NoticePrinter(console.err()).print("  ", summary.gaps());
+    }
     return ExitCode.FAILED;
   }
 
-  /** Waits until the pipeline ends, and returns the exit code. The pipeline logs its own error. */
-  private int follow(Supervisor pipeline, boolean scans) {
+  /** Waits until a pipeline ends, and returns the exit code. The pipeline logs its own error. */
+  private int follow(RunningProgram program, boolean scans) {
     console.err().println((scans ? "Repeating the scan" : "Following changes") + " until Ctrl-C");
-    return pipeline.end().join() instanceof PipelineState.Stopped stopped
+    CompletableFuture<?>[] ends =
+        program.supervisors().stream().map(Supervisor::end).toArray(CompletableFuture<?>[]::new);
+    return CompletableFuture.anyOf(ends).join() instanceof PipelineState.Stopped stopped
         ? ExitCode.of(stopped.failure())
         : ExitCode.OK;
   }
 
-  private void interrupted(RunningProgram program) {
+  private void printHeld(HeldWarnings held, List<CopySummary> summaries) {
+    List<String> warnings = new ArrayList<>(held.release());
+    summaries.forEach(it -> it.columns().removeCovered(warnings));
+    // A new printer measures the terminal, which is too costly for each poll of a blocked copy.
+    if (!warnings.isEmpty()) {
+      new NoticePrinter(console.err()).print("WARN ", warnings);
+    }
+  }
+
+  private void interrupted(RunningProgram program, HeldWarnings held) {
     StopDeadline.start(STOP_WITHIN);
     program.close();
+    printHeld(held, List.of());
     console.err().println("Stopped. To continue, run the same command again.");
   }
 }

@@ -47,8 +47,8 @@ final class CopySteps {
   }
 
   /**
-   * Waits for the pending changes and the snapshots, retries the dead letters (documents that the
-   * target has rejected), and waits for the columns that the target has yet to add.
+   * Waits for the pending changes and the snapshots, retries the dead letters, and waits for the
+   * columns that the target has yet to add.
    */
   CopySummary run(CopyCheck.Passed checked, boolean overwrite, Consumer<String> warn) {
     watch.ask(pipeline::catchUp);
@@ -78,6 +78,7 @@ final class CopySteps {
     }
     watch.awaitPostponedChanges();
     return new CopySummary(
+        config,
         progress,
         checked.before(),
         storedProgress(),

@@ -1,10 +1,13 @@
 package dev.millrace.cli.copy;
 
+import dev.millrace.cli.common.Advice;
 import dev.millrace.cli.common.Table;
+import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.CopyView;
 import dev.millrace.internal.advice.Messages;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -20,12 +23,13 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What one run has copied, and what the target lacks.
+ * What one run of a pipeline has copied, and what the target lacks.
  *
  * @param before the stored snapshot progress before the run
  * @param after the same after the run
  */
 record CopySummary(
+    PipelineConfig pipeline,
     CopyView view,
     CopyState before,
     CopyState after,
@@ -40,9 +44,48 @@ record CopySummary(
     }
   }
 
-  void print(Duration took, PrintStream out) {
+  /** Prints a table for each pipeline, and one result for all. */
+  static void print(List<CopySummary> all, Duration took, Advice advice, PrintStream out) {
+    long documents = 0;
+    long changes = 0;
+    for (CopySummary it : all) {
+      advice.about(it.pipeline.name());
+      it.printTable(out);
+      documents += it.view.collections().stream().mapToLong(it::documents).sum();
+      changes += it.view.collections().stream().mapToLong(it::changes).sum();
+    }
+    List<String> skipped =
+        all.stream()
+            .flatMap(it -> it.view.collections().stream())
+            .filter(CopySummary::isSkippedView)
+            .map(it -> it.namespace().collection())
+            .toList();
+    if (!skipped.isEmpty()) {
+      out.println(SkippedViews.summary(skipped));
+    }
+    out.printf(
+        Locale.ROOT,
+        "Copied %s and %s in %.1f s.%s%n",
+        Wording.counted(documents, "document"),
+        Wording.counted(changes, "change"),
+        took.toMillis() / 1000.0,
+        verdict(all));
+  }
+
+  private static String verdict(List<CopySummary> all) {
+    if (all.stream().anyMatch(it -> !it.columns.isEmpty())) {
+      return " Some columns are incomplete.";
+    }
+    return all.stream().allMatch(it -> it.gaps().isEmpty()) ? " The target is up to date." : "";
+  }
+
+  private static boolean isSkippedView(CopyView.Collection it) {
+    return it.status() == CollectionCopy.Status.NOT_COPYABLE && SkippedViews.isReason(it.reason());
+  }
+
+  private void printTable(PrintStream out) {
     List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("collection", "documents", "changes", "result"));
+    rows.add(List.of(pipeline.source().noun(), "documents", "changes", "result"));
     Map<Namespace, List<String>> byName = new TreeMap<>();
     before
         .collections()
@@ -51,17 +94,12 @@ record CopySummary(
             byName.put(name, List.of(name.collection(), "", "", whyAbsent(name)));
           }
         });
-    view.collections().forEach(it -> byName.put(it.namespace(), row(it)));
+    view.collections().stream()
+        .filter(it -> !isSkippedView(it))
+        .forEach(it -> byName.put(it.namespace(), row(it)));
     rows.addAll(byName.values());
     Table.print(rows, out);
-    out.printf(
-        Locale.ROOT,
-        "Copied %s and %s in %.1f s.%s%n",
-        Wording.counted(view.collections().stream().mapToLong(this::documents).sum(), "document"),
-        Wording.counted(view.collections().stream().mapToLong(this::changes).sum(), "change"),
-        took.toMillis() / 1000.0,
-        gaps().isEmpty() && columns.isEmpty() ? " The target is up to date." : "");
-    columns.lines().forEach(out::println);
+    columns.print(out);
   }
 
   /** A time series or view stays in the summary, because only --scan keeps its table current. */

@@ -2,16 +2,15 @@ package dev.millrace.cli.copy;
 
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
-import dev.millrace.cli.log.LineEncoder;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.progress.CollectionProgress;
-import dev.millrace.progress.ProgressBars;
 import dev.millrace.progress.ProgressDisplay;
 import dev.millrace.progress.ProgressLines;
 import dev.millrace.progress.SnapshotRates;
@@ -25,6 +24,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -44,6 +44,7 @@ final class CopyWatch implements AutoCloseable {
   private final SnapshotRates rates = new SnapshotRates();
   private final SuspendedTime suspended = new SuspendedTime();
 
+  private Runnable whileBlocked = () -> {};
   private long drawnAt = System.nanoTime();
   private long silentSince = System.nanoTime();
 
@@ -69,10 +70,12 @@ final class CopyWatch implements AutoCloseable {
     this.pipeline = pipeline;
     this.retryFor = retryFor;
     this.err = err;
-    this.display =
-        Boolean.getBoolean("millrace.terminal")
-            ? ProgressBars.on(err, LineEncoder::lines)
-            : new ProgressLines(err::println);
+    this.display = ProgressDisplay.barsOr(new ProgressLines(err::println));
+  }
+
+  /** Sets an action that runs regularly while no remaining snapshot can advance. */
+  void whileBlocked(Runnable action) {
+    whileBlocked = action;
   }
 
   /** Waits for the answer to a request, and repeats it if the pipeline restarts. */
@@ -99,12 +102,27 @@ final class CopyWatch implements AutoCloseable {
 
   /** Waits until each snapshot is complete, or has been blocked for too long. */
   CopyView awaitSnapshots() {
+    return awaitView(this::isSettled);
+  }
+
+  /** As {@link #awaitSnapshots}, but does not wait for another pipeline to give up a table. */
+  void awaitOwnSnapshots() {
+    awaitView(it -> isSettled(it) || lacksOnlyForeignTables(it));
+  }
+
+  private static boolean lacksOnlyForeignTables(CopyView view) {
+    return view.listed()
+        && isBlocked(view)
+        && unfinished(view).stream().allMatch(it -> it.reason().startsWith(OwnerMessages.FOREIGN));
+  }
+
+  private CopyView awaitView(Predicate<CopyView> isFinal) {
     for (; ; pause()) {
-      if (isSettled(pipeline.copy())) {
+      if (isFinal.test(pipeline.copy())) {
         // Wait for the pending changes and check again, because delivering them can suspend a table
         // or require another snapshot.
         CopyView view = ask(() -> pipeline.catchUp().thenApply(done -> pipeline.copy()));
-        if (isSettled(view)) {
+        if (isFinal.test(view)) {
           return view;
         }
       }
@@ -169,8 +187,8 @@ final class CopyWatch implements AutoCloseable {
             ? unfinished(view).stream().map(CopyView.Collection::namespace).toList()
             : List.of(),
         System.nanoTime());
+    requireNotStopped(pipeline);
     switch (pipeline.state()) {
-      case PipelineState.Stopped stopped -> throw new MillraceException(stopped.failure(), null);
       case PipelineState.Ended ended ->
           throw new CommandFailure(
               ExitCode.FAILED, CopyCodes.INCOMPLETE, "the copy was stopped before its end");
@@ -184,7 +202,16 @@ final class CopyWatch implements AutoCloseable {
       case PipelineState.Running running -> noteProgress(view);
       default -> {}
     }
+    if (isBlocked(view)) {
+      whileBlocked.run();
+    }
     show(view);
+  }
+
+  static void requireNotStopped(Supervisor pipeline) {
+    if (pipeline.state() instanceof PipelineState.Stopped stopped) {
+      throw new MillraceException(stopped.failure(), null);
+    }
   }
 
   private void noteProgress(CopyView view) {

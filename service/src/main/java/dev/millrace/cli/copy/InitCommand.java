@@ -52,9 +52,11 @@ public final class InitCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     ConfigDraft draft = draft();
-    arguments.addRecommendedFlags(draft);
     write(DefaultFile.PREFERRED + "\n" + draft.text());
     PrintStream out = console.out();
+    if (PipelineArguments.read(draft).pipelines().size() > 1) {
+      out.println("Collections and views have one pipeline each. Add any private fields to both.");
+    }
     out.printf("Wrote %s. Next:%n", file);
     draft
         .missingVariables()
@@ -69,14 +71,14 @@ public final class InitCommand implements Callable<Integer> {
 
   private ConfigDraft draft() {
     try {
-      return arguments.draft(console.environment());
+      return arguments.draft(console.environment(), arguments::addRecommendedFlags);
     } catch (MillraceException unreadable) {
       console
           .err()
           .printf(
               "The file begins a new pipeline, because the target cannot be read (%s). To continue an earlier copy of these views, run this command where it can reach the target, or add --pipeline with that copy's name.%n",
               unreadable.getMessage());
-      return arguments.draftOfNewPipeline(console.environment());
+      return arguments.draftOfNewPipeline(console.environment(), arguments::addRecommendedFlags);
     }
   }
 

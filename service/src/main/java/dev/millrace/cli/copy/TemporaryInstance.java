@@ -6,6 +6,7 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.OutOfMemoryExit;
+import dev.millrace.cli.common.OwnerSettings;
 import dev.millrace.cli.common.SignalHook;
 import dev.millrace.cli.common.StopDeadline;
 import dev.millrace.cli.run.RunningProgram;
@@ -82,7 +83,10 @@ public final class TemporaryInstance implements LocalPipeline {
           "this pipeline cannot read documents again, because it has `snapshot: never`");
     }
     requireStopped(new Wiring(config), pipeline, console);
+    OwnerSettings settings = OwnerSettings.of(new Wiring(config), pipeline);
+    settings.requireSame();
     if (hasAddresses) {
+      settings.requireKnown();
       try {
         new CopyCheck(config).run(false);
       } catch (CommandFailure refusal) {
@@ -118,7 +122,7 @@ public final class TemporaryInstance implements LocalPipeline {
 
   /**
    * Returns the settings with two changes: the pipeline keeps running after its snapshot, and the
-   * audit (the background comparison of source and target) is off.
+   * audit is off.
    */
   private static PipelineConfig untilClosed(PipelineConfig it) {
     CopyPlan plan = it.copy();
@@ -145,7 +149,6 @@ public final class TemporaryInstance implements LocalPipeline {
           store
               .read()
               .orElseThrow(() -> notStarted("it never ran. Run `millrace copy` first", pipeline));
-      // The scope is a fingerprint of the replicated collections and their rules, such as filters.
       Optional<Checkpoint> last = stored.checkpoint().filter(it -> !it.scope().isEmpty());
       if (last.isPresent()
           && !last.get().scope().equals(wiring.scope(pipeline, last.get().copy().edits()))) {
@@ -196,8 +199,7 @@ public final class TemporaryInstance implements LocalPipeline {
         return;
       }
       // Check only in the last second whether the owner is connected, because the connection of a
-      // killed process takes a moment to close. The term is a number that grows whenever a process
-      // takes over the pipeline.
+      // killed process takes a moment to close.
       if ((i == seconds - 1 && store.isOwnerConnected().orElse(false))
           || !now.term().equals(before.term())
           || !now.checkpoint()
@@ -245,7 +247,7 @@ public final class TemporaryInstance implements LocalPipeline {
   @Override
   public void settle() {
     try (CopyWatch watch = watch()) {
-      watch.awaitSnapshots();
+      watch.awaitOwnSnapshots();
       watch.awaitPostponedChanges();
     }
   }

@@ -5,6 +5,7 @@ import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.OwnerSettings;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.verify.Comparison;
 import dev.millrace.config.LogConfig;
@@ -30,7 +31,8 @@ import picocli.CommandLine.Option;
       "0:applications can use the target; with --dry-run, nothing prevents the cut-over",
       "1:the source is still written to, the target is not complete, or a check is not possible",
       "2:wrong arguments or configuration; or this target cannot replace the source",
-      ExitCode.HELP_UNREACHABLE
+      ExitCode.HELP_UNREACHABLE,
+      ExitCode.HELP_SIGNAL
     },
     footer = {
       "",
@@ -117,6 +119,7 @@ public final class CutoverCommand implements Callable<Integer> {
     try (CutoverSteps steps = new CutoverSteps(new Wiring(config), pipeline, choices, console)) {
       steps.refuseScans();
       steps.refuseAnotherMove();
+      OwnerSettings.of(new Wiring(config), pipeline).requireSame();
       try (BlockedWrites block = new BlockedWrites(steps.cutover(), console.err()::println)) {
         block.begin(pipeline, blockWrites, dryRun);
         if (dryRun) {

@@ -46,7 +46,8 @@ import picocli.CommandLine.Option;
       ExitCode.HELP_OK,
       "1:with --exit: source and target differ, or the pipeline failed",
       ExitCode.HELP_USAGE,
-      "4:cannot find, download or connect to a server"
+      "4:cannot find, download or connect to a server",
+      ExitCode.HELP_SIGNAL
     },
     footer = {"", "Example:", "  ./millrace demo --documents 5000 --exit"})
 public final class DemoCommand implements Callable<Integer> {

@@ -3,9 +3,11 @@ package dev.millrace.cli.lab;
 import dev.millrace.demo.Demo;
 import dev.millrace.demo.WatchedPipeline;
 import dev.millrace.demo.WatchedPipeline.PipelineStatus;
+import dev.millrace.progress.ProgressRow;
 import dev.millrace.progress.TerminalLine;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;
+import java.util.List;
 
 /** The demo's status line. */
 final class LiveLine implements Demo.StatusLine {
@@ -32,12 +34,27 @@ final class LiveLine implements Demo.StatusLine {
     rate = Math.max(0, (status.events() - shownEvents) * 1e9 / (now - shownNanos));
     shownEvents = status.events();
     shownNanos = now;
-    line.show(text(status, operations, kills), now);
+    line.show(row(status, operations, kills), text(status, operations, kills), now);
   }
 
   @Override
   public void last(long operations, int kills) {
-    line.last(text(pipeline.status(), operations, kills));
+    PipelineStatus status = pipeline.status();
+    line.last(row(status, operations, kills), text(status, operations, kills));
+  }
+
+  private ProgressRow row(PipelineStatus status, long operations, int kills) {
+    int percent = Wording.percent(status.copied(), status.estimated());
+    return new ProgressRow(
+        status.state(),
+        List.of(
+            status.snapshotDone() ? "" : "snapshot " + percent + "%",
+            "written " + Wording.number(operations),
+            "delivered " + Wording.number(status.events()),
+            Wording.rate(rate),
+            "lag " + Wording.time(Math.max(0, status.lagSeconds())),
+            kills > 0 ? "kills " + kills : "",
+            "page " + pipeline.page()));
   }
 
   private String text(PipelineStatus status, long operations, int kills) {

@@ -3,9 +3,12 @@ package dev.millrace.cli.lab;
 import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.CollectionWorkload.Counts;
 import dev.millrace.model.Namespace;
+import dev.millrace.progress.ProgressRow;
 import dev.millrace.progress.TerminalLine;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +18,7 @@ import java.util.concurrent.TimeoutException;
 final class WorkloadLine {
   private static final long PLAIN_EVERY_NANOS = 5_000_000_000L;
   private static final long TICK_MILLIS = 100;
+  private static final String WAITING = "waiting until MongoDB accepts writes";
 
   private final CollectionWorkload workload;
   private final Namespace namespace;
@@ -63,13 +67,12 @@ final class WorkloadLine {
     double rate = (counts.all() - shownWrites) * 1e9 / (now - shownNanos);
     shownWrites = counts.all();
     shownNanos = now;
+    List<String> figures = new ArrayList<>(figures(counts));
+    figures.addFirst(workload.isWaiting() ? WAITING : Wording.rate(rate));
     line.show(
+        new ProgressRow(namespace.toString(), figures),
         "%s  %s  %.0f/s%s"
-            .formatted(
-                namespace,
-                text(counts),
-                rate,
-                workload.isWaiting() ? "  waiting until MongoDB accepts writes" : ""),
+            .formatted(namespace, text(counts), rate, workload.isWaiting() ? "  " + WAITING : ""),
         now);
   }
 
@@ -82,11 +85,14 @@ final class WorkloadLine {
   }
 
   private static String text(Counts counts) {
-    return "%s inserts, %s updates, %s replaces, %s deletes"
-        .formatted(
-            Wording.number(counts.inserts()),
-            Wording.number(counts.updates()),
-            Wording.number(counts.replaces()),
-            Wording.number(counts.deletes()));
+    return String.join(", ", figures(counts));
+  }
+
+  private static List<String> figures(Counts counts) {
+    return List.of(
+        Wording.number(counts.inserts()) + " inserts",
+        Wording.number(counts.updates()) + " updates",
+        Wording.number(counts.replaces()) + " replaces",
+        Wording.number(counts.deletes()) + " deletes");
   }
 }

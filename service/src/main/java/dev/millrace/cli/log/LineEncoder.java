@@ -1,5 +1,6 @@
 package dev.millrace.cli.log;
 
+import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
@@ -10,7 +11,6 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -20,12 +20,11 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
       DateTimeFormatter.ofPattern("uuuu-MM-dd'T'HH:mm:ss.SSS'Z'").withZone(ZoneOffset.UTC);
   private static final byte[] NONE = {};
 
-  private static final AtomicLong LINES = new AtomicLong();
-
   /** One for the process, as the log is. */
   private static volatile UnaryOperator<String> advice = UnaryOperator.identity();
 
   private final Format format;
+  private final RepeatedAdvice repeated = new RepeatedAdvice();
 
   public LineEncoder(Format format) {
     this.format = format;
@@ -36,25 +35,23 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
     advice = completion;
   }
 
-  /** The number of lines that this process has logged. */
-  public static long lines() {
-    return LINES.get();
-  }
-
   @Override
   public byte[] encode(ILoggingEvent event) {
-    LINES.incrementAndGet();
     String line = format == Format.JSON ? json(event) : text(event);
     return (line + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
-  private static String text(ILoggingEvent event) {
+  private String text(ILoggingEvent event) {
+    String message =
+        event.getLevel().equals(Level.WARN)
+            ? repeated.shorten(event.getFormattedMessage(), event.getInstant())
+            : event.getFormattedMessage();
     StringBuilder line = new StringBuilder(160);
     line.append(TIME.format(event.getInstant()))
         .append(' ')
         .append("%-5s".formatted(event.getLevel()))
         .append(' ')
-        .append(flat(advice.apply(event.getFormattedMessage())).strip());
+        .append(flat(advice.apply(message)).strip());
     IThrowableProxy thrown = event.getThrowableProxy();
     if (thrown != null) {
       line.append(" | ").append(flat(ThrowableProxyUtil.asString(thrown)));

@@ -29,4 +29,13 @@ public class LogOptions {
             : log.level().compareTo(maxLevel) < 0 ? log.level() : maxLevel;
     LogSetup.use(new LogConfig(logJson ? LogConfig.Format.JSON : log.format(), level));
   }
+
+  /** Call it after {@link #useLog}. A verbose log and one in JSON get each warning at once. */
+  public final HeldWarnings holdWarnings(LogConfig log) {
+    HeldWarnings held = new HeldWarnings();
+    if (!verbose && !logJson && log.format() == LogConfig.Format.TEXT) {
+      LogSetup.filter(held);
+    }
+    return held;
+  }
 }

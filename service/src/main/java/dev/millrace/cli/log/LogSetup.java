@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.ConsoleAppender;
 import ch.qos.logback.core.spi.ContextAwareBase;
 import dev.millrace.config.LogConfig;
+import java.util.Optional;
 import org.slf4j.LoggerFactory;
 
 /**
@@ -16,6 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogSetup extends ContextAwareBase implements Configurator {
   private static final String OWN = "dev.millrace";
+  private static final String APPENDER = "millrace-stderr";
 
   /**
    * The logger prefix of Apache libraries such as Ratis and Kafka. They log each of their own
@@ -41,12 +43,20 @@ public final class LogSetup extends ContextAwareBase implements Configurator {
     }
   }
 
+  /** Lasts until the next {@link #use}. A user's own configuration of logback is not filtered. */
+  static void filter(HeldWarnings filter) {
+    if (LoggerFactory.getLogger(org.slf4j.Logger.ROOT_LOGGER_NAME) instanceof Logger root) {
+      Optional.ofNullable(root.getAppender(APPENDER)).ifPresent(it -> it.addFilter(filter));
+    }
+  }
+
   private static void apply(LoggerContext context, LogConfig log) {
     LineEncoder encoder = new LineEncoder(log.format());
     encoder.setContext(context);
     encoder.start();
     ConsoleAppender<ILoggingEvent> stderr = new ConsoleAppender<>();
     stderr.setContext(context);
+    stderr.setName(APPENDER);
     stderr.setTarget("System.err");
     stderr.setEncoder(encoder);
     stderr.start();

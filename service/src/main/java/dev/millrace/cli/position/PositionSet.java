@@ -108,6 +108,7 @@ final class PositionSet implements Callable<Integer> {
     StartFrom start = target.start();
     MillraceConfig config = options.loadEvenIfUnused(console, LogConfig.Level.WARN);
     options.refuseOtherDocuments(config);
+    options.refuseForgottenSettings(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline);
         Source source =

@@ -34,8 +34,9 @@ final class PositionShow implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    options.acceptTwoPipelines();
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
-    for (PipelineConfig pipeline : ConfigOptions.selected(config, pipelineOption.pipeline())) {
+    for (PipelineConfig pipeline : options.pipelines(config, pipelineOption.pipeline())) {
       try (CheckpointStore store = new Wiring(config).store(pipeline)) {
         print(pipeline, store.read(), InstanceSearch.of(config));
       }

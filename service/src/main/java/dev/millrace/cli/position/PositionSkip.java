@@ -54,6 +54,7 @@ final class PositionSkip implements Callable<Integer> {
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     options.refuseOtherDocuments(config);
+    options.refuseForgottenSettings(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), pipeline)) {
       Begun begun = stopped.takeTerm();

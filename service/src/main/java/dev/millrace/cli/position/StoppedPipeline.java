@@ -9,6 +9,7 @@ import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Position;
@@ -21,9 +22,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Lets a command change a pipeline that no reachable instance runs. The command takes a new term:
- * it increments the pipeline's counter of takeovers. That fences any instance that runs the
- * pipeline unnoticed, because writes with an older term are rejected.
+ * Lets a command change a pipeline that no reachable instance runs. The command takes a new
+ * {@linkplain dev.millrace.model.Term term}. That fences any instance that runs the pipeline
+ * unnoticed, because writes with an older term are rejected.
  */
 public final class StoppedPipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoppedPipeline.class);
@@ -98,7 +99,7 @@ public final class StoppedPipeline implements AutoCloseable {
             position,
             begun.term(),
             source.deployment(),
-            source.scope(),
+            scopeToStore(previous, source),
             "",
             previous.map(Checkpoint::copy).orElse(CopyState.NONE),
             previous.map(Checkpoint::settings).orElse("")));
@@ -107,6 +108,19 @@ public final class StoppedPipeline implements AutoCloseable {
     console.out().println("pipeline    " + pipeline.name());
     console.out().println("was         " + old);
     console.out().println("is now      " + PositionText.describe(position));
+  }
+
+  /**
+   * Keeps the stored scope if filters or private fields have changed. The next start must still see
+   * that change, or no snapshot would replace the values that have become private.
+   */
+  private static String scopeToStore(Optional<Checkpoint> previous, Source source) {
+    String rules = DocumentFingerprints.in(source.scope()).text();
+    return previous
+        .filter(it -> it.copy().active())
+        .map(Checkpoint::scope)
+        .filter(it -> !it.isEmpty() && !DocumentFingerprints.in(it).text().equals(rules))
+        .orElse(source.scope());
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.millrace.cli.run;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
@@ -43,8 +44,9 @@ public final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    options.acceptTwoPipelines();
     MillraceConfig config = options.loadEvenIfUnused(console, LogConfig.Level.ERROR);
-    List<PipelineConfig> pipelines = ConfigOptions.selected(config, pipelineOption.pipeline());
+    List<PipelineConfig> pipelines = options.pipelines(config, pipelineOption.pipeline());
     Checks checks = new Checks(config);
     if (options.hasOnlyMongoUri(config, console)) {
       console
@@ -65,7 +67,7 @@ public final class CheckCommand implements Callable<Integer> {
       Checks.SourceCheck source = checks.source(pipeline);
       hasError |= print("source", source.findings());
       print("config", source.changesOf(pipeline).warnings());
-      hasError |= print("target", checks.sink(pipeline, source));
+      hasError |= print("target", checks.sinkAndOwners(pipeline, source));
     }
     console
         .out()
@@ -74,16 +76,19 @@ public final class CheckCommand implements Callable<Integer> {
   }
 
   private boolean print(String part, List<Finding> findings) {
-    for (Finding finding : findings) {
-      String mark =
-          switch (finding.level()) {
-            case OK -> "ok     ";
-            case WARNING -> "WARNING";
-            case FAULT -> "ERROR  ";
-          };
-      String code = finding.code().isEmpty() ? "" : finding.code() + ": ";
-      console.out().println("  %-8s%s %s%s".formatted(part, mark, code, finding.message()));
-    }
+    NoticePrinter printer = new NoticePrinter(console.out());
+    String label = "  %-8s".formatted(part);
+    // These lines have no advice that a group could share.
+    texts(findings, Level.OK).forEach(it -> printer.print(label + "ok      ", List.of(it)));
+    printer.print(label + "WARNING ", texts(findings, Level.WARNING));
+    printer.print(label + "ERROR   ", texts(findings, Level.FAULT));
     return findings.stream().anyMatch(finding -> finding.level() == Level.FAULT);
+  }
+
+  private static List<String> texts(List<Finding> findings, Level level) {
+    return findings.stream()
+        .filter(it -> it.level() == level)
+        .map(it -> (it.code().isEmpty() ? "" : it.code() + ": ") + it.message())
+        .toList();
   }
 }

@@ -49,10 +49,7 @@ final class LoginRotation implements AutoCloseable {
      */
     boolean replace(PipelineConfig before, PipelineConfig after);
 
-    /**
-     * The codes of the errors that the pipeline and its audit (the background comparison of source
-     * and target) have at present.
-     */
+    /** The codes of the errors that the pipeline and its audit have at present. */
     List<String> errors();
 
     /** Whether the server answers a new connection with these settings. */

@@ -85,7 +85,7 @@ public final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--overwrite",
       description =
-          "At this start, accept another or an emptied MongoDB, and make the tables equal to it: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster. Default: off.")
+          "At this start, accept another or an emptied MongoDB, take over the tables of other pipelines, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster. Default: off.")
   private boolean overwrite;
 
   private RunCommand(Console console) {
@@ -115,8 +115,7 @@ public final class RunCommand implements Callable<Integer> {
     MillraceConfig selected = selection.atStart(config);
     return run(
         overwrite ? overwriting(selected) : selected,
-        () -> selection.atReload(options.read(console)),
-        console);
+        () -> selection.atReload(options.read(console)));
   }
 
   private static MillraceConfig overwriting(MillraceConfig config) {
@@ -138,7 +137,7 @@ public final class RunCommand implements Callable<Integer> {
    * @param configReader reads the current configuration, for a reload
    * @return the exit code
    */
-  static int run(MillraceConfig config, Supplier<ConfigResult> configReader, Console console) {
+  static int run(MillraceConfig config, Supplier<ConfigResult> configReader) {
     OutOfMemoryExit.useExitCode(ExitCode.OUT_OF_MEMORY);
     RunningProgram running = RunningProgram.start(config, configReader);
     Runnable stop =
@@ -147,7 +146,7 @@ public final class RunCommand implements Callable<Integer> {
           running.close();
         };
     Runtime.getRuntime().addShutdownHook(new Thread(stop, "millrace-stop"));
-    SnapshotWatch watch = SnapshotWatch.start(running.supervisors(), console);
+    SnapshotWatch watch = SnapshotWatch.start(running.supervisors());
     try {
       return running.await() ? ExitCode.OK : ExitCode.FAILED;
     } finally {

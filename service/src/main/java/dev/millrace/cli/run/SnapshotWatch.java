@@ -1,11 +1,8 @@
 package dev.millrace.cli.run;
 
-import dev.millrace.cli.common.Console;
-import dev.millrace.cli.log.LineEncoder;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
-import dev.millrace.progress.ProgressBars;
 import dev.millrace.progress.ProgressDisplay;
 import dev.millrace.progress.ProgressLines;
 import dev.millrace.progress.SnapshotRates;
@@ -38,14 +35,9 @@ final class SnapshotWatch implements AutoCloseable {
     this.display = display;
   }
 
-  static SnapshotWatch start(List<Supervisor> pipelines, Console console) {
+  static SnapshotWatch start(List<Supervisor> pipelines) {
     SnapshotWatch watch =
-        new SnapshotWatch(
-            pipelines,
-            // The launcher sets this if stderr is a terminal.
-            Boolean.getBoolean("millrace.terminal")
-                ? ProgressBars.on(console.err(), LineEncoder::lines)
-                : new ProgressLines(LOG::info));
+        new SnapshotWatch(pipelines, ProgressDisplay.barsOr(new ProgressLines(LOG::info)));
     watch.thread.scheduleWithFixedDelay(
         watch::refresh, EVERY_MILLIS, EVERY_MILLIS, TimeUnit.MILLISECONDS);
     return watch;

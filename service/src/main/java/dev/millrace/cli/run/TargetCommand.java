@@ -43,7 +43,7 @@ public final class TargetCommand implements Callable<Integer> {
       case ConfigResult.Valid valid -> {
         MillraceConfig config = valid.config();
         logging.useLog(config.log(), LogConfig.Level.TRACE);
-        yield RunCommand.run(config, () -> command.read(console.environment()), console);
+        yield RunCommand.run(config, () -> command.read(console.environment()));
       }
       case ConfigResult.Faulty faulty ->
           throw CommandFailure.configErrors(

@@ -1,7 +1,8 @@
 package dev.millrace.cli.status;
 
 import dev.millrace.api.AuditInfo;
-import dev.millrace.cli.common.Table;
+import dev.millrace.cli.status.Listing.Attention;
+import dev.millrace.cli.status.Listing.Row;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,27 +11,33 @@ import java.util.List;
 final class AuditStatus {
   private AuditStatus() {}
 
-  static void print(String name, AuditInfo audit, PrintStream out) {
+  static void print(String name, AuditInfo audit, Listing listing) {
+    PrintStream out = listing.out();
     out.println();
     out.println("audit of pipeline %s: %s".formatted(name, audit.summary()));
-    List<List<String>> rows = new ArrayList<>(List.of(List.of("COLLECTION", "AUDIT")));
+    List<Row> rows = new ArrayList<>();
     List<String> notes = new ArrayList<>(List.of(audit.error()));
     for (AuditInfo.Collection one : audit.collections().orElse(List.of())) {
-      rows.add(List.of(one.name(), one.summary()));
+      rows.add(new Row(List.of(one.name(), one.summary()), one.verdict(), attention(one)));
       notes.add(one.detail().isEmpty() ? "" : one.name() + ": " + one.detail());
     }
+    notes.removeIf(String::isEmpty);
+    listing.printCollections(List.of("COLLECTION", "AUDIT"), rows);
+    listing.printNotices(notes);
     if (audit.verdict().equals("different")) {
-      notes.add(
+      out.println(
           "the web page lists the rows that differ; `millrace verify %s --repair -f FILE` repairs %s"
               .formatted(
-                  name,
-                  notes.stream().allMatch(String::isEmpty)
-                      ? "them"
-                      : "those that the lines above do not explain"));
+                  name, notes.isEmpty() ? "them" : "those that the lines above do not explain"));
     }
-    if (rows.size() > 1) {
-      Table.print(rows, out);
-    }
-    notes.stream().filter(note -> !note.isEmpty()).forEach(out::println);
+  }
+
+  private static Attention attention(AuditInfo.Collection one) {
+    return switch (one.verdict()) {
+      case "equal", "unchecked", "incomplete" ->
+          one.missingValueCount() > 0 ? Attention.REMARK : Attention.NONE;
+      case "undecided" -> Attention.REMARK;
+      default -> Attention.PROBLEM;
+    };
   }
 }

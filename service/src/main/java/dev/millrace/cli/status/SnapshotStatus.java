@@ -2,12 +2,11 @@ package dev.millrace.cli.status;
 
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.api.SnapshotInfo;
-import dev.millrace.cli.common.Table;
+import dev.millrace.cli.status.SnapshotTable.Pipeline;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.NamePattern;
 import dev.millrace.progress.Wording;
-import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,11 +20,11 @@ final class SnapshotStatus {
   private static final String RELOAD = "`millrace reload` applies the file";
 
   private final MillraceConfig config;
-  private final PrintStream out;
+  private final Listing listing;
 
-  SnapshotStatus(MillraceConfig config, PrintStream out) {
+  SnapshotStatus(MillraceConfig config, Listing listing) {
     this.config = config;
-    this.out = out;
+    this.listing = listing;
   }
 
   /** Prints nothing if there is neither a snapshot nor a difference. */
@@ -38,41 +37,20 @@ final class SnapshotStatus {
         .map(left -> "MongoDB's oplog still contains the resume position for " + Wording.time(left))
         .ifPresent(lines::add);
     copy.edits().ifPresent(edits -> lines.addAll(differences(pipeline, edits)));
-    List<List<String>> rows = rows(copy.collections());
-    if (lines.isEmpty() && rows.size() == 1) {
+    if (lines.isEmpty() && copy.collections().isEmpty()) {
       return;
     }
-    out.println();
-    out.println("pipeline " + pipeline.name());
-    if (rows.size() > 1) {
-      Table.print(rows, out);
-    }
-    lines.forEach(out::println);
+    listing.out().printf("%npipeline %s%n", pipeline.name());
+    Pipeline state = pipeline.state().equals("running") ? Pipeline.RUNNING : Pipeline.NOT_RUNNING;
+    new SnapshotTable(listing, state).print(copy.collections());
+    lines.forEach(listing.out()::println);
   }
 
-  private static List<List<String>> rows(List<SnapshotInfo.Collection> collections) {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("COLLECTION", "SNAPSHOT", "ROWS", "RANGES", "AGE", "DETAIL"));
-    for (SnapshotInfo.Collection one : collections) {
-      String status = one.suspended() ? "suspended" : one.status().replace('_', ' ');
-      rows.add(
-          List.of(
-              one.name(),
-              one.paused() ? status + ", paused" : status,
-              Wording.snapshotRows(
-                  one.copied(), one.estimated().orElse(-1L), one.hasPendingSnapshot()),
-              Wording.ranges(one.rangesComplete(), one.ranges()),
-              one.ageSeconds().map(it -> age(it, one.completeUpTo())).orElse(""),
-              one.reason()));
-    }
-    return rows;
+  private String joined(List<String> names) {
+    return String.join(", ", listing.few(names));
   }
 
-  static String age(long seconds, Optional<String> completeUpTo) {
-    return (completeUpTo.isPresent() ? "" : "incomplete for ") + Wording.time(seconds);
-  }
-
-  private static List<String> commitPointLines(SnapshotInfo.Commit commit, String waiting) {
+  private List<String> commitPointLines(SnapshotInfo.Commit commit, String waiting) {
     List<String> lines = new ArrayList<>();
     String why = commit.reason().isEmpty() ? "" : ": " + commit.reason();
     String state = commit.consistent() ? ", consistent" : ", no longer consistent" + why;
@@ -81,7 +59,7 @@ final class SnapshotStatus {
       lines.add("the next commit point waits for " + waiting);
     }
     if (!commit.excluded().isEmpty()) {
-      lines.add("commit points do not include " + String.join(", ", commit.excluded()));
+      lines.add("commit points do not include " + joined(commit.excluded()));
     }
     return lines;
   }
@@ -106,17 +84,17 @@ final class SnapshotStatus {
     }
     List<String> paused = edits.paused();
     if (!paused.isEmpty()) {
-      String all = paused.contains("*") ? "all collections" : String.join(", ", paused);
+      String all = paused.contains("*") ? "all collections" : joined(paused);
       lines.add("paused: " + all + " (`millrace resume` continues)");
     }
     return lines;
   }
 
-  private static void addDifference(
+  private void addDifference(
       String what, List<String> names, Predicate<String> differs, String how, List<String> lines) {
     List<String> selected = names.stream().filter(differs).toList();
     if (!selected.isEmpty()) {
-      lines.add("%s: %s (%s; %s)".formatted(what, String.join(", ", selected), how, RELOAD));
+      lines.add("%s: %s (%s; %s)".formatted(what, joined(selected), how, RELOAD));
     }
   }
 }

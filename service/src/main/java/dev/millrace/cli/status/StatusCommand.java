@@ -15,8 +15,10 @@ import dev.millrace.client.RunningInstance;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.progress.Terminal;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -55,17 +57,59 @@ public final class StatusCommand implements Callable<Integer> {
       description = "Print one JSON object with `instance` and `pipelines`. Default: tables.")
   private boolean json;
 
+  @Option(
+      names = "--all",
+      description =
+          "List every collection. Default: a terminal shows those that need attention, and counts the rest.")
+  private boolean all;
+
+  private Output output = new Output(null, List.of());
+
   public StatusCommand(Console console) {
     this.console = console;
   }
 
   @Override
   public Integer call() {
+    Listing listing = new Listing(console.out(), Terminal.isStdout(), all);
+    int exitCode = print(listing);
+    console
+        .advice()
+        .about(
+            options.hasAddresses()
+                ? ""
+                : Objects.requireNonNullElse(pipelineOption.pipeline(), ""));
+    listing.end();
+    return exitCode;
+  }
+
+  private int print(Listing listing) {
+    options.acceptTwoPipelines();
     MillraceConfig config =
         json
             ? options.loadEvenIfUnused(console, LogConfig.Level.WARN)
             : options.load(console, LogConfig.Level.WARN);
-    List<PipelineConfig> selected = ConfigOptions.selected(config, pipelineOption.pipeline());
+    List<PipelineConfig> selected = options.pipelines(config, pipelineOption.pipeline());
+    int exitCode =
+        options.hasAddresses() ? showEach(listing, config) : show(listing, config, selected);
+    if (json) {
+      console.printJson(ApiJson.MAPPER.writeValueAsString(output));
+    }
+    return exitCode;
+  }
+
+  /** Separate copies may run the collections and the views, or only one of them. */
+  private int showEach(Listing listing, MillraceConfig config) {
+    int exitCode = ExitCode.OK;
+    for (PipelineConfig pipeline : config.pipelines()) {
+      console.advice().about(pipeline.name());
+      exitCode =
+          Math.max(exitCode, show(listing, config.with(List.of(pipeline)), List.of(pipeline)));
+    }
+    return exitCode;
+  }
+
+  private int show(Listing listing, MillraceConfig config, List<PipelineConfig> selected) {
     RunningInstance instance;
     Set<String> outdated = Set.of();
     if (options.hasAddresses()) {
@@ -73,7 +117,7 @@ public final class StatusCommand implements Callable<Integer> {
       Instances.requireSameSource(config, selected.getFirst());
       Optional<RunningInstance> owner = Instances.owner(config, selected.getFirst());
       if (owner.isEmpty()) {
-        return printCopy(config, selected.getFirst());
+        return printCopy(listing, config, selected.getFirst());
       }
       instance = owner.get();
     } else {
@@ -83,12 +127,12 @@ public final class StatusCommand implements Callable<Integer> {
           outdated = own.outdated();
         }
         case Result.Absent absent -> {
-          return printStored(config, selected, whyNoLiveStatus(absent.asked(), false));
+          return printStored(listing, config, selected, whyNoLiveStatus(absent.asked(), false));
         }
         case Result.Other other -> {
           console.err().println(other.refusal().getMessage());
           return printStored(
-              config, selected, "The instance at this port runs another configuration");
+              listing, config, selected, "The instance at this port runs another configuration");
         }
       }
     }
@@ -105,31 +149,32 @@ public final class StatusCommand implements Callable<Integer> {
     List<String> missing = new ArrayList<>(selected.stream().map(PipelineConfig::name).toList());
     live.forEach(it -> missing.remove(it.name()));
     if (answer.isEmpty() || (live.isEmpty() && name != null)) {
-      return printStored(config, selected, whyNoLiveStatus(instance, answer.isPresent()));
+      return printStored(listing, config, selected, whyNoLiveStatus(instance, answer.isPresent()));
     }
     if (json) {
-      printJson(instance.address(), sent);
+      addToJson(instance.address(), sent);
     } else {
       printOverview(live);
       // Addresses are no file that the instance could reload.
       SnapshotStatus copies =
-          new SnapshotStatus(
-              options.hasAddresses() ? config.with(List.of()) : config, console.out());
+          new SnapshotStatus(options.hasAddresses() ? config.with(List.of()) : config, listing);
       for (PipelineInfo pipeline : live) {
         console.advice().about(pipeline.name());
         pipeline.copy().ifPresent(it -> copies.print(pipeline, it));
-        pipeline.audit().ifPresent(it -> AuditStatus.print(pipeline.name(), it, console.out()));
+        pipeline.audit().ifPresent(it -> AuditStatus.print(pipeline.name(), it, listing));
         printDeadLetters(pipeline);
         printMessages(
+            listing,
             "queries miss values in the target of pipeline " + pipeline.name(),
             pipeline.missingValues().stream().map(it -> it.message()).toList());
         printMessages(
+            listing,
             "changes of tables are postponed in the target of pipeline " + pipeline.name(),
             pipeline.postponedChanges().stream().map(it -> it.message()).toList());
         if (pipeline.state().equals("running") && !pipeline.targetSilent()) {
           selected.stream()
               .filter(it -> it.name().equals(pipeline.name()))
-              .forEach(it -> NameList.print(it, console.out()));
+              .forEach(it -> NameList.print(it, listing.out(), listing::few));
         }
       }
     }
@@ -148,13 +193,13 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /** A copy that has ended is no error, unlike a service that is down. */
-  private int printCopy(MillraceConfig config, PipelineConfig pipeline) {
+  private int printCopy(Listing listing, MillraceConfig config, PipelineConfig pipeline) {
     StoredStatus stored = StoredStatus.read(pipeline, config);
     if (json) {
-      printJson(null, List.of(stored.json()));
+      addToJson(null, List.of(stored.json()));
     } else {
-      stored.printCopy(console.out());
-      printNames(stored, pipeline);
+      stored.printCopy(listing);
+      printNames(listing, stored, pipeline);
     }
     return stored.hasAllSnapshots() ? ExitCode.OK : ExitCode.FAILED;
   }
@@ -192,36 +237,40 @@ public final class StatusCommand implements Callable<Integer> {
   }
 
   /** Prints the stored state in place of a live one, and returns the exit code. */
-  private int printStored(MillraceConfig config, List<PipelineConfig> pipelines, String why) {
+  private int printStored(
+      Listing listing, MillraceConfig config, List<PipelineConfig> pipelines, String why) {
     if (!json) {
       console.out().println(why + ". Stored state:");
     }
     List<StoredStatus> stored =
         pipelines.stream().map(it -> StoredStatus.read(it, config)).toList();
     if (json) {
-      printJson(null, stored.stream().map(StoredStatus::json).toList());
+      addToJson(null, stored.stream().map(StoredStatus::json).toList());
     } else {
       Table.print(
           Stream.concat(Stream.of(StoredStatus.HEADINGS), stored.stream().map(StoredStatus::row))
               .toList(),
           console.out());
       for (int i = 0; i < pipelines.size(); i++) {
-        stored.get(i).printCollections(console.out());
-        printNames(stored.get(i), pipelines.get(i));
+        stored.get(i).printCollections(listing);
+        printNames(listing, stored.get(i), pipelines.get(i));
       }
     }
     return ExitCode.FAILED;
   }
 
-  private void printNames(StoredStatus stored, PipelineConfig pipeline) {
-    stored.checkpoint().ifPresent(any -> NameList.print(pipeline, console.out()));
+  private static void printNames(Listing listing, StoredStatus stored, PipelineConfig pipeline) {
+    stored.checkpoint().ifPresent(any -> NameList.print(pipeline, listing.out(), listing::few));
   }
 
   /** The output of {@code --json}. */
   private record Output(@Nullable String instance, List<?> pipelines) {}
 
-  private void printJson(@Nullable String address, List<?> pipelines) {
-    console.printJson(ApiJson.MAPPER.writeValueAsString(new Output(address, pipelines)));
+  private void addToJson(@Nullable String address, List<?> pipelines) {
+    output =
+        new Output(
+            output.instance() == null ? address : output.instance(),
+            Stream.concat(output.pipelines().stream(), pipelines.stream()).toList());
   }
 
   private void printDeadLetters(PipelineInfo pipeline) {
@@ -235,10 +284,10 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private void printMessages(String heading, List<String> messages) {
+  private void printMessages(Listing listing, String heading, List<String> messages) {
     if (!messages.isEmpty()) {
       console.out().printf("%n%s:%n", heading);
-      messages.forEach(console.out()::println);
+      listing.printNotices(messages);
     }
   }
 }

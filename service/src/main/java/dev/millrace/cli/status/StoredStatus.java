@@ -1,17 +1,17 @@
 package dev.millrace.cli.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.millrace.api.SnapshotInfo;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.cli.common.InstanceSearch;
-import dev.millrace.cli.common.Table;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
-import dev.millrace.progress.Wording;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.wiring.Wiring;
 import java.io.PrintStream;
 import java.time.Instant;
@@ -60,7 +60,8 @@ record StoredStatus(
   }
 
   /** Prints how far a copy got, and what the user can do next. */
-  void printCopy(PrintStream out) {
+  void printCopy(Listing listing) {
+    PrintStream out = listing.out();
     if (checkpoint.isEmpty()) {
       out.printf(
           "Pipeline %s has copied nothing to this target. If the copy had options, add them. To begin it, run `millrace copy`.%n",
@@ -74,7 +75,7 @@ record StoredStatus(
             ? "It scans the source, and last ran at"
             : "It has delivered the changes up to",
         time().orElseThrow());
-    printCollections(checkpoint.get(), out);
+    printCollections(checkpoint.get(), listing);
     out.println(
         hasAllSnapshots()
             ? "To deliver later changes, run `millrace copy`."
@@ -82,32 +83,38 @@ record StoredStatus(
   }
 
   /** Prints the collections under the pipeline's name, if the checkpoint has any. */
-  void printCollections(PrintStream out) {
+  void printCollections(Listing listing) {
     checkpoint
         .filter(it -> !it.copy().collections().isEmpty())
         .ifPresent(it -> {
-          out.printf("%npipeline %s%n", name);
-          printCollections(it, out);
+          listing.out().printf("%npipeline %s%n", name);
+          printCollections(it, listing);
         });
   }
 
-  private static void printCollections(Checkpoint stored, PrintStream out) {
+  private static void printCollections(Checkpoint stored, Listing listing) {
     Freshness times = Freshness.of(stored);
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("COLLECTION", "SNAPSHOT", "ROWS", "AGE", "DETAIL"));
+    List<SnapshotInfo.Collection> all = new ArrayList<>();
     new TreeMap<>(stored.copy().collections())
-        .forEach((collection, it) ->
-            rows.add(
-                List.of(
-                    collection.toString(),
-                    it.status().name().toLowerCase(Locale.ROOT).replace('_', ' '),
-                    Wording.snapshotRows(it.copied(), it.estimated(), it.isPending()),
-                    times
-                        .timeOf(collection)
-                        .map(time -> SnapshotStatus.age(ageOf(time), time.completeUpTo()))
-                        .orElse(""),
-                    it.reason())));
-    Table.print(rows, out);
+        .forEach((name, it) -> all.add(info(name.toString(), it, times.timeOf(name))));
+    new SnapshotTable(listing, SnapshotTable.Pipeline.STORED).print(all);
+  }
+
+  private static SnapshotInfo.Collection info(
+      String name, CollectionCopy copy, Optional<TableTime> time) {
+    return new SnapshotInfo.Collection(
+        name,
+        copy.status().name().toLowerCase(Locale.ROOT),
+        copy.reason(),
+        copy.copied(),
+        Optional.of(copy.estimated()),
+        /* ranges= */ 0,
+        /* rangesComplete= */ 0,
+        /* reading= */ 0,
+        /* paused= */ false,
+        /* suspended= */ false,
+        time.flatMap(TableTime::completeUpTo),
+        time.map(StoredStatus::ageOf));
   }
 
   private static long ageOf(TableTime time) {

@@ -45,6 +45,10 @@ final class Retyping {
         Field field = find(name, documents);
         ColumnType type = given.map(field::checked).orElseGet(field::onlyType);
         err.println("%s; its column needs type %s".formatted(field.described(), type.word()));
+        if (type == ColumnType.TEXT && !field.hasOnlyText()) {
+          err.println(
+              "Queries will compare its other values as text. Millrace warns of that until you give the field the type text under `types` in `sink.collections`.");
+        }
         types.computeIfAbsent(field.namespace(), any -> new TreeMap<>()).put(field.path(), type);
       }
     }
@@ -101,8 +105,12 @@ final class Retyping {
 
   /** A field, with the number of its values of each type. */
   private record Field(Namespace namespace, String path, Map<ColumnType, Long> values) {
+    boolean hasOnlyText() {
+      return Set.of(ColumnType.TEXT, ColumnType.OBJECT_ID).containsAll(values.keySet());
+    }
+
     ColumnType onlyType() {
-      if (values.keySet().equals(Set.of(ColumnType.TEXT, ColumnType.OBJECT_ID))) {
+      if (values.size() > 1 && hasOnlyText()) {
         return ColumnType.TEXT;
       }
       if (values.size() > 1) {

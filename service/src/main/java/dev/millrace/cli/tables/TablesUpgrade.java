@@ -76,6 +76,7 @@ final class TablesUpgrade implements Callable<Integer> {
   public Integer call() {
     MillraceConfig config = options.load(console, LogConfig.Level.WARN);
     options.refuseOtherDocuments(config);
+    options.refuseForgottenSettings(config);
     PipelineConfig pipeline = ConfigFileOptions.one(config, pipelineOption.pipeline());
     Wiring wiring = new Wiring(config);
     Map<Namespace, Map<String, ColumnType>> types =
@@ -107,6 +108,7 @@ final class TablesUpgrade implements Callable<Integer> {
       }
       forecast(parts);
       confirmLoss(pipeline.keptRows(), upgrade);
+      confirmReaders(upgrade.documentReaders());
       if (dryRun) {
         return ExitCode.OK;
       }
@@ -164,6 +166,26 @@ final class TablesUpgrade implements Callable<Integer> {
         .println(
             "Some rows can LOSE their values in the changed columns, because a snapshot does not write them: %s. To keep these values, copy the tables first."
                 .formatted(String.join("; ", rows)));
+    confirm();
+  }
+
+  private void confirmReaders(List<String> readers) {
+    if (readers.isEmpty()) {
+      return;
+    }
+    console
+        .err()
+        .println(
+            "These objects can get NULL instead of values, because they read the column `document`, which loses every value that has its own column:");
+    readers.forEach(it -> console.err().println("  " + it));
+    console
+        .err()
+        .println(
+            "Change them to read the columns. To get whole documents back, run this command without `document: rest`.");
+    confirm();
+  }
+
+  private void confirm() {
     if (!dryRun && Confirmation.isRefused()) {
       throw CommandFailure.usage("the upgrade was not confirmed, so nothing has changed");
     }

@@ -93,7 +93,7 @@ public final class BackgroundVerifications implements Verifications {
           Comparison comparison =
               Comparison.open(
                   new Wiring(config), pipeline, PATIENCE, limiters.apply(pipeline), progress)) {
-        return done(comparison.verification().run());
+        return done(comparison.verification().run(), pipeline.source().noun());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -107,7 +107,7 @@ public final class BackgroundVerifications implements Verifications {
     }
   }
 
-  static VerificationInfo done(Findings found) {
+  static VerificationInfo done(Findings found, String noun) {
     List<String> results = new ArrayList<>();
     if (!found.differing().isEmpty()) {
       results.add(
@@ -117,7 +117,7 @@ public final class BackgroundVerifications implements Verifications {
                   Differing.repair(
                       "`millrace verify --repair`", found.repairable(), found.differing().size())));
     }
-    results.addAll(VerifyReport.reservations(found));
+    results.addAll(VerifyReport.reservations(found, noun));
     return new VerificationInfo(
         "done",
         "Compared %,d documents at %s: %s."

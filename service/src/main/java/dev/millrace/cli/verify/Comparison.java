@@ -2,6 +2,7 @@ package dev.millrace.cli.verify;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.cli.common.OwnerSettings;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.source.internal.ScanLimiter;
@@ -52,7 +53,7 @@ public final class Comparison implements AutoCloseable {
             limiter,
             stored -> new PipelineOwners(wiring.http()).isActive(stored, pipeline.name()));
     try {
-
+      OwnerSettings.of(wiring, pipeline, parts.store()).requireSame();
       return new Comparison(
           parts.tables(), parts.store(), new Verification(parts, recheckTime, progress));
     } catch (RuntimeException e) {

@@ -16,6 +16,8 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.progress.Terminal;
 import dev.millrace.settings.Values;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.internal.ScanLimiter;
@@ -25,9 +27,13 @@ import dev.millrace.verify.RowId;
 import dev.millrace.verify.Verification;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -41,14 +47,15 @@ import picocli.CommandLine.Parameters;
     name = "verify",
     description = {
       "Compares every document in the source with its row in the target.",
-      "Works while both sides change. Only reads, unless you add --repair. Prints the result as one line of JSON on stdout, and as a sentence on stderr, after examples of differences."
+      "Works while both sides change. Only reads, unless you add --repair. Prints a pipeline's result as one line of JSON on stdout, and as a sentence on stderr, after examples of differences."
     },
     exitCodeList = {
       "0:no difference beside dead letters, undelivered changes and values that columns cannot hold; with --repair, all differences are repaired",
       "1:there are differences, or the running instance refused to repair them",
       "2:wrong arguments, configuration or token; or this target cannot be compared",
       "3:with --repair, an instance that does not answer here runs the pipeline (MR-RUNNING), or out of memory (MR-OUT-OF-MEMORY)",
-      "4:a server or the running instance does not answer, or some rows could not be compared"
+      "4:a server or the running instance does not answer, or some rows could not be compared",
+      ExitCode.HELP_SIGNAL
     },
     footer = {
       "",
@@ -61,6 +68,10 @@ import picocli.CommandLine.Parameters;
 public final class VerifyCommand implements Callable<Integer> {
   private final Console console;
   private final LocalPipeline.Starter starter;
+
+  /** What each of the compared pipelines includes, by its name. */
+  private final Map<String, Predicate<Namespace>> scopes = new HashMap<>();
+
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
   @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
 
@@ -96,8 +107,28 @@ public final class VerifyCommand implements Callable<Integer> {
                 CommandFailure.usage(
                     "--wait: found %2$s; expected %1$s".formatted(Values.DURATION, wait)));
     String name = pipelineName();
+    options.acceptTwoPipelines();
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
-    PipelineConfig one = ConfigFileOptions.one(config, name);
+    List<PipelineConfig> selected =
+        options.hasAddresses() && pipeline == null
+            ? config.pipelines()
+            : List.of(ConfigFileOptions.one(config, name));
+    List<Integer> exitCodes = new ArrayList<>();
+    selected.forEach(it -> scopes.put(it.name(), it.source().scope(Set.of())::includes));
+    for (PipelineConfig one : selected) {
+      console.advice().about(one.name());
+      exitCodes.add(verify(config, one, recheckTime));
+    }
+    // As within one pipeline, a difference outweighs an incomplete comparison.
+    return exitCodes.contains(ExitCode.FAILED) ? ExitCode.FAILED : Collections.max(exitCodes);
+  }
+
+  private boolean isOfAnother(PipelineConfig one, Namespace name) {
+    return scopes.entrySet().stream()
+        .anyMatch(it -> !it.getKey().equals(one.name()) && it.getValue().test(name));
+  }
+
+  private int verify(MillraceConfig config, PipelineConfig one, Duration recheckTime) {
     Comparison.obstacle(one)
         .ifPresent(why -> {
           throw CommandFailure.usage(why);
@@ -181,8 +212,7 @@ public final class VerifyCommand implements Callable<Integer> {
           "MR-VERIFY-NOTHING",
           "MongoDB has no collection of this pipeline to compare: check the names with `millrace check`");
     }
-    // The launcher sets the property if stderr is a terminal.
-    report.printResult(console, Boolean.getBoolean("millrace.terminal"));
+    report.printResult(console, Terminal.isStderr());
     return report.exitCode();
   }
 
@@ -196,6 +226,7 @@ public final class VerifyCommand implements Callable<Integer> {
       Predicate<Map<RowId, Differing>> refresh) {
     long begun = System.nanoTime();
     try (VerifyProgress progress = new VerifyProgress(one.name(), console.err())) {
+      progress.reportSeparately(name -> isOfAnother(one, name));
       if (one.copy().snapshot() == CopyPlan.Snapshot.NEVER) {
         progress.say(
             "the pipeline has `snapshot: never`: documents that are older than its first start count as missing");
@@ -211,7 +242,7 @@ public final class VerifyCommand implements Callable<Integer> {
           // Changes of another server would count as undelivered, although none will ever arrive.
           Instances.requireSameSource(config, one);
         }
-        VerifyReport report = new VerifyReport(one.name(), found, begun);
+        VerifyReport report = new VerifyReport(one.name(), one.source().noun(), found, begun);
         report.examples(console.err());
         if (repair) {
           requestRepair(verification, report, refresh);

@@ -1,9 +1,7 @@
 package dev.millrace.cli.verify;
 
-import dev.millrace.cli.log.LineEncoder;
 import dev.millrace.model.Namespace;
 import dev.millrace.progress.CollectionProgress;
-import dev.millrace.progress.ProgressBars;
 import dev.millrace.progress.ProgressDisplay;
 import dev.millrace.progress.ProgressLines;
 import dev.millrace.verify.Progress;
@@ -12,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
 /** Shows the progress of a verification: as a bar in a terminal, otherwise as lines. */
 public final class VerifyProgress implements Progress, AutoCloseable {
@@ -21,6 +20,7 @@ public final class VerifyProgress implements Progress, AutoCloseable {
   private final PrintStream err;
   private final ProgressDisplay display;
   private final Set<String> printedLines = new HashSet<>();
+  private Predicate<Namespace> isSeparate = any -> false;
   private String shown = "";
   private long begun;
   private long nextNanos;
@@ -28,11 +28,7 @@ public final class VerifyProgress implements Progress, AutoCloseable {
   public VerifyProgress(String pipeline, PrintStream err) {
     this.pipeline = pipeline;
     this.err = err;
-    this.display =
-        // The launcher sets this if stderr is a terminal.
-        Boolean.getBoolean("millrace.terminal")
-            ? ProgressBars.on(err, LineEncoder::lines)
-            : new ProgressLines("verifying", err::println);
+    this.display = ProgressDisplay.barsOr(new ProgressLines("verifying", err::println));
   }
 
   @Override
@@ -61,6 +57,15 @@ public final class VerifyProgress implements Progress, AutoCloseable {
     if (printedLines.add(line)) {
       err.println(line);
     }
+  }
+
+  void reportSeparately(Predicate<Namespace> tables) {
+    isSeparate = tables;
+  }
+
+  @Override
+  public boolean reportsSeparately(Namespace namespace) {
+    return isSeparate.test(namespace);
   }
 
   void end() {

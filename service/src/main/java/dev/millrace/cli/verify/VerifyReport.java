@@ -4,6 +4,7 @@ import static dev.millrace.progress.Wording.counted;
 
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Differing;
@@ -23,11 +24,17 @@ public final class VerifyReport {
   private static final int MAX_KEY_LENGTH = 100;
 
   private final String pipeline;
+  private final String noun;
   private final Findings found;
   private final long begunNanos;
   private long repaired;
 
   public VerifyReport(String pipeline, Findings found, long begunNanos) {
+    this(pipeline, "collection", found, begunNanos);
+  }
+
+  VerifyReport(String pipeline, String noun, Findings found, long begunNanos) {
+    this.noun = noun;
     this.pipeline = pipeline;
     this.found = found;
     this.begunNanos = begunNanos;
@@ -54,11 +61,11 @@ public final class VerifyReport {
                   row.getKey().namespace(),
                   abbreviated(row.getKey().key())));
     }
-    reservations(found).forEach(err::println);
+    new NoticePrinter(err).print(reservations(found, noun));
   }
 
   /** Lists the reasons why the target may differ from the source, other than repairable rows. */
-  static List<String> reservations(Findings found) {
+  static List<String> reservations(Findings found, String noun) {
     List<String> lines = new ArrayList<>(Differing.advice(found.differing().values()));
     if (found.undelivered() > 0) {
       lines.add(
@@ -76,9 +83,7 @@ public final class VerifyReport {
               .formatted(found.deadLetters()));
     }
     if (found.leftOut() > 0) {
-      lines.add(
-          "%,d collections could not be compared: see `millrace status`"
-              .formatted(found.leftOut()));
+      lines.add(counted(found.leftOut(), noun) + " could not be compared: see `millrace status`");
     }
     if (!found.complete()) {
       lines.add(
@@ -102,7 +107,7 @@ public final class VerifyReport {
   void printResult(Console console, boolean terminal) {
     if (terminal) {
       console.printJson(json());
-      console.err().println(sentence());
+      new NoticePrinter(console.err()).print(List.of(sentence()));
     } else {
       console.err().println(sentence());
       console.printJson(json());
@@ -143,7 +148,7 @@ public final class VerifyReport {
     return "Compared %s in %s: %s."
         .formatted(
             counted(found.documents(), "document"),
-            counted(found.collections(), "collection"),
+            counted(found.collections(), noun),
             clauses.isEmpty() ? last : String.join(", ", clauses) + ", and " + last);
   }
 

@@ -25,12 +25,14 @@ const confirm = async (title, text, yes) => {
   $("#confirm-token").hidden = known !== null;
   input.required = known === null;
   input.value = "";
-  dialog.returnValue = "no";
   explainToken(dialog, {});
   if (known === null) get("api/access").then(access => explainToken(dialog, access), () => {});
   dialog.showModal();
-  await new Promise(resolve => dialog.addEventListener("close", resolve, { once: true }));
-  return dialog.returnValue === "yes" ? known ?? input.value.trim() : null;
+  return new Promise(resolve => {
+    dialog.onsubmit = ({ submitter }) => resolve(submitter.value === "yes" ? known ?? input.value.trim() : null);
+    // Escape closes without submitting. This event comes late, so it can belong to the previous question.
+    dialog.onclose = () => { if (!dialog.open) resolve(null); };
+  });
 };
 
 /** Keeps a token for this tab only after the instance has accepted it. */
@@ -111,10 +113,16 @@ export class Actions {
     node.append(this.#result);
   }
 
-  /** `request` returns the address, the body, and the title and text of the question. */
+  /** `request` returns the address, the body, and the title and text of the question. A `subject` names the result. */
   add(text, label, request) {
-    const node = button(text, () => this.#run(node, request()), label);
+    const node = this.button(text, label, request);
     this.#result.before(node);
+    return node;
+  }
+
+  /** As `add`, for a button that the caller places outside the row. */
+  button(text, label, request) {
+    const node = button(text, () => this.#run(node, request()), label);
     return node;
   }
 
@@ -123,8 +131,8 @@ export class Actions {
     this.#show("quiet", "");
   }
 
-  async #run(node, { address, body = {}, title, consequence }) {
-    const name = node.textContent, token = await confirm(title, consequence, name);
+  async #run(node, { address, body = {}, title, consequence, subject }) {
+    const name = subject ?? node.textContent, token = await confirm(title, consequence, node.textContent);
     if (token === null) return;
     const mine = ++this.#latest;
     this.began();

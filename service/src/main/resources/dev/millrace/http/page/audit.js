@@ -1,7 +1,7 @@
 // What the audit knows of a pipeline: a sentence for each collection, the rows that differ, and those that were repaired.
 import { askForToken, getWithKnownToken } from "./actions.js";
 import { pipelinePath, Poll } from "./api.js";
-import { $, button, make, setMessage, setText, setTone } from "./dom.js";
+import { $, button, fill, make, plain, setMessage, setText, setTone } from "./dom.js";
 import { ago, count } from "./format.js";
 
 const SHOWN = 10;
@@ -11,18 +11,6 @@ const HOW = { missing: "the row is missing", different: "the row differs", extra
 
 /** The tone of an audit or of one of its collections. */
 const auditTone = ({ verdict, error, missing_value_count }) => (error || missing_value_count) && verdict === "equal" ? "warn" : TONES[verdict] ?? "quiet";
-
-const fill = (table, entries, cellsOf) => {
-  const body = $("tbody", table);
-  table.hidden = !entries.length;
-  while (body.rows.length > entries.length) body.lastElementChild.remove();
-  entries.forEach((entry, i) => {
-    const row = body.rows[i] ?? body.insertRow();
-    cellsOf(entry).forEach((show, j) => show(row.cells[j] ?? row.insertCell()));
-  });
-};
-
-const plain = text => cell => setText(cell, text);
 
 const collectionCells = c => [plain(c.name), cell => {
   setMessage(cell, [c.summary, c.detail].filter(Boolean).join(". "));

@@ -1,14 +1,20 @@
 // The table of a pipeline's collections. The instance searches, sorts and pages, because there may be thousands.
+import { Actions } from "./actions.js";
 import { get, pipelinePath, Poll, Rates } from "./api.js";
-import { $, button, make, setText, setTone } from "./dom.js";
+import { $, button, make, setMessage, setText, setTone } from "./dom.js";
 import { ago, count, counted, duration, orDash, rate } from "./format.js";
+import { snapshotWarning } from "./snapshot.js";
 
 const PAGE = 10;
 
-const STATUS = { none: "none", pending: "not complete", unreadable: "cannot be read", not_copyable: "not possible", left: "no longer followed" };
+const STATUS = { none: "none", pending: "not complete", unreadable: "cannot be read", not_copyable: "left out", left: "no longer followed" };
+
+/** Such a row has no figures, so its reason takes their place. */
+const isLeftOut = c => c.status === "not_copyable" && !c.changes && !c.dead_letters;
 
 const snapshotText = (c, speed) => {
   const reason = c.reason ? ": " + c.reason : "";
+  if (c.followed_by.length) return "followed by pipeline " + c.followed_by.join(" and ");
   if (c.suspended) return "the table rejects writes" + reason;
   // A collection that was created later needs no snapshot, so a count of 0 says nothing about its table.
   if (c.status === "done") return "complete" + (c.copied ? ", " + counted(c.copied, "document") : "") + reason;
@@ -19,13 +25,25 @@ const snapshotText = (c, speed) => {
 };
 
 const showSnapshot = (cell, c, table) => {
-  if (!cell.firstChild) cell.append(make("progress"), make("span"));
-  const [bar, text] = cell.children, isPending = c.status === "pending";
+  if (!cell.firstChild) cell.append(make("span"), make("progress"));
+  const [text, bar] = cell.children, isPending = c.status === "pending";
+  cell.colSpan = isLeftOut(c) ? COLUMNS.length - 1 : 1;
   bar.hidden = !isPending || c.suspended;
   bar.value = c.estimated ? Math.min(1, c.copied / c.estimated) : 0;
   bar.ariaLabel = "Snapshot of " + c.name;
-  setText(text, snapshotText(c, isPending && !c.paused ? table.copied.of(c.name, c.copied) : null));
+  setMessage(text, snapshotText(c, isPending && !c.paused ? table.copied.of(c.name, c.copied) : null));
   setTone(text, c.suspended || c.status === "unreadable" ? "bad" : c.paused ? "warn" : isPending ? "" : "quiet");
+};
+
+/** The API would read such a name as a pattern, or as that of another collection. */
+const AMBIGUOUS_NAME = /\*|\s$/;
+
+const showButton = (cell, c, table) => {
+  // Rows are used again for other collections, so the button looks up its collection when it is pressed.
+  cell.collection = c;
+  const node = cell.firstChild ?? cell.appendChild(table.actions.button("New snapshot", "", () => table.snapshotRequest(cell.collection)));
+  node.ariaLabel = "New snapshot of " + c.name;
+  node.hidden = !["done", "pending", "unreadable"].includes(c.status) || AMBIGUOUS_NAME.test(c.name);
 };
 
 const showNumber = (cell, value, format, tone) => {
@@ -46,7 +64,15 @@ const COLUMNS = [
   { title: "Last change", kind: "number", show: (cell, c) => showNumber(cell, c.last_change, ago) },
   { title: "Dead letters", kind: "number", order: "dead_letters", show: (cell, c) => showNumber(cell, c.dead_letters, count, "warn") },
   { title: "Age", kind: "number", order: "age", show: showAge },
-  { title: "Snapshot", kind: "snapshot", show: showSnapshot }];
+  { title: "Snapshot", kind: "snapshot", show: showSnapshot },
+  { title: "Action", kind: "action", show: showButton }];
+
+/** On a phone, the label stands in for the table's heading. */
+const newCell = ({ title, kind }) => {
+  const cell = make("td", undefined, kind);
+  cell.dataset.label = title;
+  return cell;
+};
 
 export class Collections {
   changed = new Rates();
@@ -58,6 +84,8 @@ export class Collections {
 
   constructor(pipeline, node) {
     this.node = node;
+    this.pipeline = pipeline;
+    this.actions = new Actions($(".outcome", node), { ended: () => this.poll.now() });
     const search = $("input", node);
     this.poll = new Poll(
       () => get(pipelinePath(pipeline, "collections", { search: search.value, order: this.#order, from: this.#from, limit: PAGE })),
@@ -72,6 +100,15 @@ export class Collections {
     $("thead tr", node).append(...COLUMNS.map(column => this.#heading(column)));
   }
 
+  /** The question repeats the reason, because a snapshot by name overrides the check of a filter that matches nothing. */
+  snapshotRequest({ name, reason }) {
+    const title = "New snapshot of " + name;
+    return {
+      address: pipelinePath(this.pipeline, "snapshot"), body: { collections: [name] }, title, subject: title,
+      consequence: snapshotWarning(name) + (reason && " Its present state: " + reason),
+    };
+  }
+
   /** A second click returns to the usual order, trouble first. */
   #heading({ title, kind, order }) {
     const cell = Object.assign(make("th", undefined, kind), { scope: "col" });
@@ -81,7 +118,7 @@ export class Collections {
       if (this.#order === order) cell.ariaSort = order === "name" ? "ascending" : "descending";
       this.#turnTo(0);
     };
-    cell.append(order ? button(title, sort, "Sort by " + title) : title);
+    cell.append(order ? button(title, sort, "Sort by " + title) : make("span", title, kind === "action" ? "hidden" : ""));
     return cell;
   }
 
@@ -122,8 +159,8 @@ export class Collections {
     while (body.rows.length > collections.length) body.lastElementChild.remove();
     collections.forEach((collection, i) => {
       const row = body.rows[i] ?? body.insertRow();
-      COLUMNS.forEach((column, j) =>
-        column.show(row.cells[j] ?? row.appendChild(make("td", undefined, column.kind)), collection, this));
+      row.classList.toggle("left-out", isLeftOut(collection));
+      COLUMNS.forEach((column, j) => column.show(row.cells[j] ?? row.appendChild(newCell(column)), collection, this));
     });
   }
 }

@@ -54,3 +54,24 @@ export const button = (text, onClick, label) => {
   node.addEventListener("click", onClick);
   return node;
 };
+
+/** Gives a table a row for each entry, and hides it if there is none. `cellsOf` returns a function for each cell, which fills it. */
+export const fill = (table, entries, cellsOf) => {
+  const body = $("tbody", table);
+  table.hidden = !entries.length;
+  while (body.rows.length > entries.length) body.lastElementChild.remove();
+  entries.forEach((entry, i) => {
+    const row = body.rows[i] ?? body.insertRow(), cells = cellsOf(entry);
+    while (row.cells.length > cells.length) row.deleteCell(-1);
+    cells.forEach((show, j) => show(row.cells[j] ?? row.insertCell()));
+  });
+};
+
+export const plain = text => cell => setText(cell, text);
+
+/** A cell with a line for each message, which comes with its class. It leaves out empty ones. */
+export const lines = (...all) => cell => setChildren(cell, all.filter(([message]) => message).map(([message, className = ""], i) => {
+  const line = Object.assign(cell.children[i] ?? make("p"), { className });
+  setMessage(line, message);
+  return line;
+}));

@@ -9,6 +9,8 @@ const days = new Intl.DateTimeFormat("en-GB", { dateStyle: "medium" });
 export const count = n => whole.format(n);
 export const shortCount = n => short.format(n);
 export const rate = n => (n < 10 ? tenths : whole).format(n);
+export const percent = share => share > 0 && share < .001 ? "under 0.1%" : rate(share * 100) + "%";
+export const milliseconds = n => n < 1 ? "under 1 ms" : n < 1000 ? n + " ms" : rate(n / 1000) + " s";
 export const counted = (n, noun) => `${count(n)} ${noun}${n === 1 ? "" : "s"}`;
 export const orDash = (value, format) => value === null || value === undefined ? "–" : format(value);
 

@@ -6,17 +6,18 @@ import { Charts } from "./charts.js";
 import { Collections } from "./collections.js";
 import { $, fromTemplate, make, setMessage, setText, setTone } from "./dom.js";
 import { age, bytes, count, counted, duration, orDash, rate, secondsAgo } from "./format.js";
+import { History } from "./history.js";
 import { DeadLetters } from "./letters.js";
+import { Notices, noticesInBrief } from "./notices.js";
+import { showSnapshot, snapshotOf, snapshotWarning } from "./snapshot.js";
+import { Views, withoutIndex } from "./views.js";
 
 const TONES = { running: "good", stopped: "bad", ended: "quiet" };
 const toneOf = p => p.target_silent ? "warn" : TONES[p.state] ?? "warn";
 const problemOf = p => p.state === "running" && !p.target_silent ? "" : p.detail;
-const missingValuesOf = p => p.missing_values?.length
-  ? "Columns lack " + counted(p.missing_values.reduce((sum, it) => sum + it.count, 0), "value") : "";
 
 const SHORT_OPLOG_SECONDS = 4 * 3600;
 const LONG_LAG_SECONDS = 60;
-const SHOWN_FIELDS = 5;
 
 const FIGURES = [
   ["Delivered", p => count(p.events), "Changes and snapshot documents written to the target"],
@@ -47,8 +48,11 @@ class Body {
     this.charts = new Charts(name, this.#at(".charts"), this.#at(".span"));
     this.parts = [
       this.charts,
+      new Notices(name, this.#at(".notices")),
       new DeadLetters(name, this.#at(".letters")),
       new Collections(name, this.#at(".collections")),
+      new Views(this.#at(".views")),
+      new History(name, this.#at(".history")),
       new Audit(name, this.#at(".audit"))];
   }
 
@@ -58,16 +62,15 @@ class Body {
       ({ address: pipelinePath(name, path), title: `${text}: ${name}`, consequence }));
     this.restart = add("Restart", "restart",
       "The pipeline starts again with the configuration file as it is now, and resumes where it stopped. Other pipelines continue.");
-    add("New snapshot", "snapshot",
-      "When a collection is complete, rows whose documents no longer exist are DELETED from the target. Millrace reads all documents of all collections again, which loads MongoDB and the target.");
+    add("New snapshot", "snapshot", snapshotWarning("all collections"));
     this.pause = add("Pause snapshots", "pause", "Millrace copies no more existing documents until you resume. It continues to deliver changes.");
     this.resume = add("Resume snapshots", "resume", "Millrace continues to copy existing documents.");
     add("Verify", "verify", "Millrace compares every document in MongoDB with the target. This only reads, but takes time and loads both.");
   }
 
-  update(p) {
+  update(p, snapshot) {
     this.#showTrouble(p);
-    this.#showMissingValues([...p.postponed_changes ?? [], ...p.missing_values ?? []]);
+    showSnapshot(this.#at(".progress"), snapshot);
     FIGURES.forEach(([, value], i) => setText(this.figures[i], value(p)));
     const isPaused = p.copy.edits.paused.length > 0;
     this.restart.classList.toggle("main", p.state === "stopped");
@@ -92,14 +95,6 @@ class Body {
     oplog.hidden = left === null || left >= SHORT_OPLOG_SECONDS || keepsUp;
     setText(oplog, oplog.hidden ? "" : `Unless delivery continues, MongoDB's oplog loses the resume position in about ${duration(left)}.`
       + " Then a new snapshot is necessary. Make the target available, or enlarge the oplog.");
-  }
-
-  #showMissingValues(fields) {
-    const notice = this.#at(".missing"), lines = fields.slice(0, SHOWN_FIELDS).map(it => it.message);
-    if (fields.length > lines.length) lines.push(`\`millrace status\` lists all ${count(fields.length)} fields.`);
-    notice.hidden = !lines.length;
-    if (notice.children.length !== lines.length) notice.replaceChildren(...lines.map(() => make("p")));
-    lines.forEach((line, i) => setMessage(notice.children[i], line));
   }
 
   #showVerification(answer) {
@@ -133,17 +128,20 @@ export class Pipeline {
     const speed = this.#rates.of("events", p.events);
     this.node.classList.toggle("stopped", p.state === "stopped");
     show(".route", `${p.source} → ${p.sink}`, "quiet");
-    show(".state", p.state, toneOf(p));
-    show(".since", "for " + age(p.since), "quiet");
-    show(".rate", orDash(speed, rate) + " changes/s", speed ? "" : "quiet");
-    show(".lag", "lag " + orDash(p.lag_seconds, duration), p.lag_seconds >= LONG_LAG_SECONDS + p.scan_pause_seconds ? "warn" : "quiet");
+    const snapshot = this.snapshot = snapshotOf(p, this.#rates);
+    show(".state", snapshot?.title ?? p.state, !snapshot || p.target_silent ? toneOf(p) : snapshot.paused ? "warn" : "");
+    show(".since", snapshot ? "" : "for " + age(p.since), "quiet");
+    show(".rate", orDash(speed, rate) + (snapshot?.speed ? " rows/s" : " changes/s"), speed ? "" : "quiet");
+    // During a snapshot, the lag is only its duration. It matters again if the snapshot or the stream stands still.
+    if (snapshot && snapshot.speed !== 0 && p.stream_lag_seconds < LONG_LAG_SECONDS) show(".lag", snapshot.timeLeft);
+    else show(".lag", "lag " + orDash(p.lag_seconds, duration), p.lag_seconds >= LONG_LAG_SECONDS + p.scan_pause_seconds ? "warn" : "quiet");
     show(".rejected", p.dead_letters ? counted(p.dead_letters, "dead letter") : "", "warn");
     const problem = $(".problem", this.node), { suspended } = p.copy.summary;
     setMessage(problem, problemOf(p)
       || (suspended ? counted(suspended, "collection") + " whose table rejects writes" : "")
       || (p.audit?.differing ? "Audit: " + p.audit.summary : "")
-      || (p.postponed_changes?.length ? counted(p.postponed_changes.length, "table") + " with postponed changes" : "")
-      || missingValuesOf(p));
+      || noticesInBrief(p)
+      || withoutIndex(p));
     setTone(problem, problemOf(p) ? toneOf(p) : suspended || p.audit?.differing ? "bad" : "warn");
     this.#updateBody();
   }
@@ -154,7 +152,7 @@ export class Pipeline {
       this.#body = new Body(this.name);
       this.node.append(this.#body.node);
     }
-    if (!this.node.hidden) this.#body.update(this.last);
+    if (!this.node.hidden) this.#body.update(this.last, this.snapshot);
   }
 
   close() {

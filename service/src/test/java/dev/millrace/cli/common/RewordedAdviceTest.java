@@ -78,7 +78,7 @@ class RewordedAdviceTest {
     advice.use(new Advice.Arguments("A B", true, ""));
 
     assertThat(advice.complete(template.text("cluster.size")))
-        .startsWith("Try `cluster.size`. (Without a file")
+        .startsWith("Try `cluster.size`. (For `cluster.size`, write a configuration file")
         .contains("`millrace init A B`");
   }
 

@@ -38,7 +38,7 @@ class ChangedSettingsTest extends CopyFixture {
     change(source);
     copied("--set", "soft_deletes=true");
 
-    assertThat(run("copy").err()).contains("MR-SETTING-CHANGED");
+    assertThat(run("copy", "--set", "soft_deletes=false").err()).contains("MR-SETTING-CHANGED");
     assertThat(sql("SELECT id FROM users")).hasSize(3);
 
     copied("--overwrite");

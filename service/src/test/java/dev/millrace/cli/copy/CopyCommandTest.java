@@ -20,7 +20,7 @@ class CopyCommandTest extends CopyFixture {
     source.createView("names", "users", List.of());
     assertThat(copied())
         .contains("6 documents and 0 changes")
-        .containsPattern("names +skipped: a view");
+        .contains("Skipped 1 view, which needs --views: names\n");
     change(source);
 
     assertThat(copied()).contains("0 documents and 3 changes").containsPattern("carts +dropped");
@@ -111,5 +111,20 @@ class CopyCommandTest extends CopyFixture {
     sql("DROP INDEX one_name");
     copied();
     assertThat(sql("SELECT id FROM users")).hasSize(3);
+  }
+
+  @Test
+  void checkGivesItsAdviceOnceForNamesWithSpaces() {
+    for (Object value : List.of(1, 2, 3, 4, 5, 6, 7, 8, 9, "unknown")) {
+      source
+          .getCollection("trips")
+          .insertOne(
+              new Document("birth year", value)
+                  .append("start station id", value)
+                  .append("zip", value));
+    }
+    usePostgres();
+
+    assertThat(run("check").out()).contains("birth year").containsOnlyOnce("--retype");
   }
 }

@@ -41,6 +41,19 @@ class FilterCorrectionTest extends CopyFixture {
     assertThat(warningsOfRun(scan, "True", List.of("Ada", "Linus"))).isEmpty();
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"never", "always"})
+  void aStartReportsAMisspeltProjectionOnce(String scan) throws IOException {
+    assertThat(
+            logOfRun(
+                "projection: {Name: 0}, scan: " + scan,
+                "MR-FIELD-UNKNOWN",
+                List.of("Ada", "Linus")))
+        .singleElement()
+        .asString()
+        .endsWith("did you mean name?");
+  }
+
   @Test
   void aCorrectionRemovesRowsAlthoughNothingWasWrittenSinceTheirSnapshot() throws IOException {
     try (MongoServers quiet =
@@ -64,6 +77,14 @@ class FilterCorrectionTest extends CopyFixture {
 
   private List<String> warningsOfRun(String scan, String value, List<String> expected)
       throws IOException {
+    return logOfRun(
+        "scan: %s, filter: {opted_out: {$ne: %s}}".formatted(scan, value),
+        "MR-FILTER-TYPE",
+        expected);
+  }
+
+  private List<String> logOfRun(String ofSource, String code, List<String> expected)
+      throws IOException {
     Path file =
         Files.writeString(
             folder.resolve("millrace.yaml"),
@@ -71,12 +92,12 @@ class FilterCorrectionTest extends CopyFixture {
             http: {port: 0}
             pipelines:
               - name: shop
-                source: {uri: '%s', scan: %s, filter: {opted_out: {$ne: %s}}}
+                source: {uri: '%s', %s}
                 sink: {type: sqlite, file: '%s'}
             """
-                .formatted(uri, scan, value, target));
+                .formatted(uri, ofSource, target));
     ListAppender<ILoggingEvent> log = new ListAppender<>();
-    Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace.source");
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace");
     // An earlier command in this JVM can have turned warnings off.
     Level level = logger.getLevel();
     logger.setLevel(Level.WARN);
@@ -95,7 +116,7 @@ class FilterCorrectionTest extends CopyFixture {
     }
     return log.list.stream()
         .map(ILoggingEvent::getFormattedMessage)
-        .filter(it -> it.startsWith("MR-FILTER-TYPE") && it.contains(database))
+        .filter(it -> it.startsWith(code) && it.contains(database))
         .toList();
   }
 }

@@ -160,9 +160,41 @@ class InitCommandTest {
     String[] words = (SOURCE + " " + target + " --views open").split(" ");
     ConfigDraft draft =
         CommandLine.populateCommand(new PipelineArguments(), words)
-            .draftOfNewPipeline(Map.of("XDG_STATE_HOME", folder.toString()));
+            .draftOfNewPipeline(Map.of("XDG_STATE_HOME", folder.toString()), any -> {});
 
     assertThat(PipelineArguments.read(draft).pipelines().getFirst().name()).isEqualTo(name);
+  }
+
+  @Test
+  void writesCollectionsAndViewsAsTwoPipelinesWithTheirOwnSettings() throws IOException {
+    written(
+        SOURCE,
+        folder.resolve("a.db").toString(),
+        "--collections=o*",
+        "--views=open",
+        "--set=flatten=1",
+        "--set=collections.orders={exclude: [notes]}",
+        "--set=collections.open={exclude: [total]}");
+
+    String[] pipelines = Files.readString(file()).split("name: shop-view-open", -1);
+    assertThat(pipelines[0])
+        .contains("exclude: [open]", "flatten", "[notes]")
+        .doesNotContain("[total]");
+    assertThat(pipelines[1])
+        .contains("views: [open]", "flatten", "[total]")
+        .doesNotContain("[notes]");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "nats://127.0.0.1:1, orders, a stream of its own",
+    "iceberg:lake, orders, --set namespace=NAME",
+    "a.db, open, both --collections and --views name open"
+  })
+  void refusesCollectionsAndViewsThatWouldCollide(String target, String collection, String why) {
+    assertThat(init(SOURCE, target, "--collections", collection, "--views=open").err())
+        .contains(why);
+    assertThat(file()).doesNotExist();
   }
 
   @Test

@@ -163,4 +163,25 @@ class NamesInOutputTest extends CopyFixture {
     assertThat(copied()).contains("field net lacks 2 values", "--retype");
     assertThat(run("verify").err()).contains("field net lacks 2 values", "--retype");
   }
+
+  @Test
+  void advisesNoNewTypeForTextWithNul() {
+    insert("notes", "{_id: 1, body: 'a'}");
+    insert("notes", "{_id: 2, body: 'a\\u0000b'}");
+    assertThat(copied()).contains("NUL character").doesNotContain("--retype");
+    assertThat(copied()).contains("lacks 1 value", "millrace verify").doesNotContain("--retype");
+    assertThat(run("verify").err()).contains("NUL character").doesNotContain("--retype");
+  }
+
+  @Test
+  void givesOneAdviceForManyFieldsAndEndsWithTheResult() {
+    insert("people", "{_id: 1, age: 1, zip: 1, 'shoe size': 1}");
+    insert("people", "{_id: 2, age: 2, zip: 2, 'shoe size': 2}");
+    insert("people", "{_id: 3, age: [], zip: [], 'shoe size': []}");
+    String copied = copied();
+    assertThat(List.of(copied, run("verify").err()))
+        .allSatisfy(it ->
+            assertThat(it).containsOnlyOnce("--retype").contains("  age", "  zip", "shoe size"));
+    assertThat(copied.lines().toList().getLast()).startsWith("Copied ");
+  }
 }

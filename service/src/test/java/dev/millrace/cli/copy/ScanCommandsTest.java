@@ -285,7 +285,7 @@ class ScanCommandsTest extends CopyFixture {
     assertThat(copied()).containsPattern("readings +skipped.*--scan");
     change(source);
 
-    assertThat(copied("--scan")).containsPattern("names +skipped").containsPattern("readings +1 ");
+    assertThat(copied("--scan")).contains("needs --views: names").containsPattern("readings +1 ");
     assertThat(sql(NAMES)).containsExactly("Edsger", "Grace");
     source.getCollection("users").deleteOne(Filters.eq(3));
 

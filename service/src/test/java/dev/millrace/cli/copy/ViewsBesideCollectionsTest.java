@@ -85,7 +85,7 @@ class ViewsBesideCollectionsTest extends CopyFixture {
   @Test
   void aNewPipelineWarnsOnlyOfTheTablesThatItWillWrite() {
     copied("--collections", "users");
-    Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace.sql");
+    Logger logger = (Logger) LoggerFactory.getLogger("dev.millrace");
     ListAppender<ILoggingEvent> log = new ListAppender<>();
     log.start();
     logger.addAppender(log);
@@ -98,10 +98,12 @@ class ViewsBesideCollectionsTest extends CopyFixture {
 
     assertThat(log.list)
         .extracting(ILoggingEvent::getFormattedMessage)
-        .filteredOn(it -> it.contains(target) && it.contains("did not write"))
+        .filteredOn(it ->
+            (it.contains(target) && it.contains("did not write"))
+                || it.contains("DELETE the rows of pipeline " + database))
         .singleElement()
         .asString()
-        .contains("did not write: users.");
+        .contains("pipeline another: " + database + ".users: ");
   }
 
   @Test
@@ -126,7 +128,7 @@ class ViewsBesideCollectionsTest extends CopyFixture {
   }
 
   @Test
-  void theTableOfADroppedViewStaysUntilACollectionTakesItsName() throws Exception {
+  void theTableOfADroppedViewStaysEvenIfACollectionTakesItsName() throws Exception {
     copied();
     copied("--views", "some_users");
     source.getCollection("some_users").drop();
@@ -145,7 +147,12 @@ class ViewsBesideCollectionsTest extends CopyFixture {
       source.getCollection("some_users").insertOne(document(7, "Edsger"));
       await()
           .atMost(Patience.LIMIT)
-          .until(() -> sql("SELECT name FROM some_users").equals(List.of("Edsger")));
+          .until(() -> !sql("SELECT reason FROM millrace_suspended").isEmpty());
+      assertThat(sql("SELECT reason FROM millrace_suspended"))
+          .singleElement()
+          .asString()
+          .contains("-view-some_users", "another collection or view");
+      assertThat(sql("SELECT name FROM some_users")).containsExactly("Ada");
       assertThat(collections.supervisors().getFirst().state().name()).isEqualTo("running");
     }
   }

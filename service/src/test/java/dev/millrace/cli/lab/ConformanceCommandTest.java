@@ -10,8 +10,8 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import org.w3c.dom.Element;
 
 /** On a real set of three, as a user runs it. */
 @NeedsServers
-@SystemTest
+@Peripheral
 class ConformanceCommandTest {
   private static final String SUITE = "RETRYABLE_WRITES_TESTS";
 

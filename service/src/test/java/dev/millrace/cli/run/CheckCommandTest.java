@@ -88,6 +88,73 @@ class CheckCommandTest {
     assertThat(ran.out()).containsOnlyOnce("matches no collection").contains("did you mean users?");
   }
 
+  private String checkSqlite(String ofSource, String collections) throws IOException {
+    Path file =
+        configure(
+            "{type: sqlite, file: '%s', collections: %s}"
+                .formatted(folder.resolve("shop.db"), collections),
+            "");
+    Files.writeString(file, Files.readString(file).replace("database:", ofSource + ", database:"));
+    return Ran.of(List.of("check"), file.toString()).out();
+  }
+
+  @Test
+  void reportsMisspeltFieldsInEachSettingForColumns() throws IOException {
+    source
+        .getCollection("users")
+        .insertOne(
+            Document.parse(
+                "{_id: {shop: 1}, name: 1, email: 1, zip: 1, age: 1, roles: [1], tags: [1], 'a.b': 1}"));
+    String out =
+        checkSqlite(
+            "collections: [users]",
+            """
+            {'*': {exclude: [overridden]}, users: {include: [aeg, 'a\\.b'], exclude: [emial], key: [shpo], \
+            rename: {nmae: n, tags.value: tag}, types: {zpi: text}, child_tables: [rolse, tags]}}\
+            """);
+    assertThat(suggestions(out))
+        .containsExactlyInAnyOrder("age?", "email?", "_id.shop?", "name?", "zip?", "roles?");
+  }
+
+  @Test
+  void comparesFieldsWithTheRowsOfViewsAndTheirInputs() throws IOException {
+    source.getCollection("users").insertOne(Document.parse("{name: 'Ada', email: 'a', pin: 1}"));
+    source.createView(
+        "people", "users", List.of(Document.parse("{$project: {title: '$name', code: '$pin'}}")));
+    String out =
+        checkSqlite(
+            "views: [people], private: {collections: {users: {mask: [emial]}, people: {exclude: [code]}}}",
+            "{people: {types: {title: text}, rename: {titel: t}}}");
+    assertThat(suggestions(out)).containsExactly("email?", "title?");
+  }
+
+  private static Stream<String> suggestions(String out) {
+    return out.lines()
+        .filter(it -> it.contains("names the field"))
+        .map(it -> it.replaceFirst(".*did you mean ", ""));
+  }
+
+  @Test
+  void namesAViewWithoutRowsAndShowsTheColumnsOfTheOthers() throws IOException {
+    source.getCollection("orders").insertOne(Document.parse("{_id: 2, state: 'open'}"));
+    for (String state : List.of("open", "paid")) {
+      source.createView(
+          state, "orders", List.of(new Document("$match", new Document("state", state))));
+    }
+    assertThat(checkSqlite("views: [open, paid]", "{}"))
+        .contains("table open will get columns", "no row of %s.paid, so".formatted(database));
+  }
+
+  @Test
+  void explainsWhatFollowsAStopThatOutlastsTheOplog() throws IOException {
+    String sink = SQLITE.formatted(folder.resolve("shop.db"));
+    assertThat(check(sink, "").out())
+        .contains("the oplog has room for about", "longer stop, Millrace takes a new snapshot")
+        .doesNotContain("changes are lost");
+    assertThat(check(sink, "    on_history_lost: fail").out())
+        .contains("longer stop, the pipeline cannot resume");
+  }
+
   @Test
   void acceptsANameWithItsDatabaseAndReportsItIfItIsAmbiguous() throws IOException {
     Path file = configure("{type: stdout}", "");

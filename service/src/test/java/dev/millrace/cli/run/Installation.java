@@ -4,12 +4,15 @@ import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.Repository;
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.jar.Attributes;
+import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.stream.Collectors;
@@ -25,16 +28,33 @@ final class Installation implements AutoCloseable {
     Path lib = Files.createDirectories(folder.resolve("lib"));
     Files.copy(Repository.root().resolve("millrace"), folder.resolve("millrace"));
     Files.copy(Repository.root().resolve(".mvn/find-jdk.sh"), lib.resolve("find-jdk.sh"));
-    Manifest manifest = new Manifest();
-    Attributes attributes = manifest.getMainAttributes();
-    attributes.put(Attributes.Name.MANIFEST_VERSION, "1.0");
-    attributes.put(Attributes.Name.MAIN_CLASS, main.getName());
-    attributes.put(
-        Attributes.Name.CLASS_PATH,
-        Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
-            .map(entry -> Path.of(entry).toUri().toString())
-            .collect(Collectors.joining(" ")));
+    Manifest manifest = manifestOf(main);
+    manifest
+        .getMainAttributes()
+        .put(
+            Attributes.Name.CLASS_PATH,
+            Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
+                .map(entry -> Path.of(entry).toUri().toString())
+                .collect(Collectors.joining(" ")));
     new JarOutputStream(Files.newOutputStream(lib.resolve("millrace.jar")), manifest).close();
+  }
+
+  private static Manifest manifestOf(Class<?> main) {
+    Manifest manifest = new Manifest();
+    manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
+    manifest.getMainAttributes().put(Attributes.Name.MAIN_CLASS, main.getName());
+    return manifest;
+  }
+
+  /** Puts the class into the jar, because a JVM archives no classes from folders. */
+  void keepOnly(Class<?> main) throws IOException {
+    String name = main.getName().replace('.', '/') + ".class";
+    Path file = folder.resolve("lib/millrace.jar");
+    try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifestOf(main));
+        InputStream code = main.getResourceAsStream("/" + name)) {
+      jar.putNextEntry(new JarEntry(name));
+      code.transferTo(jar);
+    }
   }
 
   Process start(String javaOptions, String... arguments) throws IOException {
@@ -42,8 +62,17 @@ final class Installation implements AutoCloseable {
   }
 
   Process start(Map<String, String> variables, String... arguments) throws IOException {
+    return launch(variables, command(arguments));
+  }
+
+  List<String> command(String... arguments) {
     List<String> command = new ArrayList<>(List.of("bash", folder.resolve("millrace").toString()));
     command.addAll(List.of(arguments));
+    return command;
+  }
+
+  /** Starts any program with the environment and the output files of the launcher. */
+  Process launch(Map<String, String> variables, List<String> command) throws IOException {
     ProcessBuilder builder =
         new ProcessBuilder(command)
             .redirectOutput(folder.resolve("stdout").toFile())
@@ -64,7 +93,8 @@ final class Installation implements AutoCloseable {
   }
 
   String stdout() throws IOException {
-    return Files.readString(folder.resolve("stdout"));
+    // A running program may have written half a character, which Files.readString rejects.
+    return new String(Files.readAllBytes(folder.resolve("stdout")), StandardCharsets.UTF_8);
   }
 
   String stderr() throws IOException {

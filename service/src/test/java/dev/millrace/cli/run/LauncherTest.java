@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -77,6 +78,34 @@ class LauncherTest {
         Map.of("HOME", folder.toString(), "JAVA_OPTS", "-XX:StartFlightRecording=settings=none");
 
     assertThat(option("AutoCreateSharedArchive", "run", variables)).isEqualTo("false");
+  }
+
+  /** A JVM that is killed while it writes leaves an empty file, or zeros in place of the header. */
+  @Test
+  void replacesAnUnfinishedClassArchiveAndKeepsACompleteOne() throws Exception {
+    Map<String, String> home = Map.of("HOME", folder.toString());
+    try (Installation installed = new Installation(folder, PrintOption.class)) {
+      installed.useControlGroups(folder.resolve("groups"));
+      installed.keepOnly(PrintOption.class);
+      installed.start(home, "check", "UseSerialGC").waitFor();
+      Path archive;
+      try (Stream<Path> cached = Files.list(folder.resolve(".cache/millrace"))) {
+        archive = cached.findFirst().orElseThrow();
+      }
+
+      for (int written : new int[] {0, 8192}) {
+        Files.delete(archive);
+        Files.write(archive, new byte[written]);
+        installed.start(home, "check", "UseSerialGC").waitFor();
+
+        assertThat(installed.stderr()).isEmpty();
+        assertThat(Files.size(archive)).isGreaterThan(written);
+      }
+
+      Path complete = Files.createLink(folder.resolve("complete"), archive);
+      installed.start(home, "check", "UseSerialGC").waitFor();
+      assertThat(Files.isSameFile(archive, complete)).isTrue();
+    }
   }
 
   @Test

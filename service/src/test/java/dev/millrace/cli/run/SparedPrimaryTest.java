@@ -41,11 +41,14 @@ import org.junit.jupiter.api.io.TempDir;
 class SparedPrimaryTest {
   private static final int DOCUMENTS = 1_500;
 
-  /** Reads that examined or returned anything. */
+  /**
+   * Reads that examined or returned a document. mongos also uses getMore for a collection's size.
+   */
   private static final String READS =
       """
       {appName: 'millrace', $or: [
-        {docsExamined: {$gt: 0}}, {keysExamined: {$gt: 0}}, {op: 'getmore'},
+        {docsExamined: {$gt: 0}}, {keysExamined: {$gt: 0}},
+        {op: 'getmore', 'originatingCommand.pipeline.$collStats': {$exists: false}},
         {'command.pipeline.$sample': {$exists: true}}, {op: 'query', nreturned: {$gt: 0}}]}
       """;
 

@@ -131,6 +131,22 @@ class AuditTest {
     assertThat(get("/metrics", "")).doesNotContain("millrace_missing_values{");
   }
 
+  @Test
+  void aChangeToTextNamesTheSettingThatEndsItsWarning() throws Exception {
+    start("", sqlite(""), QUICK);
+    awaitVerdict("orders", "equal");
+    opened.removeLast().close();
+
+    assertThat(retype("orders.email=text").err()).doesNotContain("`types`");
+    assertThat(retype("orders.n=text").err()).contains("`types` in `sink.collections`");
+
+    start("", sqlite(", collections: {orders: {types: {n: text}}}"), QUICK);
+    await()
+        .untilAsserted(() ->
+            assertThat(command("verify").out())
+                .contains("\"different\":0", "\"missing_values\":[]"));
+  }
+
   private Ran retype(String field) {
     return command("tables", "upgrade", "--retype", field);
   }

@@ -15,14 +15,15 @@ class BackgroundVerificationsTest {
     "1, 0, 0, 0, rejected",
     "0, 1, 0, 0, not delivered",
     "0, 0, 1, 0, rows could not",
-    "0, 0, 0, 1, collections could not"
+    "0, 0, 0, 1, 1 view could not"
   })
   void reportsNoDifferenceOnlyIfEveryRowIsEqual(
       long deadLetters, long undelivered, long unsettled, int leftOut, String words) {
     VerificationInfo status =
         BackgroundVerifications.done(
             new Findings(
-                1, leftOut, 2, Map.of(), unsettled, undelivered, deadLetters, true, 0, Map.of()));
+                1, leftOut, 2, Map.of(), unsettled, undelivered, deadLetters, true, 0, Map.of()),
+            "view");
     assertThat(status.message()).contains(words);
     assertThat(status.differences()).isEqualTo(deadLetters + undelivered);
     assertThat(status.equal())

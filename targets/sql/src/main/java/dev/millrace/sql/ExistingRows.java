@@ -1,17 +1,18 @@
 package dev.millrace.sql;
 
-import dev.millrace.model.ClusterTime;
-import dev.millrace.model.CopyState;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.catalog.AdoptedTables;
 import dev.millrace.sql.catalog.TableInventory;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.table.TableOptions;
 import java.sql.Connection;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +37,24 @@ public final class ExistingRows {
                       .read(connection)
                       .flatMap(state -> state.checkpoint())
                       .isPresent();
-              return wrote
-                  ? Optional.<String>empty()
-                  : of(
-                      config,
-                      inventory(database, connection, config)
-                          .filled(dialect.metadata().tableNames(connection)),
-                      "do not start the pipeline before you choose");
+              if (wrote) {
+                return Optional.<String>empty();
+              }
+              // No snapshot deletes rows in the tables of other pipelines.
+              Owners owners =
+                  new SqlOwnerStore(database, config.name(), pipeline).owners(connection);
+              List<String> unowned = new ArrayList<>(dialect.metadata().tableNames(connection));
+              new TableNames(dialect, connection, config.name())
+                  .knownIfAny()
+                  .forEach((name, table) -> {
+                    if (owners.isForeign(name)) {
+                      unowned.remove(table);
+                    }
+                  });
+              return of(
+                  config,
+                  inventory(database, connection, config).filled(unowned),
+                  "do not start the pipeline before you choose");
             });
     return found.map(text -> Finding.warning(dialect.code(AdoptedTables.OVERWRITE_CODE), text));
   }
@@ -63,20 +75,16 @@ public final class ExistingRows {
     return database.read(
         "looking for existing rows in",
         connection -> {
-          Map<String, CopyState> all =
-              new StateTable(database.dialect(), pipeline).snapshotsOfAll(connection);
-          CopyState own = all.getOrDefault(pipeline, CopyState.NONE);
-          // A table belongs to the pipeline that has taken the last snapshot into it.
+          Owners owners = new SqlOwnerStore(database, config.name(), pipeline).owners(connection);
           Set<Namespace> owned = new HashSet<>(recorded);
-          if (own.active() && all.size() == 1 && (config.keepsRows() || config.softDeletes())) {
+          if ((config.keepsRows() || config.softDeletes())
+              && new StateTable(database.dialect(), pipeline)
+                  .readHead(connection, false)
+                  .isPresent()) {
             // The checkpoint forgets a dropped collection, whose kept rows are still its own.
-            collections.stream()
-                .filter(it -> !own.collections().containsKey(it))
-                .forEach(owned::add);
+            collections.stream().filter(owners::isOwn).forEach(owned::add);
           }
-          for (CopyState other : all.values()) {
-            owned.removeIf(it -> ClusterTime.isAfter(other.since(it), own.since(it)));
-          }
+          owned.removeIf(it -> !owners.othersOf(it).isEmpty());
           return inventory(database, connection, config).tablesFilledByOthers(collections, owned);
         });
   }

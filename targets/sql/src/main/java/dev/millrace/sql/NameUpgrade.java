@@ -1,9 +1,11 @@
 package dev.millrace.sql;
 
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.sql.catalog.NameChange;
 import dev.millrace.sql.catalog.NamePlanner;
+import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.TableError;
@@ -11,8 +13,10 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.PrivateNotes;
 import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade.Part;
 import dev.millrace.writer.columns.FieldColumn;
@@ -43,13 +47,14 @@ final class NameUpgrade {
   private final PostponedChanges postponed;
 
   NameUpgrade(
-      Dialect dialect,
+      Database database,
       Connection connection,
       TableOptions config,
       StateTable state,
       String pipeline)
       throws SQLException {
-    this.dialect = dialect;
+    this.dialect = database.dialect();
+    Owners owners = new SqlOwnerStore(database, config.name(), pipeline).owners(connection);
     this.connection = connection;
     this.names = new TableNames(dialect, connection, config.name());
     this.columns = new ColumnCatalog(dialect, connection);
@@ -59,7 +64,7 @@ final class NameUpgrade {
     Optional<Checkpoint> checkpoint = state.read(connection).flatMap(it -> it.checkpoint());
     this.changes =
         checkpoint.isPresent() && names.exists()
-            ? new NamePlanner(dialect, connection, config, state).changes(checkpoint.get())
+            ? new NamePlanner(dialect, connection, config, owners).changes(checkpoint.get())
             : List.of();
   }
 
@@ -136,6 +141,7 @@ final class NameUpgrade {
     columns.rename(from, to);
     related.rename(from, to);
     postponed.rename(from, to);
+    new TableNumbers(dialect, connection).rename(from, to);
     notes.copy(from, to);
     notes.remove(from);
   }

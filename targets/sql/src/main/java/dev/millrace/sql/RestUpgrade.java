@@ -9,6 +9,7 @@ import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.ColumnNumbers;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.table.DocumentRewrite;
@@ -108,14 +109,30 @@ final class RestUpgrade {
         : parts;
   }
 
-  /** Adds the tables that no pipeline writes any longer, such as those of dropped collections. */
+  /** Describes users' objects that may miss values once these tables are converted. */
+  List<String> documentReaders(Connection connection, List<TableUpgrade.Part> parts)
+      throws SQLException {
+    List<String> found = new ArrayList<>();
+    if (toRest) {
+      for (TableUpgrade.Part part : parts) {
+        List<String> readers = dialect.metadata().documentReaders(connection, part.table());
+        if (!readers.isEmpty()) {
+          found.add("table %s: %s".formatted(part.table(), String.join(", ", readers)));
+        }
+      }
+    }
+    return found;
+  }
+
+  /** Adds the tables that this pipeline no longer writes, such as those of dropped collections. */
   private Map<Namespace, String> withKept(Connection connection, Map<Namespace, String> own)
       throws SQLException {
     Map<Namespace, String> tables = new TableNames(dialect, connection, config.name()).known();
-    state
-        .snapshotsOfAll(connection)
-        .values()
-        .forEach(it -> tables.keySet().removeAll(it.collections().keySet()));
+    tables
+        .keySet()
+        .removeIf(
+            new SqlOwnerStore(database, config.name(), state.pipeline()).owners(connection)
+                ::isForeign);
     tables.putAll(own);
     return tables;
   }

@@ -13,6 +13,7 @@ import dev.millrace.model.Term;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.state.AuditTable;
+import dev.millrace.sql.state.LateTables;
 import dev.millrace.sql.state.StateTable;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -118,6 +119,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
         "taking over the pipeline in",
         connection -> {
           state.create(connection);
+          new LateTables(place.dialect(), connection).createForCheckpoints();
           Optional<Stored> before = state.read(connection);
           Term term = before.map(Stored::term).orElse(Term.NONE).next();
           state.setTerm(connection, term);
@@ -152,6 +154,11 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
       saved = Optional.of(checkpoint);
     }
     return Optional.empty();
+  }
+
+  @Override
+  public boolean isWrittenBySink() {
+    return place.isTarget();
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
@@ -28,6 +29,7 @@ import dev.millrace.sql.database.TrialDatabase;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.DeadLetters;
 import dev.millrace.sql.state.FreshnessTable;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.table.CellReader;
@@ -82,6 +84,7 @@ public final class SqlSink extends TableWriter {
   private final TableOptions config;
   private final Function<RawValue, String> key;
   private final StateTable state;
+  private final SqlOwnerStore owners;
 
   /** Records in {@code millrace_commits} the cluster time at which the tables equal the source. */
   private final CommitTable commits;
@@ -143,6 +146,7 @@ public final class SqlSink extends TableWriter {
     this.freshness =
         new FreshnessTable(database.dialect(), pipeline, suspended, InstantSource.system());
     this.state = new StateTable(database.dialect(), pipeline);
+    this.owners = new SqlOwnerStore(database, config.name(), pipeline);
     // WrittenBeside supplies an executor with one background thread.
     this.writer =
         new WritingThread(
@@ -155,6 +159,11 @@ public final class SqlSink extends TableWriter {
   @Override
   protected Bookkeeping<Connection, SQLException> books() {
     return new Bookkeeping<>(suspended, deadLetters, commits);
+  }
+
+  @Override
+  public Optional<OwnerStore> owners() {
+    return Optional.of(owners);
   }
 
   private TableParcel.Form form(Layout layout) {
@@ -186,14 +195,21 @@ public final class SqlSink extends TableWriter {
   private Optional<Checkpoint> fence(Connection connection, Term term, Optional<Checkpoint> stored)
       throws SQLException {
     Takeover.Result start =
-        new Takeover(database, config, state, commits, deadLetters, suspended, batchChain)
+        new Takeover(database, config, state, owners, commits, deadLetters, suspended, batchChain)
             .run(connection, term, stored);
     form = form(start.layout());
     catalog = Optional.of(start.tables());
     // A TrialDatabase serves `millrace check`, and rolls back all writes at the end.
     if (!(database instanceof TrialDatabase)) {
-      postponed = Optional.of(new PostponedWork(database, state, start.tables(), start.layout()));
-      freshness.start(connection, start.checkpoint().orElse(null));
+      postponed =
+          Optional.of(new PostponedWork(database, state, owners, start.tables(), start.layout()));
+      freshness.streamsTo(start.owners().followed());
+      freshness.start(
+          connection,
+          start
+              .checkpoint()
+              .map(it -> it.with(start.owners().withoutForeignTables(it.copy())))
+              .orElse(null));
     }
     return start.checkpoint();
   }
@@ -342,10 +358,15 @@ public final class SqlSink extends TableWriter {
             commits,
             suspended,
             recovery,
-            sweepCheck());
-    BatchWrite batch = new BatchWrite(parts, state, freshness, batchChain, steps, through);
+            sweepCheck(),
+            guard());
     return writer.start(() -> {
+      List<TableStep> admitted = recovery.repeating(() -> guard().admit(steps, through));
+      freshness.streamsTo(guard().claimed());
+      BatchWrite batch =
+          new BatchWrite(parts, state, owners, freshness, batchChain, admitted, through);
       Checkpoint stored = recovery.repeating(batch::write);
+      guard().committed();
       // Run postponed changes of tables outside the retry above: the batch is committed, and must
       // not be written again if they fail.
       postponed.ifPresent(it -> it.afterBatch(stored));

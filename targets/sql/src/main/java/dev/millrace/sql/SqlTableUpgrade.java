@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -20,6 +21,7 @@ import dev.millrace.sql.database.SkippedWrites;
 import dev.millrace.sql.state.ColumnSettings;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
@@ -162,7 +164,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   private NameUpgrade names(Connection connection) throws SQLException {
-    return new NameUpgrade(dialect(), connection, config, state, pipeline);
+    return new NameUpgrade(database, connection, config, state, pipeline);
   }
 
   private DeclarationUpgrade declarations(Connection connection) throws SQLException {
@@ -206,6 +208,11 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   @Override
+  public List<String> documentReaders() {
+    return database.read("reading tables in", it -> rest.documentReaders(it, conversions));
+  }
+
+  @Override
   public List<String> unfilledRows() {
     return database.read(
         "reading tables in", it -> changedTypes(it).unfilledRows(toRetype(it, true), pipeline));
@@ -246,15 +253,15 @@ public final class SqlTableUpgrade implements TableUpgrade {
 
   /**
    * Returns this pipeline's tables. If it has no checkpoint that lists its collections, as with
-   * {@code snapshot: never}, {@link #limitTo} separates them from those of other pipelines.
+   * {@code snapshot: never}, {@link #limitTo} shows which it replicates.
    */
   private Map<Namespace, String> own(Connection connection, TableNames tables) throws SQLException {
     Optional<Checkpoint> checkpoint = state.read(connection).flatMap(Stored::checkpoint);
-    if (checkpoint.isPresent() && !checkpoint.get().copy().collections().isEmpty()) {
-      return tables.ofPipeline(checkpoint.get());
-    }
-    Map<Namespace, String> own = tables.known();
-    own.keySet().removeIf(isReplicated.negate());
+    boolean listsTables =
+        checkpoint.isPresent() && !checkpoint.get().copy().collections().isEmpty();
+    Map<Namespace, String> own = listsTables ? tables.ofPipeline(checkpoint.get()) : tables.known();
+    Owners owners = new SqlOwnerStore(database, config.name(), state.pipeline()).owners(connection);
+    own.keySet().removeIf(it -> owners.isForeign(it) || !(listsTables || isReplicated.test(it)));
     return own;
   }
 

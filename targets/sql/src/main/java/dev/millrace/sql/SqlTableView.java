@@ -1,5 +1,7 @@
 package dev.millrace.sql;
 
+import dev.millrace.internal.owner.OwnedTables;
+import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
@@ -9,6 +11,8 @@ import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.state.ColumnCatalog;
+import dev.millrace.sql.state.ColumnSettings;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
@@ -24,6 +28,7 @@ import dev.millrace.table.RowBatches;
 import dev.millrace.table.RowFields;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
+import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.Layout;
@@ -51,7 +56,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the tables of {@link SqlSink} for {@code millrace verify}. */
-public final class SqlTableView implements TableView {
+public final class SqlTableView implements OwnedTables {
   /** The number of keys in one query, within every database's limit for parameters. */
   private static final int KEYS_AT_ONCE = 500;
 
@@ -135,6 +140,15 @@ public final class SqlTableView implements TableView {
   }
 
   @Override
+  public Map<String, String> storedRowSettings() {
+    ColumnSettings stored = new ColumnSettings(database.dialect(), pipeline);
+    return database
+        .read("reading the column settings from", it -> stored.read(it, config.columns().rules()))
+        .map(RowSettings::of)
+        .orElse(Map.of());
+  }
+
+  @Override
   public JsonMode json() {
     return config.json();
   }
@@ -180,7 +194,7 @@ public final class SqlTableView implements TableView {
   public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
     Found table = knownTable(namespace);
     if (table == null || table.fields().isEmpty()) {
-      TableView.super.spell(namespace, document, out);
+      OwnedTables.super.spell(namespace, document, out);
       return;
     }
     table.layout().json(config).write(document.bytes(), document.offset(), out);
@@ -572,5 +586,10 @@ public final class SqlTableView implements TableView {
   @Override
   public void close() {
     database.close();
+  }
+
+  @Override
+  public Optional<OwnerStore> owners() {
+    return Optional.of(new SqlOwnerStore(database, config.name(), pipeline));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -16,6 +17,8 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.ColumnSettings;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.DeadLetters;
+import dev.millrace.sql.state.LateTables;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
@@ -26,7 +29,6 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.writer.batch.Bookkeeping;
-import dev.millrace.writer.batch.TableOwners;
 import dev.millrace.writer.columns.Layout;
 import dev.millrace.writer.columns.StoredRules;
 import java.sql.Connection;
@@ -40,15 +42,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first transaction of a sink. It stores the new leader's term (a number that grows with each
- * takeover), so that the writes of former leaders fail. It also creates Millrace's own tables, and
- * compares the collections' tables with the settings.
+ * The first transaction of a sink. It stores the new leader's term, so that the writes of former
+ * leaders fail. It also creates Millrace's own tables, and compares the collections' tables with
+ * the settings.
  *
  * <p>A pipeline can have two checkpoints: {@code stored} comes from its checkpoint store, and
- * {@code inTarget} was committed in this database with the last batch. A checkpoint's <em>mark</em>
- * identifies the target's data, so that a recreated or restored database is noticed. It has a
- * random id and a number that grows with each batch: the highest time used for the column {@code
- * changed_at}.
+ * {@code inTarget} was committed in this database with the last batch. A checkpoint's {@link
+ * DataMark} reveals a recreated or restored database. Its number is the highest time used for the
+ * column {@code changed_at}.
  */
 final class Takeover {
   private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
@@ -56,11 +57,12 @@ final class Takeover {
   /**
    * @param checkpoint where the pipeline resumes; empty for a new pipeline
    */
-  record Result(Optional<Checkpoint> checkpoint, Layout layout, Catalog tables) {}
+  record Result(Optional<Checkpoint> checkpoint, Layout layout, Catalog tables, Owners owners) {}
 
   private final Database database;
   private final TableOptions config;
   private final StateTable state;
+  private final SqlOwnerStore ownerStore;
 
   /**
    * The table in which users can read the cluster time at which the tables equal the source. That
@@ -82,6 +84,7 @@ final class Takeover {
       Database database,
       TableOptions config,
       StateTable state,
+      SqlOwnerStore ownerStore,
       CommitTable commits,
       DeadLetters deadLetters,
       SuspendedTables suspended,
@@ -89,6 +92,7 @@ final class Takeover {
     this.database = database;
     this.config = config;
     this.state = state;
+    this.ownerStore = ownerStore;
     this.commits = commits;
     this.deadLetters = deadLetters;
     this.suspended = suspended;
@@ -109,8 +113,8 @@ final class Takeover {
     Catalog catalog =
         new Catalog(database, connection, config, layout.hasColumns(), state.pipeline());
     catalog.create();
-    // A sweep deletes the rows whose documents a snapshot did not find.
     catalog.prepareSweeps(state.pipeline());
+    new LateTables(database.dialect(), connection).createAll();
     commits.create(connection);
     deadLetters.create(connection);
     deadLetters.load(connection);
@@ -119,6 +123,8 @@ final class Takeover {
     if (before.isPresent() && before.get().term().compareTo(term) > 0) {
       throw state.fencingError(term, before.get().term());
     }
+    ownerStore.create(connection);
+    Owners owners = ownerStore.owners(connection);
     Optional<Checkpoint> inTarget = before.flatMap(Stored::checkpoint);
     // Choose between the two checkpoints. This fails if their marks show that the store's
     // checkpoint was written for another database.
@@ -132,11 +138,12 @@ final class Takeover {
       state.setLayout(connection, layout);
     }
     warnOfLayout(layout);
-    Set<Namespace> droppedByUser = reviewTables(connection, catalog, inTarget);
+    Set<Namespace> droppedByUser = reviewTables(connection, catalog, inTarget, owners);
     return new Result(
         resumeFrom.map(it -> withNewSnapshots(droppedByUser, it).marked(batchChain.mark())),
         layout,
-        catalog);
+        catalog,
+        owners);
   }
 
   /**
@@ -161,33 +168,44 @@ final class Takeover {
    * Returns this pipeline's collections whose tables a user has dropped.
    */
   private Set<Namespace> reviewTables(
-      Connection connection, Catalog catalog, Optional<Checkpoint> inTarget) throws SQLException {
+      Connection connection, Catalog catalog, Optional<Checkpoint> inTarget, Owners owners)
+      throws SQLException {
     // Rebuild the list of tables in millrace_collections if it was lost.
     catalog.unrecorded().review(inTarget);
     TableInventory.Findings found = catalog.inventory().findUnversionedAndDropped();
     warnOfUnversioned(found.unversioned());
     catalog.foreignKeys().review(Set.of());
     if (inTarget.isEmpty()) {
-      warnOfExistingRows(catalog);
+      warnOfExistingRows(catalog, owners);
     }
     Set<Namespace> droppedByUser = found.droppedByUser();
     catalog.markForRecreation(droppedByUser);
     inTarget.ifPresent(
-        checkpoint -> droppedByUser.removeIf(it -> !TableOwners.isOwn(config, it, checkpoint)));
+        checkpoint -> droppedByUser.removeIf(it -> !isReplicated(it, checkpoint, owners)));
     if (!droppedByUser.isEmpty()) {
       commits.withdraw(connection, "a table no longer exists");
     }
     // "Typed" tables have columns for fields.
     if (catalog.parts().typed().isPresent()) {
-      applySettings(connection, catalog, inTarget);
+      applySettings(connection, catalog, inTarget, owners);
     }
     if (inTarget.isPresent()) {
       // Warn of rows that were written before the settings concealed one of their fields. copy()
       // is the progress of the snapshots.
       catalog.settings().reviewPrivateRows(inTarget.get().copy());
-      catalog.settings().reviewNames(state, inTarget.get());
+      catalog.settings().reviewNames(owners, inTarget.get());
+    }
+    if (inTarget.isPresent()
+        && catalog.replaced().review(inTarget.get(), it -> !owners.isForeign(it))) {
+      suspended.addIncomplete(connection, catalog.incomplete(), inTarget.get());
+      commits.withdraw(connection, "a table was replaced");
     }
     return droppedByUser;
+  }
+
+  private boolean isReplicated(Namespace name, Checkpoint checkpoint, Owners owners) {
+    return !owners.isForeign(name)
+        && config.columns().declared().replicates(name, checkpoint.copy().edits());
   }
 
   private void warnOfLayout(Layout layout) {
@@ -214,13 +232,15 @@ final class Takeover {
     }
   }
 
-  private void warnOfExistingRows(Catalog catalog) throws SQLException {
+  private void warnOfExistingRows(Catalog catalog, Owners owners) throws SQLException {
     Map<Namespace, String> replicated = catalog.known();
     DeclaredTypes source = config.columns().declared();
     replicated
         .keySet()
         .removeIf(it ->
-            !source.readsDatabase(it.database()) || !source.replicates(it, CopyState.Edits.NONE));
+            owners.isForeign(it)
+                || !source.readsDatabase(it.database())
+                || !source.replicates(it, CopyState.Edits.NONE));
     ExistingRows.of(
             config,
             catalog.inventory().filled(replicated.values()),
@@ -238,7 +258,8 @@ final class Takeover {
    * creates the configured child tables (for the elements of arrays) and history tables (for past
    * states of documents).
    */
-  private void applySettings(Connection connection, Catalog tables, Optional<Checkpoint> inTarget)
+  private void applySettings(
+      Connection connection, Catalog tables, Optional<Checkpoint> inTarget, Owners owners)
       throws SQLException {
     // The former settings are returned only if they differ from the new ones.
     Optional<ColumnRules> before =
@@ -255,7 +276,7 @@ final class Takeover {
       return;
     }
     Map<Namespace, String> ownTables = tables.parts().names().ofPipeline(inTarget.get());
-    ownTables.keySet().removeIf(it -> !TableOwners.isOwn(config, it, inTarget.get()));
+    ownTables.keySet().removeIf(it -> !isReplicated(it, inTarget.get(), owners));
     if (before.isPresent()) {
       // A suspended collection catches up either by a replay of its skipped changes or by a
       // snapshot. If its column settings have changed, request a snapshot, because a replay would

@@ -83,6 +83,37 @@ public abstract class ColumnChoiceCases extends ColumnFixture {
     assertThat(joinedBy("_id")).hasSize(2).contains("\"10042\"");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"'2026-01'", OBJECT_ID})
+  void listsAnIdThatDoesNotFitItsColumn(String id) {
+    open(settings("{}"));
+    deliver(order("{_id: {$date: 0}, n: 1}"));
+    deliver(order("{_id: %s, n: 2}".formatted(id)), order("{_id: '7#row2', n: 3}"));
+
+    assertThat(lines("SELECT n FROM orders WHERE _mismatches IS NOT NULL")).containsExactly("2");
+    assertThat(warnings("MISMATCH")).contains("column _id", "--retype");
+  }
+
+  @Test
+  void oneLaterNumberMakesNoMismatchesOfObjectIds() {
+    open(settings("{}"));
+    deliver(order("{_id: %s, n: 1}".formatted(OBJECT_ID)));
+    deliver(order("{_id: 7, n: 2}"));
+    deliver(order("{_id: %s, n: 3}".formatted(OBJECT_ID)));
+
+    assertThat(lines("SELECT n FROM orders WHERE _mismatches IS NOT NULL")).isEmpty();
+  }
+
+  @Test
+  void namesTheColumnOfObjectsThatFollowTextIds() {
+    open(settings("{}"));
+    deliver(order("{_id: 'north'}"));
+    deliver(order("{_id: {shop: 'north'}}"));
+
+    assertThat(warnings("MISMATCH")).contains("column _id of", "new column _id_");
+    assertThat(columns("orders")).doesNotContain("_id__shop");
+  }
+
   @Test
   void takesTypesFromTheSample() {
     open(

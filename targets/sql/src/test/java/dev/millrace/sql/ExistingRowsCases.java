@@ -101,12 +101,13 @@ public abstract class ExistingRowsCases {
     assertThat(found("orders")).isEmpty();
     make(", version TEXT");
     execute("CREATE TABLE theirs (id INTEGER PRIMARY KEY)");
-    assertThat(found("orders").orElseThrow().message()).contains("write: orders. ");
+    Finding warning = found("orders").orElseThrow();
+    assertThat(warning.message()).contains("write: orders. ");
+    assertThat(warning.level()).isEqualTo(Finding.Level.WARNING);
+    assertThat(warning.code()).isEqualTo(place().dialect().code("OVER"));
     start("orders");
     deliver(source.insert(ORDERS, new BsonDocument("_id", new BsonInt32(1))));
     assertThat(found("orders")).isEmpty();
-    Finding other = found("other").orElseThrow();
-    assertThat(other.level()).isEqualTo(Finding.Level.WARNING);
-    assertThat(other.code()).isEqualTo(place().dialect().code("OVER"));
+    assertThat(found("other")).as("no other pipeline can delete the owner's rows").isEmpty();
   }
 }

@@ -209,13 +209,18 @@ public abstract class RelatedTableCases extends ColumnFixture {
   }
 
   @Test
-  void changesATypeWithoutTheHistoryThatAPersonDropped() {
+  void changesATypeWithoutTheHistoryThatAPersonDropped() throws SQLException {
     open(options("orders", rules(List.of(), true)));
     deliver(order("{_id: 'a', zip: 1}"));
     close();
     execute("DROP TABLE orders_history");
+    assertThat(typeInOrders("zip")).isNotEqualToIgnoringCase("text");
+
     upgradeAll(
         options("orders", rules(List.of(), true, Map.of("zip", ColumnType.TEXT), List.of())));
+
+    assertThat(typeInOrders("zip")).isEqualToIgnoringCase("text");
+    assertThat(lines("SELECT id FROM orders")).containsExactly("a");
   }
 
   @Test

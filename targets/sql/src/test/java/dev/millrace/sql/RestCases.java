@@ -125,6 +125,32 @@ public abstract class RestCases extends ColumnFixture {
   }
 
   @Test
+  void theConversionNamesWhatReadsTheDocument() {
+    begin(WHOLE);
+    close();
+    execute("CREATE VIEW revenue AS SELECT document->>'total' AS amount FROM orders");
+    execute("CREATE VIEW everything AS SELECT * FROM orders");
+    execute("CREATE VIEW harmless AS SELECT count(*) AS n, sum(total) AS amount FROM orders");
+    execute("CREATE INDEX by_note ON orders ((document->>'note'))");
+    execute(
+        "ALTER TABLE orders ADD ships_to TEXT GENERATED ALWAYS AS (document->>'to') "
+            + (place().documentType().equalsIgnoreCase("TEXT") ? "VIRTUAL" : "STORED"));
+
+    assertThat(documentReaders(REST))
+        .contains("revenue", "everything", "by_note", "ships_to")
+        .doesNotContain("harmless", "null");
+    upgradeAll(REST);
+    assertThat(documentReaders(WHOLE)).isEmpty();
+  }
+
+  private String documentReaders(TableOptions options) {
+    try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
+      assertThat(upgrade.left()).isNotEmpty();
+      return String.join("; ", upgrade.documentReaders());
+    }
+  }
+
+  @Test
   void aViewFindsValuesInColumnsThatAreNewerThanItself() {
     begin(REST);
     try (TableView view = place().view(REST, "orders")) {

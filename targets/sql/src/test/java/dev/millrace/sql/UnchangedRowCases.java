@@ -96,12 +96,16 @@ public abstract class UnchangedRowCases extends ColumnFixture {
   }
 
   @Test
-  void createsTheTablesOfSweepsOnlyForASnapshotThatFindsRows() {
+  void usesTheTablesOfSweepsOnlyForASnapshotThatFindsRows() {
     open(settings("{}"));
     sweep(begin(A, B));
     for (String table : List.of("sweeps", "unchanged_rows", "related_tables", "state_parts")) {
-      assertThatThrownBy(() -> lines("SELECT * FROM millrace_" + table))
-          .hasStackTraceContaining("millrace_" + table);
+      if (place().dialect().mayReplicateWithoutDdl() && !table.equals("related_tables")) {
+        assertThat(lines("SELECT * FROM millrace_" + table)).isEmpty();
+      } else {
+        assertThatThrownBy(() -> lines("SELECT * FROM millrace_" + table))
+            .hasStackTraceContaining("millrace_" + table);
+      }
     }
     sweep(begin(A));
     assertThat(lines("SELECT count(*) FROM millrace_sweeps")).containsExactly("1");

@@ -60,7 +60,7 @@ public final class Demo implements AutoCloseable {
     }
     this.workload = work.awkward() ? builder.build() : builder.buildShop();
     if (servers.viewSinkName().isPresent()) {
-      ShopViews.create(client.getDatabase(servers.database()));
+      ShopViews.create(client.getDatabase(servers.database()), servers.cluster().isPresent());
     }
     this.kills = new Kills(work.kills(), work.seed());
   }

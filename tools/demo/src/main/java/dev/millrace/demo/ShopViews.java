@@ -23,12 +23,18 @@ final class ShopViews {
 
   private ShopViews() {}
 
-  static void create(MongoDatabase shop) {
+  static void create(MongoDatabase shop, boolean isSharded) {
     // Millrace uses it to find the orders of a customer who moves.
     shop.getCollection(ORDERS).createIndex(Indexes.ascending("customer_id"));
     shop.createView(
         WITH_CUSTOMER, ORDERS, Stream.of(JOIN, FIELDS).map(BsonDocument::parse).toList());
     shop.getCollection(ORDERS).createIndex(Indexes.ascending("placed_at"));
     shop.createView(BY_DAY, ORDERS, List.of(BsonDocument.parse(GROUP)));
+    if (isSharded) {
+      // On shards, only a pre-image tells Millrace the day of a deleted order.
+      shop.runCommand(
+          BsonDocument.parse(
+              "{collMod: '%s', changeStreamPreAndPostImages: {enabled: true}}".formatted(ORDERS)));
+    }
   }
 }

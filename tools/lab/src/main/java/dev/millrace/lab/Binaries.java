@@ -222,6 +222,15 @@ public final class Binaries {
         "put it on PATH");
   }
 
+  /**
+   * The home of a JDK 21, for programs that fail on a newer one: this JVM's, else conda-forge's.
+   */
+  public Path jdk21() throws IOException {
+    return Runtime.version().feature() == 21
+        ? Path.of(System.getProperty("java.home"))
+        : CondaPackage.JDK_21.program(host, "java").resolveSibling("../lib/jvm").normalize();
+  }
+
   /** SeaweedFS: {@code WEED}, else conda-forge's, else one on {@code PATH}. */
   Path seaweedFs() {
     return host.programNamedBy("WEED")
@@ -246,6 +255,31 @@ public final class Binaries {
                 Stream.empty(),
                 "OpenSearch 3 without plugins",
                 "set OPENSEARCH to the path of its bin/opensearch"));
+  }
+
+  /** As {@link #openSearch}, but conda-forge's gets the k-NN plugin, in a copy of its folder. */
+  Path openSearchWithVectors() {
+    return host.programNamedBy("OPENSEARCH")
+        .orElseGet(() ->
+            Host.fetchedOrInstalled(
+                this::installVectorPlugin,
+                Stream.empty(),
+                "OpenSearch 3 with only its k-NN plugin",
+                "set OPENSEARCH to the path of its bin/opensearch"));
+  }
+
+  private Path installVectorPlugin() throws IOException {
+    Path plain = openSearch().resolveSibling("..").normalize();
+    MavenZip plugin = MavenZip.OPENSEARCH_KNN;
+    return host.cache()
+        .installed(
+            plugin.fileName(),
+            "home/bin/opensearch",
+            "fetching " + plugin.requirement(),
+            folder -> {
+              Folders.copy(plain, folder.resolve("home"));
+              plugin.installIn(folder.resolve("home/plugins"), host.tool("mvn"));
+            });
   }
 
   /**

@@ -30,6 +30,14 @@ record CondaPackage(String name, String title, String version, String build, Str
           "hd8ed1ab_0",
           "e53a821b1dde61e93effdc9db32baa3e9d567d8523c31ef9ec74740aef85f740");
 
+  static final CondaPackage JDK_21 =
+      new CondaPackage(
+          "openjdk",
+          "OpenJDK",
+          "21.0.10",
+          "ha668962_0",
+          "87126a0022812fb81df02f6807a6c844bf43bffbf51a1320fbc41647cae0fcb2");
+
   /** A library that installs conda packages, so that users need no conda. */
   private static final String INSTALLER = "py-rattler==0.30.0";
 

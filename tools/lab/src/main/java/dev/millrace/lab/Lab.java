@@ -96,7 +96,8 @@ public final class Lab {
 
   /** A search server, where each test has a prefix of its own. */
   public static synchronized SearchServer search(SearchServer.Product product) {
-    return SEARCH.computeIfAbsent(product, it -> SearchServer.start(it, Binaries.system()));
+    return SEARCH.computeIfAbsent(
+        product, it -> SearchServer.startWithVectors(it, Binaries.system()));
   }
 
   /**

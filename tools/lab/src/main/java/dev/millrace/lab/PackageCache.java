@@ -80,7 +80,7 @@ final class PackageCache {
     }
   }
 
-  private static void verify(PinnedPackage wanted, Path file) throws IOException {
+  static void verify(PinnedPackage wanted, Path file) throws IOException {
     String found = sha256(file);
     if (!found.equals(wanted.sha256())) {
       throw new ServerUnavailable(

@@ -41,7 +41,18 @@ public final class SearchServer extends LocalServer {
 
   /** Starts a server that is quick to start, but never becomes fast. */
   public static SearchServer start(Product product, Binaries binaries) {
-    return start(product, binaries, QuickJvm.flags("-Xms1g", "-Xmx1g"));
+    return start(product, binaries, quickFlags());
+  }
+
+  /** As {@link #start(Product, Binaries)}, but OpenSearch has its k-NN plugin. */
+  static SearchServer startWithVectors(Product product, Binaries binaries) {
+    return product == Product.OPENSEARCH
+        ? startScript(product, binaries.openSearchWithVectors(), quickFlags())
+        : start(product, binaries);
+  }
+
+  private static List<String> quickFlags() {
+    return QuickJvm.flags("-Xms1g", "-Xmx1g");
   }
 
   /**
@@ -50,6 +61,10 @@ public final class SearchServer extends LocalServer {
    */
   public static SearchServer start(Product product, Binaries binaries, List<String> flags) {
     Path script = product == Product.OPENSEARCH ? binaries.openSearch() : binaries.elasticsearch();
+    return startScript(product, script, flags);
+  }
+
+  private static SearchServer startScript(Product product, Path script, List<String> flags) {
     try {
       SearchServer server =
           new SearchServer(product, script, ServerProcess.scratchFolder("millrace-search-"), flags);

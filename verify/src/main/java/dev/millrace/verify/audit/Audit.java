@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Audits one pipeline whenever this instance runs it. It has its own thread and connections, and no
+ * Audits one pipeline whenever this instance runs it. The <em>audit</em> is the comparison of
+ * source and target that runs in the background. It has its own thread and connections, and no
  * error of it reaches the pipeline. Thread-safe.
  */
 public final class Audit implements AutoCloseable {

@@ -2,6 +2,7 @@ package dev.millrace.writer.batch;
 
 import dev.millrace.deadletters.internal.DeadLetterRules;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
@@ -24,14 +25,6 @@ import org.jspecify.annotations.Nullable;
  * suspensions and commit point in line with them. Call {@link #apply} and then {@link #finish}, in
  * the batch's transaction if the target has one. A repeated transaction needs a new instance.
  *
- * <p>A collection is <em>suspended</em> while its changes are skipped, usually because its table
- * rejects writes. A <em>commit point</em> tells readers whether the tables are consistent, and as
- * of which time.
- *
- * <p>A {@code Reset} step begins a collection's snapshot. A {@code Sweep} step ends it, and removes
- * the rows that the snapshot did not find. A step's <em>version</em> is a text that sorts in the
- * order of the changes in the source.
- *
  * @param <T> the open transaction
  * @param <E> the exception of the storage
  */
@@ -45,19 +38,22 @@ public final class BatchSteps<T, E extends Exception> {
   private final T transaction;
   private final Tables<E> tables;
   private final Checkpoint checkpoint;
+  private final TableGuard guard;
 
   /** The batch's last accepted commit point, which {@code finish} stores; null if there is none. */
   private @Nullable CommitPoint commitPoint;
 
   /**
    * @param checkpoint the checkpoint at the end of the batch
+   * @param guard the guard that has admitted the steps
    */
   public BatchSteps(
       TableOptions options,
       Bookkeeping<T, E> bookkeeping,
       T transaction,
       Tables<E> tables,
-      Checkpoint checkpoint) {
+      Checkpoint checkpoint,
+      TableGuard guard) {
     this.options = options;
     this.bookkeeping = bookkeeping;
     this.suspensions = bookkeeping.suspensions();
@@ -66,6 +62,7 @@ public final class BatchSteps<T, E extends Exception> {
     this.transaction = transaction;
     this.tables = tables;
     this.checkpoint = checkpoint;
+    this.guard = guard;
   }
 
   public void apply(List<TableStep> steps) throws E {
@@ -80,6 +77,7 @@ public final class BatchSteps<T, E extends Exception> {
       apply(step);
     }
     tables.runQueued();
+    guard.settle(suspensions, checkpoint);
   }
 
   private void apply(TableStep step) throws E {
@@ -139,15 +137,16 @@ public final class BatchSteps<T, E extends Exception> {
   }
 
   /**
-   * Drops the database's collections that this pipeline replicates. The tables of other collections
-   * stay, because another pipeline may be writing to them.
+   * Drops the database's collections that this pipeline still replicates, and whose tables it owns.
    */
   private void dropDatabase(String database, String version) throws E {
     tables.runQueued();
     Set<Namespace> collections = new LinkedHashSet<>(tables.collections(database));
     collections.addAll(new TreeSet<>(suspensions.all().keySet()));
     for (Namespace name : collections) {
-      if (name.database().equals(database) && TableOwners.isOwn(options, name, checkpoint)) {
+      if (name.database().equals(database)
+          && guard.ownsAlone(name)
+          && options.columns().declared().replicates(name, checkpoint.copy().edits())) {
         drop(name, version);
       }
     }
@@ -224,6 +223,6 @@ public final class BatchSteps<T, E extends Exception> {
    * never stored as exact.
    */
   private boolean isExact() {
-    return checkpoint.isExact() && !deadLetters.mayHaveAny();
+    return checkpoint.isExact() && !deadLetters.mayHaveAny() && !guard.sharesAny();
   }
 }

@@ -8,10 +8,6 @@ import dev.millrace.model.Checkpoint;
  * The state that a target stores for a pipeline in addition to the rows: suspended collections,
  * dead letters and the commit point.
  *
- * <p>A collection is <em>suspended</em> while its changes are skipped, usually because its table
- * rejects writes. A <em>commit point</em> tells readers whether the tables are consistent, and as
- * of which time.
- *
  * @param <T> the open transaction
  * @param <E> the exception of the storage
  */

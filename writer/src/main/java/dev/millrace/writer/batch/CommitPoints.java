@@ -7,12 +7,11 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pipeline's last commit point, which tells readers whether the tables are consistent, and as of
- * which time. A subclass supplies the storage. Only the sink's writing thread may use this class.
+ * A pipeline's last {@linkplain CommitPoint commit point}. A subclass supplies the storage. Only
+ * the sink's writing thread may use this class.
  *
- * <p><em>Consistent</em> means that the tables have every change up to the point's time; they may
- * also have some later changes. The stored flag <em>exact</em> promises more: the tables, as they
- * are now, are in a state that the source once had.
+ * <p>The stored flag <em>exact</em> promises more than a commit point: the tables, as they are now,
+ * are in a state that the source once had.
  *
  * @param <T> the open transaction
  * @param <E> the exception of the storage

@@ -9,9 +9,8 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps track of the suspended collections of a target with tables. A collection is
- * <em>suspended</em> while its changes are skipped, usually because its table rejects writes. A
- * subclass supplies the storage.
+ * Keeps track of the suspended collections of a target with tables. A subclass supplies the
+ * storage.
  *
  * @param <T> the open transaction
  * @param <E> the exception of the storage

@@ -1,6 +1,9 @@
 package dev.millrace.writer.batch;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.OwningSink;
+import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Checkpoint;
@@ -11,6 +14,7 @@ import dev.millrace.sink.TableSink;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.TableOptions;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,16 +22,13 @@ import java.util.Set;
  * dead letters and suspended collections from the {@link Bookkeeping}. A subclass implements {@code
  * fence}, which takes the pipeline over from a former leader, and passes each batch to {@link
  * BatchSteps}.
- *
- * <p>A collection is <em>suspended</em> while its changes are skipped, usually because its table
- * rejects writes. A <em>sweep</em> ends a snapshot: it deletes the rows whose documents the
- * snapshot did not find.
  */
 @Unlisted
 public abstract class TableWriter
-    implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink, SweepingSink {
+    implements TableSink, DeadLetterSink, SuspendingSink, RecoveringSink, SweepingSink, OwningSink {
   private final TableOptions options;
   private volatile SweepCheck sweepCheck = SweepCheck.NONE;
+  private volatile TableGuard guard = TableGuard.NONE;
 
   protected TableWriter(TableOptions options) {
     this.options = options;
@@ -50,6 +51,26 @@ public abstract class TableWriter
    */
   protected final SweepCheck sweepCheck() {
     return sweepCheck;
+  }
+
+  @Override
+  public Optional<OwnerStore> owners() {
+    return Optional.empty();
+  }
+
+  @Override
+  public final boolean softDeletes() {
+    return options.softDeletes();
+  }
+
+  @Override
+  public final void guardWith(TableGuard next) {
+    guard = next;
+  }
+
+  /** Returns the guard that admits the steps of each batch. */
+  protected final TableGuard guard() {
+    return guard;
   }
 
   @Override

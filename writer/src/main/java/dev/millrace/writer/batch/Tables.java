@@ -16,9 +16,6 @@ import java.util.Set;
  * stores a dead letter for each rejected row, and it suspends a collection whose table fails, so
  * that its later changes are skipped.
  *
- * <p>A <em>version</em> is a text that identifies when a change happened in the source. Versions
- * sort in the order of the changes.
- *
  * @param <E> the exception of the storage
  */
 @Unlisted

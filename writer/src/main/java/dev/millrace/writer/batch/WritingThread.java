@@ -10,6 +10,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a sink's calls in order on one background thread, so that the calling thread can prepare the
@@ -22,6 +23,7 @@ public final class WritingThread implements AutoCloseable {
   private final String target;
   private final Function<RuntimeException, MillraceException> closedError;
   private final Set<Future<?>> unfinished = new HashSet<>();
+  private volatile @Nullable Thread worker;
 
   /**
    * @param target the target's name in messages
@@ -40,7 +42,11 @@ public final class WritingThread implements AutoCloseable {
   public synchronized <T> Supplier<T> start(Supplier<T> call) {
     unfinished.removeIf(Future::isDone);
     try {
-      Future<T> result = thread.submit(call::get);
+      Future<T> result =
+          thread.submit(() -> {
+            worker = Thread.currentThread();
+            return call.get();
+          });
       unfinished.add(result);
       // await() is like Future.get(), but throws the call's own error, not an ExecutionException.
       return () -> WrittenBeside.await(result, target, closedError);
@@ -49,9 +55,9 @@ public final class WritingThread implements AutoCloseable {
     }
   }
 
-  /** Runs a call after the earlier ones, and waits for its result. */
+  /** Runs a call after the earlier ones, and waits for its result. A nested call runs at once. */
   public <T> T call(Supplier<T> call) {
-    return start(call).get();
+    return Thread.currentThread().equals(worker) ? call.get() : start(call).get();
   }
 
   public synchronized boolean isIdle() {

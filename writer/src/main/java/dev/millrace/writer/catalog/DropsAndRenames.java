@@ -1,6 +1,7 @@
 package dev.millrace.writer.catalog;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -22,17 +23,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Drops and renames tables without a transaction. Each drop or rename, called a <em>step</em>, is
  * first recorded in the collection's stored {@link TableEntry}. If a crash interrupts the step, the
- * next start of the same pipeline completes it. Another pipeline completes the step only if it now
- * replicates that collection itself. If any pipeline could do so, it might drop or rename a new
- * table that the first pipeline has meanwhile created under the same name.
+ * next start of the same pipeline completes it. Another pipeline completes the step only if it has
+ * taken one of its tables over. If any pipeline could do so, it might drop or rename a new table
+ * that the first pipeline has meanwhile created under the same name.
  *
  * <p>If a step fails, the whole batch fails, because no row may be written to that table until the
- * step is complete. The pipeline does not just suspend the collection (skip its changes) and
- * continue.
+ * step is complete. The pipeline does not just suspend the collection and continue.
  *
- * <p>A <em>version</em> is a text that sorts in the order of the changes in the source. Each row
- * stores the version of its last change. The parameter {@code version} is that of the drop or
- * rename.
+ * <p>Each row stores the version of its last change. The parameter {@code version} is that of the
+ * drop or rename.
  */
 @Unlisted
 public final class DropsAndRenames {
@@ -61,10 +60,10 @@ public final class DropsAndRenames {
     this.userTables = calls.storage().userTables();
   }
 
-  /** Completes the pipeline's interrupted drops and renames. */
-  public void finishOwnSteps() {
+  /** Completes the interrupted drops and renames, except in other pipelines' tables. */
+  public void finishOwnSteps(Owners owners) {
     Map<Namespace, TableEntry> own = entries.all();
-    own.keySet().removeIf(entries::belongsToAnotherPipeline);
+    own.keySet().removeIf(owners::isForeign);
     own.forEach(this::finishStep);
   }
 

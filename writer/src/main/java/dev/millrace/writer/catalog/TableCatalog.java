@@ -1,6 +1,7 @@
 package dev.millrace.writer.catalog;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -49,17 +50,21 @@ public final class TableCatalog {
    * @param replicated the collections that the pipeline replicates, according to its checkpoint
    * @return the pipeline's collections whose tables another program has dropped or replaced
    */
-  public Set<Namespace> review(Set<Namespace> replicated) {
+  public Set<Namespace> review(Set<Namespace> replicated, Owners owners) {
     // Call nameOf only for its check: it throws if sink.table is now a fixed name (one without
     // {collection}) that differs from the name of the existing table.
-    replicated.stream().filter(it -> entries.of(it).isPresent()).forEach(this::nameOf);
-    review.log(review.warnings(it -> replicated.isEmpty() || replicated.contains(it)));
+    replicated.stream()
+        .filter(it -> entries.of(it).isPresent() && !owners.isForeign(it))
+        .forEach(this::nameOf);
+    review.log(
+        review.warnings(
+            it -> !owners.isForeign(it) && (replicated.isEmpty() || replicated.contains(it))));
     Predicate<String> tableExists = calls.existingTables();
     Set<Namespace> missing = new TreeSet<>();
     entries
         .all()
         .forEach((collection, entry) -> {
-          if ((replicated.contains(collection) || !entries.belongsToAnotherPipeline(collection))
+          if (!owners.isForeign(collection)
               && (!tableExists.test(entry.table()) || calls.storage().isReplaced(entry.table()))) {
             missing.add(collection);
           }
@@ -104,8 +109,8 @@ public final class TableCatalog {
     calls.of(collection).createTable(table);
     Optional<TableEntry> recorded = entries.of(collection).filter(it -> it.table().equals(table));
     if (recorded.isEmpty() || !entries.isOwn(collection)) {
-      // Record the table, with this pipeline as its owner. The empty string means that the
-      // collection did not get its name by a rename.
+      // Pipelines of Millrace 1.0 take the entry's last writer for the owner. The empty string
+      // means that the collection did not get its name by a rename.
       entries.put(collection, recorded.orElse(TableEntry.of(table, "")));
     }
     open.put(collection, table);

@@ -47,6 +47,14 @@ public final class TableEntries {
     this.pipeline = pipeline;
   }
 
+  public Records records() {
+    return records;
+  }
+
+  public String pipeline() {
+    return pipeline;
+  }
+
   /** Reloads the whole cache from the target, and returns this object. */
   public TableEntries read() {
     reloadNames();
@@ -167,18 +175,9 @@ public final class TableEntries {
     return names;
   }
 
-  /**
-   * Whether this pipeline owns the collection's entry, which means that it wrote the entry last.
-   */
+  /** Whether this pipeline wrote the collection's entry last. */
   public boolean isOwn(Namespace collection) {
     return of(collection).filter(it -> it.owner().equals(pipeline)).isPresent();
-  }
-
-  /**
-   * Whether the collection's entry names another pipeline as its owner. False if it names no owner.
-   */
-  boolean belongsToAnotherPipeline(Namespace collection) {
-    return of(collection).filter(it -> !it.owner().isEmpty()).isPresent() && !isOwn(collection);
   }
 
   /** Returns the entries whose unfinished drop or rename affects the collection's table. */
@@ -189,7 +188,7 @@ public final class TableEntries {
         .collect(Collectors.toMap(Map.Entry::getKey, Map.Entry::getValue));
   }
 
-  /** Stores an entry, and makes this pipeline its owner. */
+  /** Stores an entry, with this pipeline's name. */
   public void put(Namespace collection, TableEntry entry) {
     TableEntry own = entry.ownedBy(pipeline);
     records.writeTable(collection, own);

@@ -123,10 +123,7 @@ public final class ColumnChooser {
         .name();
   }
 
-  /**
-   * Whether a field is private, is inside a private one, or contains one. A <em>private field</em>
-   * is one whose real values the settings keep out of the target.
-   */
+  /** Whether a field is private, is inside a private one, or contains one. */
   public boolean isPrivate(Namespace collection, String field) {
     return options.declared().privatePaths(collection).stream()
         .anyMatch(path -> FieldPaths.overlaps(field, path));

@@ -32,16 +32,14 @@ import org.slf4j.LoggerFactory;
  * Chooses which fields get columns, and of which types, from the rows that arrive and a sample of
  * their collection. A field gets its column no later than the first row that contains the field, or
  * never. So a new column need not be filled for older rows, which do not have the field. The
- * exception is a flattened object that later turns out to be a map: a new snapshot must fill the
- * map's column.
+ * exception is a flattened object that later turns out to be a {@linkplain MapKeys map}: a new
+ * snapshot must fill the map's column.
  *
- * <p>An object is <em>flattened</em> if each of its fields has a column of its own. A column is
- * <em>untyped</em> as long as its field has only been null. A <em>map</em> is an object whose keys
- * are data, such as user ids. One column stores it whole.
+ * <p>An object is <em>flattened</em> if each of its fields has a column of its own.
  *
- * <p>A row is a list of <em>cells</em>, each with the path and the value of one field. {@code
- * ID_AS_TEXT} is a pseudo-field for an extra column that has the {@code _id} as plain text, for
- * joins. A table's {@code room()} is how many more columns the setting {@code max_columns} allows.
+ * <p>{@code ID_AS_TEXT} is a pseudo-field for an extra column that has the {@code _id} as plain
+ * text, for joins. A table's {@code room()} is how many more columns the setting {@code
+ * max_columns} allows.
  */
 @Unlisted
 public final class ColumnPlanner {
@@ -200,6 +198,7 @@ public final class ColumnPlanner {
   private int columnNeed(TableColumns table, String field) {
     if (table.column(field).isPresent()
         || field.equals(FieldRules.ID_AS_TEXT)
+        || (table.isBesideId(field) && !takesFieldsOfId(table))
         || table.isInside(table.maps(), field)) {
       return NEEDS_NO_COLUMN;
     }
@@ -210,6 +209,18 @@ public final class ColumnPlanner {
       return NEEDS_NO_COLUMN;
     }
     return MAY_NEED_COLUMN;
+  }
+
+  /**
+   * Whether the fields of a compound id get columns. A table that has stored such ids only whole
+   * stays so, because its older rows would lack the values.
+   */
+  private boolean takesFieldsOfId(TableColumns table) {
+    return declared.readsViews()
+        && (table.column(FieldRules.ID).isEmpty()
+            || table
+                .fieldsInside(FieldRules.ID)
+                .anyMatch(it -> table.isBesideId(it) && table.column(it).isPresent()));
   }
 
   private void addSample(TableColumns table, FieldSurvey survey) {

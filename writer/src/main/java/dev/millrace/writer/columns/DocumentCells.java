@@ -35,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the values of fields from the JSON that a row stores in its column {@code document}. These
  * values fill the columns that were added after the row was written. Not thread-safe.
- *
- * <p>A <em>cell</em> is the value of one field of a document. <em>Plain JSON</em> is JSON without
- * the type markers of Extended JSON, such as {@code $date}.
  */
 @Unlisted
 public final class DocumentCells {

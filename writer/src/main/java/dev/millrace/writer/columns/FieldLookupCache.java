@@ -4,9 +4,9 @@ import dev.millrace.table.Cell;
 import java.util.function.ToIntFunction;
 
 /**
- * Caches the results of a function of a field's name, such as the index of the field's column. A
- * row is a list of <em>cells</em>, each with the name and value of one field. For each position in
- * a row, the cache remembers the last name and its result. Not thread-safe.
+ * Caches the results of a function of a field's name, such as the index of the field's column. For
+ * each position in a row's list of cells, the cache remembers the last name and its result. Not
+ * thread-safe.
  *
  * <p>Most documents have the same fields in the same order, and {@link
  * dev.millrace.table.CellReader} reuses the same {@code String} object for a name. So comparing two

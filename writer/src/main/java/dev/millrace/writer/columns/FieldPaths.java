@@ -46,8 +46,7 @@ public final class FieldPaths {
 
   /**
    * Whether the field at {@code path} is the field at {@code privatePath}, is inside it, or
-   * contains it. A <em>private field</em> is one whose real values the settings keep out of the
-   * target.
+   * contains it.
    *
    * <p>Private paths have neither escapes nor array indexes. So this method splits {@code path} at
    * every dot, even an escaped dot, and ignores its numeric parts: {@code cards.0.number} matches

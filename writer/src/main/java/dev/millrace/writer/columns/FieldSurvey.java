@@ -19,9 +19,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Counts the fields of some documents, and the types of their values.
  *
- * <p>The counts also show which objects are <em>maps</em>: objects whose keys are data, such as
- * user ids. A map should get one column as a whole. In contrast, each field of a <em>flattened</em>
- * object arrives as a value ({@code Cell}) of its own, and can get its own column.
+ * <p>The counts also show which objects are {@linkplain MapKeys maps}. A map should get one column
+ * as a whole. In contrast, each field of a flattened object arrives as a value ({@code Cell}) of
+ * its own, and can get its own column.
  */
 final class FieldSurvey {
   /**

@@ -4,6 +4,7 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.FlattenedObject;
@@ -39,6 +40,8 @@ public final class FieldValues {
   /** How many of {@code columns}, from the first, exist in the table. The rest are added later. */
   private final int presentCount;
 
+  private final boolean firstColumnTakesAllIds;
+
   private final Map<String, Integer> indexes = new HashMap<>();
   private final FieldLookupCache indexCache =
       new FieldLookupCache(field -> indexes.getOrDefault(field, NO_COLUMN));
@@ -60,6 +63,7 @@ public final class FieldValues {
     this.presentCount = present.size();
     this.columns =
         waiting.isEmpty() ? present : Stream.concat(present.stream(), waiting.stream()).toList();
+    this.firstColumnTakesAllIds = TextIds.belongInFirstColumn(columns);
     for (int i = 0; i < columns.size(); i++) {
       indexes.put(columns.get(i).field(), i);
     }
@@ -143,6 +147,29 @@ public final class FieldValues {
 
   /** Converts cells to column values. Ignores the fields that have no column. */
   public Fitted of(List<Cell> cells) {
+    return convert(firstColumnTakesAllIds ? withId(cells) : cells);
+  }
+
+  /** Adds the cell for {@code _id} that a document lacks if its id is text or an ObjectId. */
+  private static List<Cell> withId(List<Cell> cells) {
+    Cell text = null;
+    for (Cell cell : cells) {
+      if (cell.field().equals(FieldRules.ID)) {
+        return cells;
+      }
+      if (cell.field().equals(FieldRules.ID_AS_TEXT)) {
+        text = cell;
+      }
+    }
+    if (text == null || !TextIds.isTextOfSource(text)) {
+      return cells;
+    }
+    List<Cell> all = new ArrayList<>(cells);
+    all.addFirst(new Cell(FieldRules.ID, text.type(), text.value()));
+    return all;
+  }
+
+  private Fitted convert(List<Cell> cells) {
     @Nullable Object[] stored = new Object[columns.size()];
     List<String> missingFields = null;
     List<String> ofRightType = List.of();
@@ -165,12 +192,12 @@ public final class FieldValues {
       stored[index] = stored(column, cell);
       if (stored[index] == null) {
         missingFields = withMissingValue(missingFields, column);
-        // Add the field to ofRightType if the column accepts the type, but not this value. A
-        // cell's value is null if no column at all can hold it. Such a cell is added only if it is
-        // a date, which then lies outside the years that databases support.
-        if ((cell.value() != null || cell.type() == ColumnType.TIMESTAMP)
+        // A cell's value is null if no column can hold it: a distant date, or text with a NUL.
+        if ((cell.value() != null
+                || cell.type() == ColumnType.TIMESTAMP
+                || cell.type() == ColumnType.TEXT)
             && column.type().accepts(cell.type())) {
-          ofRightType = Stream.concat(ofRightType.stream(), Stream.of(column.field())).toList();
+          ofRightType = withField(ofRightType, column);
         }
       }
     }
@@ -179,6 +206,7 @@ public final class FieldValues {
       if (stored[i] != null) {
         stored[i] = null;
         missingFields = withMissingValue(missingFields, columns.get(i));
+        ofRightType = withField(ofRightType, columns.get(i));
         problems.add(new TooWide());
       }
     }
@@ -186,6 +214,10 @@ public final class FieldValues {
         stored.length == presentCount ? stored : Arrays.copyOf(stored, presentCount),
         missingFields == null ? null : array(missingFields),
         ofRightType);
+  }
+
+  private static List<String> withField(List<String> fields, FieldColumn column) {
+    return Stream.concat(fields.stream(), Stream.of(column.field())).toList();
   }
 
   private @Nullable Object stored(FieldColumn column, Cell cell) {

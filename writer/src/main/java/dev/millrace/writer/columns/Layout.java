@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * How a pipeline's tables store documents: only as JSON in the column {@code document}, or also in
- * <em>field columns</em>, each of which holds one field. The names of the constants are stored in
- * the target's table {@code millrace_state}.
+ * {@linkplain FieldColumn field columns}. The names of the constants are stored in the target's
+ * table {@code millrace_state}.
  */
 @Unlisted
 public enum Layout {

@@ -26,7 +26,7 @@ import org.bson.types.ObjectId;
 
 /**
  * Parses the JSON in a table's column {@code document} back to BSON. The column holds either
- * Extended JSON, or <em>plain JSON</em>, which has no type markers such as {@code $date}.
+ * Extended JSON, or {@linkplain dev.millrace.json.PlainJson plain JSON}.
  */
 @Unlisted
 public final class StoredDocuments {

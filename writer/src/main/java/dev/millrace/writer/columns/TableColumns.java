@@ -207,6 +207,10 @@ public final class TableColumns {
     return maps;
   }
 
+  boolean isBesideId(String field) {
+    return rules.isBesideId(path(field));
+  }
+
   public boolean hasColumnsInside(String field) {
     return objectsWithColumns.contains(field);
   }
@@ -240,6 +244,7 @@ public final class TableColumns {
     return room() == 0
         || field.equals(FieldRules.ID_AS_TEXT)
         || byField.containsKey(field)
+        || isBesideId(field)
         || isInside(maps, field);
   }
 

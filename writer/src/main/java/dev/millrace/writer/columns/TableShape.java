@@ -6,8 +6,7 @@ import java.util.Optional;
 
 /**
  * Describes the columns of a target table, for the code that writes its rows. The column {@code
- * document} holds a MongoDB document as JSON. A <em>field column</em> holds the value of one field
- * of that document.
+ * document} holds a MongoDB document as JSON.
  *
  * @param columns which of Millrace's own optional columns, such as {@code version}, the table has
  * @param softDeletes whether rows are marked in {@code deleted_at} instead of deleted

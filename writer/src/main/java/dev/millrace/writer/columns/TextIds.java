@@ -1,6 +1,8 @@
 package dev.millrace.writer.columns;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.views.NumberedId;
+import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import java.util.Collection;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
+import org.bson.BsonString;
 
 /**
  * Decides whether a table needs an extra column with the {@code _id} as unquoted text ({@link
@@ -86,5 +89,32 @@ public final class TextIds {
             table.name(),
             table.namespace(),
             table.column(FieldRules.ID).isPresent() ? "_id_text" : "_id");
+  }
+
+  /**
+   * Whether text ids and ObjectIds must be stored in a typed column for {@code _id}, or be listed
+   * as its mismatches. That is so if it is the first column. A column for {@code _id} in another
+   * place was added for later ids of a new type, and the older rows know nothing of it. In a table
+   * with a column for the ids as text, that one is responsible.
+   */
+  public static boolean belongInFirstColumn(List<FieldColumn> columns) {
+    if (columns.isEmpty() || !columns.getFirst().field().equals(FieldRules.ID)) {
+      return false;
+    }
+    return isText(columns.getFirst().type())
+        || columns.stream().noneMatch(it -> it.field().equals(FieldRules.ID_AS_TEXT));
+  }
+
+  /**
+   * Whether an id is text or an ObjectId from MongoDB. The numbered ids of a view's rows are made
+   * by Millrace, so they are no reason to change a column's type.
+   */
+  public static boolean isTextOfSource(Cell id) {
+    return isText(id.type())
+        && NumberedId.of(new BsonString(String.valueOf(id.value()))).number() == 1;
+  }
+
+  private static boolean isText(ColumnType type) {
+    return type == ColumnType.TEXT || type == ColumnType.OBJECT_ID;
   }
 }

@@ -69,6 +69,11 @@ public final class TrialSamples implements DeclaredTypes {
   }
 
   @Override
+  public boolean readsViews() {
+    return source.readsViews();
+  }
+
+  @Override
   public boolean lacksPostImages(Namespace namespace) {
     return source.lacksPostImages(namespace);
   }

@@ -14,8 +14,7 @@ import java.util.stream.Stream;
  * A base class for stores that can read their dead letters only as one complete list. This class
  * filters, sorts and pages that list in memory.
  *
- * <p>A dead letter records a document that the target has rejected. Its <em>address</em> is the
- * document's collection and id. Its <em>version</em> is a text that is higher for a later change.
+ * <p>A dead letter's <em>address</em> is the document's collection and id.
  */
 @Unlisted
 public abstract class ListedDeadLetters implements DeadLetterStore {

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -88,29 +89,48 @@ final class RecordTable {
 
   /** Replaces a record, or deletes it if it is null, unless the stored one has a higher version. */
   void write(String key, String version, @Nullable BsonDocument record) {
+    write(
+        Map.of(key, record == null ? new Row.Gone(version) : row(version, record)),
+        Replacing.SAME_OR_LOWER);
+  }
+
+  void write(Map<String, Row> rows, Replacing replacing) {
     if (!isCreated) {
       calls.createTable(name);
       isCreated = true;
     }
-    Row row =
-        record == null
-            ? new Row.Gone(version)
-            : new Row.Put(version, record.toJson().getBytes(StandardCharsets.UTF_8));
-    calls.writeRows(name, new OneRecord(new Namespace("millrace", name), Map.of(key, row)));
+    calls.writeRows(name, new RecordBatch(new Namespace("millrace", name), rows, replacing));
+  }
+
+  static Row row(String version, BsonDocument record) {
+    return new Row.Put(version, record.toJson().getBytes(StandardCharsets.UTF_8));
+  }
+
+  /** The stored versions that a write replaces. */
+  enum Replacing {
+    /**
+     * A storage that compares versions without {@link RowBatch#replaces} also replaces the same.
+     */
+    LOWER,
+    SAME_OR_LOWER,
+    ANY
   }
 
   /**
-   * A batch that writes or deletes a single record. A batch must name a source collection, and
-   * records have none, so {@code collection} is made up from the table's name.
+   * A batch that writes or deletes records. A batch must name a source collection, and records have
+   * none, so {@code collection} is made up from the table's name.
    */
-  private record OneRecord(Namespace collection, Map<String, Row> rows) implements RowBatch {
-    /**
-     * Returns false. True would make the storage write the record even if the stored row has a
-     * higher version.
-     */
+  private record RecordBatch(Namespace collection, Map<String, Row> rows, Replacing replacing)
+      implements RowBatch {
     @Override
     public boolean isRefreshed(String key) {
-      return false;
+      return replacing == Replacing.ANY;
+    }
+
+    @Override
+    public boolean replaces(String key, String storedVersion) {
+      boolean isSame = Objects.requireNonNull(rows.get(key)).version().equals(storedVersion);
+      return isSame ? replacing != Replacing.LOWER : RowBatch.super.replaces(key, storedVersion);
     }
 
     @Override

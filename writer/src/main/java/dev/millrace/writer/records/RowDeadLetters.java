@@ -23,11 +23,10 @@ import org.bson.BsonNull;
 import org.bson.BsonString;
 
 /**
- * Stores dead letters, the records of documents that the target has rejected, as rows of {@code
- * millrace_dead_letters}. A dead letter's <em>address</em> is its document's collection and id.
+ * Stores dead letters as rows of {@code millrace_dead_letters}.
  *
- * <p>A <em>version</em> is a text that sorts in the order of the changes in MongoDB. Each row has
- * the version of the rejected change, so the dead letter of an older change cannot replace the row.
+ * <p>Each row has the version of the rejected change, so the dead letter of an older change cannot
+ * replace the row.
  */
 final class RowDeadLetters extends ListedDeadLetters implements DeadLetterRecords {
   private final TableStorage storage;

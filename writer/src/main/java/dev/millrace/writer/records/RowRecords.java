@@ -17,7 +17,9 @@ import dev.millrace.writer.storage.DeadLetterRecords;
 import dev.millrace.writer.storage.Records;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableEntry;
+import dev.millrace.writer.storage.internal.OwnerRecords;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -35,15 +37,9 @@ import org.jspecify.annotations.Nullable;
  * Stores Millrace's own state ({@link Records}) as ordinary rows, in tables whose names begin with
  * {@code millrace_}.
  *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. That
- * instance is then the leader. Every row has a version. In the rows for a pipeline's state,
- * suspensions and commit point, the version is the term of the leader that wrote the row. A storage
- * never replaces a row with one of a lower version, so a former leader cannot overwrite what a
- * newer leader has written.
- *
- * <p>A <em>suspension</em> records that a collection's changes are being skipped, usually because
- * its table rejects writes. The <em>commit point</em> tells users whether the tables are consistent
- * with MongoDB, and as of which time.
+ * <p>Every row has a version. In the rows for a pipeline's state, suspensions and commit point, the
+ * version is the term of the leader that wrote the row. A storage never replaces a row with one of
+ * a lower version, so a former leader cannot overwrite what a newer leader has written.
  */
 @Unlisted
 public final class RowRecords implements Records {
@@ -54,6 +50,7 @@ public final class RowRecords implements Records {
   private final RecordTable suspensions;
   private final RecordTable commitPoints;
   private final RowDeadLetters deadLetters;
+  private final RowOwnerRecords owners;
   private Term term = Term.NONE;
 
   private RowRecords(StorageCalls calls, String pipeline) {
@@ -64,6 +61,7 @@ public final class RowRecords implements Records {
     this.suspensions = new RecordTable(calls, "millrace_suspended");
     this.commitPoints = new RecordTable(calls, "millrace_commits");
     this.deadLetters = new RowDeadLetters(calls, pipeline, this::readState);
+    this.owners = new RowOwnerRecords(state, this::withdrawCommitPointOf);
   }
 
   /**
@@ -86,7 +84,10 @@ public final class RowRecords implements Records {
    * Reads the pipeline's state, and throws if its format is too new for this version of Millrace.
    */
   private Optional<BsonDocument> readState() {
-    Optional<BsonDocument> stored = state.find(key(pipeline));
+    return readable(state.find(key(pipeline)));
+  }
+
+  private Optional<BsonDocument> readable(Optional<BsonDocument> stored) {
     stored.ifPresent(
         it -> Format.demand("the state of pipeline " + pipeline, Format.of(it), Format.FIRST));
     return stored;
@@ -124,11 +125,19 @@ public final class RowRecords implements Records {
   /** Throws unless the stored term is still {@code own}, the term of this instance. */
   @Override
   public void requireTerm(Term own) {
+    List<BsonDocument> rows =
+        state.read(List.of(key(pipeline), RowOwnerRecords.keyOf(OwnerRecords.CHANGES)), it -> it);
     Records.requireTerm(
-        readState().map(it -> new Term(it.getNumber("term").longValue())),
+        readable(rows.stream().filter(it -> it.containsKey("term")).findAny())
+            .map(RowRecords::termOf),
         own,
         pipeline,
         calls.errorCode("TABLE-GONE"));
+    owners.report(rows);
+  }
+
+  private static Term termOf(BsonDocument state) {
+    return new Term(state.getNumber("term").longValue());
   }
 
   @Override
@@ -209,15 +218,28 @@ public final class RowRecords implements Records {
   /** Marks the stored commit point as inconsistent, and keeps its time. */
   @Override
   public void withdrawCommitPoint(String reason) {
+    withdraw(pipeline, term, reason);
+  }
+
+  private void withdrawCommitPointOf(String other, String reason) {
+    state.find(key(other)).ifPresent(it -> withdraw(other, termOf(it), reason));
+  }
+
+  private void withdraw(String name, Term itsTerm, String reason) {
     commitPoints
-        .find(key(pipeline))
+        .find(key(name))
         .map(it ->
             it.append("consistent", BsonBoolean.FALSE).append("reason", new BsonString(reason)))
-        .ifPresent(it -> commitPoints.write(key(pipeline), version(term), it));
+        .ifPresent(it -> commitPoints.write(key(name), version(itsTerm), it));
   }
 
   @Override
   public DeadLetterRecords deadLetters() {
     return deadLetters;
+  }
+
+  @Override
+  public OwnerRecords owners() {
+    return owners;
   }
 }

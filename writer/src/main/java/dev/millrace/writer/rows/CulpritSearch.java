@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 
 /**
  * Finds the <em>culprits</em>: the documents that make the write of a batch fail. It is used for an
- * <em>unexplained</em> error, which persists after retries and does not name its cause. The search
- * may also conclude that the table itself is the cause.
+ * {@linkplain dev.millrace.sink.internal.Escalation unexplained} error that persists after retries.
+ * The search may also conclude that the table itself is the cause.
  *
  * <p>It writes each half of a failing batch separately, down to single rows. Writing a row twice is
  * harmless, because the storage compares row versions and keeps the newer state.

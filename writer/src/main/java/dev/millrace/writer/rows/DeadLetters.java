@@ -16,16 +16,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Maintains the dead letters (records of rejected documents) of a target without transactions. The
- * superclass decides when to store or delete a dead letter, and this class does so in {@code
- * Records}, Millrace's own state in the target.
+ * Maintains the dead letters of a target without transactions. The superclass decides when to store
+ * or delete a dead letter, and this class does so in {@code Records}, Millrace's own state in the
+ * target.
  *
  * <p>A row and its dead letter are changed by separate writes. A crash between the two is harmless:
  * the change arrives again after the restart, and both writes are repeated.
  *
  * <p>This class caches the document key and the version of every dead letter, so it needs no
- * request to find out whether a document has one. A <em>version</em> is a text that sorts in the
- * order of the changes in MongoDB.
+ * request to find out whether a document has one.
  */
 @Unlisted
 public final class DeadLetters extends DeadLetterRules<Records, RuntimeException> {

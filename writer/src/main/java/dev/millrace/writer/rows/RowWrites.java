@@ -25,11 +25,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Writes and removes the rows of tables. A document that a table rejects (a <em>misfit</em>)
- * becomes a dead letter or stops the pipeline, depending on the setting {@code on_misfit}.
+ * Writes and removes the rows of tables. A document that a table rejects becomes a dead letter or
+ * stops the pipeline, depending on the setting {@code on_misfit}.
  *
- * <p>Each row and each dead letter has the version of its change. A <em>version</em> is a text that
- * sorts in the order of the changes in MongoDB.
+ * <p>Each row and each dead letter has the version of its change.
  */
 @Unlisted
 public final class RowWrites {

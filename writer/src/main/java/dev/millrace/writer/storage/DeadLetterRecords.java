@@ -9,12 +9,10 @@ import java.util.Collection;
 import java.util.Map;
 
 /**
- * Stores a pipeline's dead letters: the records of documents that the target has rejected. {@link
- * DeadLetterStore} lets users list and discard them. This interface adds the methods that Millrace
- * needs when it writes rows or compares them with MongoDB.
+ * Stores a pipeline's dead letters. {@link DeadLetterStore} lets users list and discard them. This
+ * interface adds the methods that Millrace needs when it writes rows or compares them with MongoDB.
  *
- * <p>A document has at most one dead letter, with the version of the rejected change. A
- * <em>version</em> is a text that sorts in the order of the changes in MongoDB.
+ * <p>A document has at most one dead letter, with the version of the rejected change.
  *
  * <p>An implementation of {@link #page} must also accept limits above {@link #PAGE}. Millrace loads
  * all dead letters in larger pages, and regards a page that is not full as the last one.

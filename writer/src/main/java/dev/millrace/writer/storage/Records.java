@@ -6,6 +6,8 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.writer.storage.internal.OwnerRecords;
+import dev.millrace.writer.storage.internal.UnstoredOwners;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -15,11 +17,7 @@ import org.jspecify.annotations.Nullable;
  * collections, commit point and dead letters. The reading methods must also work if the pipeline
  * has never run. Methods throw {@link dev.millrace.model.MillraceException}.
  *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. An
- * instance with an older term gets a {@code Fenced} failure, and must stop writing. A collection is
- * <em>suspended</em> while its changes are skipped, usually because its table rejects writes. A
- * <em>commit point</em> tells users whether the tables are consistent with MongoDB, and as of which
- * time.
+ * <p>An instance with an older term gets a {@code Fenced} failure, and must stop writing.
  */
 @Unlisted
 public interface Records {
@@ -69,6 +67,11 @@ public interface Records {
    * Returns the pipeline's dead letters. Closing the result also closes the {@link TableStorage}.
    */
   DeadLetterRecords deadLetters();
+
+  /** Returns the records of who owns which table. */
+  default OwnerRecords owners() {
+    return new UnstoredOwners();
+  }
 
   /**
    * Compares the terms and throws, as a helper for implementations of {@link #requireTerm(Term)}.

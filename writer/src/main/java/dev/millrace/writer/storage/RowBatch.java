@@ -10,8 +10,7 @@ import java.util.Objects;
  * The rows that a {@code TableStorage} must write to one table, with methods by which the storage
  * reports the documents and values that it cannot store.
  *
- * <p>Each row has the version of its change. A <em>version</em> is a text that sorts in the order
- * of the changes in MongoDB.
+ * <p>Each row has the {@linkplain TableStorage version} of its change.
  */
 public interface RowBatch {
   /** The collection whose documents these are. */

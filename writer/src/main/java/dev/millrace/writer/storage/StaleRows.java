@@ -8,10 +8,9 @@ import org.jspecify.annotations.Nullable;
  * writes every existing document again, so rows that are still older than the snapshot at its end
  * are stale. After a collection is dropped, all rows from before the drop are stale.
  *
- * <p>A row's <em>version</em> is a text that sorts in the order of the changes in the source.
- *
- * @param version the version of the snapshot or drop. Rows with a lower version, or none, are
- *     stale. With soft deletes, a stale row gets this version when it is marked as deleted
+ * @param version the {@linkplain TableStorage version} of the snapshot or drop. Rows with a lower
+ *     version, or none, are stale. With soft deletes, a stale row gets this version when it is
+ *     marked as deleted
  * @param includesVersion whether rows of exactly this version are stale
  * @param spared the keys of rows that must stay despite an old version. Their documents still
  *     exist, but the table has rejected their latest state

@@ -14,10 +14,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The operations on tables that a target without transactions must implement. A row has a key, a
- * document, and a version, which orders the changes of that document. The caller is Millrace's
- * table writer ("the writer"). The writer chooses table names, and handles drops, renames,
- * snapshots, dead letters, failing tables and failover to a new leader (the Millrace instance that
- * runs the pipeline). It keeps its own state in tables whose names begin with {@code millrace_}.
+ * document, and a <em>version</em>: a text that sorts in the order of the changes in the source.
+ * The caller is Millrace's table writer ("the writer"). The writer chooses table names, and handles
+ * drops, renames, snapshots, dead letters, failing tables and failover to a new leader (the
+ * Millrace instance that runs the pipeline). It keeps its own state in tables whose names begin
+ * with {@code millrace_}.
  *
  * <p>A change must be durable when its method returns. After a crash, the last changes arrive
  * again, so every method must be harmless if it runs twice. One thread at a time calls the methods,
@@ -113,9 +114,9 @@ public interface TableStorage extends AutoCloseable {
   }
 
   /**
-   * Removes the <em>stale</em> rows, whose documents no longer exist after a snapshot or a drop.
-   * With soft deletes, it marks them as deleted, as {@link #writeRows} does for a delete. Override
-   * it if the storage can select these rows efficiently.
+   * Removes the {@link StaleRows} after a snapshot or a drop. With soft deletes, it marks them as
+   * deleted, as {@link #writeRows} does for a delete. Override it if the storage can select these
+   * rows efficiently.
    *
    * @return false if the storage does not implement this. The writer then reads all rows to find
    *     the stale ones
@@ -177,7 +178,7 @@ public interface TableStorage extends AutoCloseable {
    * table. Override it if the storage can fence former leaders, so that their delayed writes fail.
    *
    * @param requireTerm a check that throws if another leader has taken over. It reads the
-   *     <em>term</em>, a number that grows with each takeover, from this storage
+   *     {@linkplain dev.millrace.sink.Sink#fence term} from this storage
    */
   default void takeOver(Runnable requireTerm) {}
 

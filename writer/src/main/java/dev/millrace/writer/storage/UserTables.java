@@ -48,8 +48,8 @@ public interface UserTables {
   /**
    * Reads all rows of table {@code from} in pages, for the caller to write to table {@code to}.
    *
-   * @param version the row version (a position in the change stream) that the copies must get,
-   *     except for the copies of rows that are marked as deleted
+   * @param version the row {@linkplain TableStorage version} that the copies must get, except for
+   *     the copies of rows that are marked as deleted
    */
   void readForCopy(String from, String to, String version, Consumer<Map<String, Row>> pages);
 }

@@ -18,11 +18,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>A transaction of the source stays in one batch, unless it exceeds {@code transactionBytes} or
  * the number of changes that a batch can hold. So do the events whose documents the source has
- * looked up as of one time.
+ * looked up as of one time, and the rows of a small view.
  *
  * <p>The <em>share of memory</em> is this pipeline's part of the heap that all pipelines use.
- * <em>Announcements</em>, or markers, report the start or end of a snapshot, or a commit point: a
- * time at which the target equals the source.
  */
 final class BatchFiller {
   /** A transaction starts a new batch unless the current one has room for this many changes. */
@@ -93,7 +91,7 @@ final class BatchFiller {
     return filling.changes() > 0;
   }
 
-  /** Whether the batch must wait for the rest of a transaction or a lookup. */
+  /** Whether the batch must wait for the rest of a transaction, a lookup or a view. */
   boolean isUnfinished() {
     return hasChanges() && mustContinue() && !hasPermanentFailure();
   }
@@ -203,11 +201,11 @@ final class BatchFiller {
   }
 
   private boolean mustContinue() {
-    return sequencer.isInsideTransaction() ? continuesTransaction() : continuesLookup();
+    return sequencer.isInsideTransaction() ? continuesTransaction() : continuesRead();
   }
 
-  private boolean continuesLookup() {
-    return sequencer.isInsideLookup()
+  private boolean continuesRead() {
+    return (sequencer.isInsideLookup() || sequencer.isInsideView())
         && !filling.isOverfull()
         && filling.bytes() < memory.of(MAX_BYTES_WITH_LOOKUP);
   }

@@ -18,10 +18,7 @@ import java.util.function.LongSupplier;
  * <p>{@link BatchFiller} decides what a batch contains, and {@link BatchSender} sends the batch and
  * tracks it until the target has stored it. This class decides which of them acts next.
  *
- * <p>The <em>sequencer</em> merges change events and snapshot rows into one sequence. A
- * <em>run</em> is a group of changes that the sequencer returns consecutively, such as the events
- * of one reply of the change stream. Some targets buffer several batches, and store them only when
- * this stage <em>commits</em>.
+ * <p>Some targets buffer several batches, and store them only when this stage <em>commits</em>.
  */
 public final class DeliverStage implements Stage {
 
@@ -103,7 +100,7 @@ public final class DeliverStage implements Stage {
     Checkpoint current = sequencer.checkpoint();
     if (current.copy().revision() != sender.lastSent().copy().revision() || sink.needsParcel()) {
       // There are no changes, but the snapshot progress has changed or the sink has asked for a
-      // batch (a "parcel"). Send an empty batch, which carries the checkpoint to the target.
+      // batch. Send an empty batch, which carries the checkpoint to the target.
       batch.send();
       return Progress.WORKED;
     }
@@ -143,7 +140,9 @@ public final class DeliverStage implements Stage {
 
   @Override
   public void awaitWork() throws InterruptedException {
-    long millis = batch.limitWait(waitsForStream() ? 20 : LONGEST_WAIT_MILLIS);
+    // The stream cannot advance during the reader's pause, and the poll after it wakes this thread.
+    boolean watchesStream = !queue.isPausing() && waitsForStream();
+    long millis = batch.limitWait(watchesStream ? 20 : LONGEST_WAIT_MILLIS);
     if (coordinator.defersEvents()) {
       queue.awaitWake(millis);
     } else {

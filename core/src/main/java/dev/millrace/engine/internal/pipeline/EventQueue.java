@@ -3,6 +3,8 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.engine.internal.snapshot.StreamInput;
 import dev.millrace.model.Batch;
 import java.util.ArrayDeque;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -28,7 +30,11 @@ final class EventQueue implements StreamInput {
   private long lastBytes;
   private boolean closed;
   private boolean isWakeRequested;
-  private volatile boolean usesShortPolls;
+  private volatile Urgency urgency = Urgency.NONE;
+  private volatile boolean wantsPause;
+
+  /** Separate from the queue's monitor, so that the removal of a batch does not wake the reader. */
+  private final Semaphore pauseEnds = new Semaphore(0);
 
   EventQueue(LongSupplier limitBytes) {
     this.limitBytes = limitBytes;
@@ -71,13 +77,33 @@ final class EventQueue implements StreamInput {
 
   /** How long the reading thread's next poll of the source may wait for an event. */
   long pollMillis() {
-    return usesShortPolls ? SHORT_POLL_MILLIS : LONG_POLL_MILLIS;
+    return urgency == Urgency.NONE ? LONG_POLL_MILLIS : SHORT_POLL_MILLIS;
   }
 
-  /** Turns short polls of the source on or off. With them, the position advances sooner. */
   @Override
-  public void hurry(boolean enabled) {
-    usesShortPolls = enabled;
+  public void hurry(Urgency next) {
+    Urgency previous = urgency;
+    urgency = next;
+    if (next == Urgency.URGENT && previous != next && wantsPause) {
+      pauseEnds.release();
+    }
+  }
+
+  /** Reports whether the reader's next round is still to come. Urgent work overrules that. */
+  void requestPause(boolean isWanted) {
+    wantsPause = isWanted;
+  }
+
+  @Override
+  public boolean isPausing() {
+    return wantsPause && urgency != Urgency.URGENT;
+  }
+
+  /** Waits for urgent work or {@link #close}, at most for {@code millis}. May return early. */
+  void awaitPauseEnd(long millis) throws InterruptedException {
+    if (pauseEnds.tryAcquire(millis, TimeUnit.MILLISECONDS)) {
+      pauseEnds.drainPermits();
+    }
   }
 
   /** Waits for a batch, {@link #wake} or {@link #close}. May return early. */
@@ -102,6 +128,7 @@ final class EventQueue implements StreamInput {
   /** Rejects further batches. Queued batches can still be polled. */
   synchronized void close() {
     closed = true;
+    pauseEnds.release();
     wake();
   }
 

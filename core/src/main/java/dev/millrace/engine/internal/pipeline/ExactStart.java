@@ -10,8 +10,8 @@ import dev.millrace.sink.Sink;
  * Decides at a pipeline's start how the documents of update events are looked up in MongoDB. A
  * lookup of the current document can see writes whose events are not delivered yet. So, if the
  * target allows it, documents are read as they were at a past cluster time T, and their batch
- * includes all events up to T. The batch then leaves the target in the state that the source had at
- * T. Such a state is called <em>exact</em>.
+ * includes all events up to T. The batch then leaves the target in an exact state: the one that the
+ * source had at T.
  */
 final class ExactStart {
   private ExactStart() {}

@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.internal.OplogForecast;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;

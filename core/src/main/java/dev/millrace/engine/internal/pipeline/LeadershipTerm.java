@@ -5,6 +5,7 @@ import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.internal.owner.Run;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -24,6 +25,7 @@ public final class LeadershipTerm {
 
   private final Owner owner;
   private final Lead lead;
+  private final Run run = new Run();
   private @Nullable Term term;
 
   /** Whether the target was fenced in this term. */
@@ -64,6 +66,11 @@ public final class LeadershipTerm {
     }
   }
 
+  /** The caller closes it when it no longer tries to run the pipeline. */
+  public Run run() {
+    return run;
+  }
+
   Lead lead() {
     return lead;
   }
@@ -76,16 +83,21 @@ public final class LeadershipTerm {
    *
    * @param acceptsDataLoss whether to accept a target that has lost data, because all collections
    *     get a new snapshot
+   * @param checkFirstStart runs before the fence, if the store has no checkpoint
    * @return the term and the checkpoint to resume from
    * @throws MillraceException {@code Fenced} if a newer leader has taken over
    */
-  Begun acquireAndFence(CheckpointStore store, Sink sink, boolean acceptsDataLoss) {
+  Begun acquireAndFence(
+      CheckpointStore store, Sink sink, boolean acceptsDataLoss, Runnable checkFirstStart) {
     lead.confirm();
     Term mine = term;
     Begun begun = mine == null ? store.begin(owner) : resume(store, sink, mine);
     Optional<Checkpoint> stored = begun.checkpoint();
     term = begun.term();
     hasRunBefore |= begun.checkpoint().isPresent();
+    if (stored.isEmpty() && !hasStarted) {
+      checkFirstStart.run();
+    }
     try {
       begun = new Begun(begun.term(), fence(sink, begun, acceptsDataLoss));
     } catch (MillraceException e) {

@@ -24,6 +24,7 @@ public final class MetricsRecorder {
   public final LongAdder transactionSplits = new LongAdder();
   public final LongAdder restarts = new LongAdder();
   public final LongAdder saves = new LongAdder();
+  public final Interruptions interruptions;
 
   /**
    * How far the oplog reaches back. {@link HistoryWatch} updates it, and {@link SaveStage} reads
@@ -56,10 +57,12 @@ public final class MetricsRecorder {
   MetricsRecorder(InstantSource clock) {
     this.clock = clock;
     this.lag = new Lag(clock);
+    this.interruptions = new Interruptions(clock);
   }
 
   public void became(PipelineState state) {
     lag.became(state);
+    interruptions.became(state);
     if (state instanceof PipelineState.Waiting) {
       // This instance is not the leader. Forget the position, which the leader will advance.
       resumable = null;

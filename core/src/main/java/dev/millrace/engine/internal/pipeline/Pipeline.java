@@ -56,7 +56,7 @@ public final class Pipeline implements AutoCloseable {
       PipelinePlan plan,
       LeadershipTerm leadershipTerm,
       MetricsRecorder metrics,
-      PipelineStart.Beginning beginning) {
+      Beginning beginning) {
     PipelineParts parts =
         PipelineParts.open(
             plan, leadershipTerm, metrics, beginning, new SnapshotRules(), System::nanoTime);
@@ -188,7 +188,11 @@ public final class Pipeline implements AutoCloseable {
           name);
     }
     if (orderly && saved) {
-      release();
+      release(() -> opened().store().release(opened().term()));
+      // The checkpoint store may be elsewhere, so the target may still not answer.
+      opened()
+          .ownership()
+          .ifPresent(it -> join(Thread.startVirtualThread(() -> release(it::release)), deadline));
     }
     close();
   }
@@ -204,9 +208,9 @@ public final class Pipeline implements AutoCloseable {
         .isPresent();
   }
 
-  private void release() {
+  private void release(Runnable write) {
     try {
-      opened().store().release(opened().term());
+      write.run();
     } catch (RuntimeException e) {
       LOG.debug("pipeline {}: could not store that it stopped", name, e);
     }

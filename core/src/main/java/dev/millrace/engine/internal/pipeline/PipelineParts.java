@@ -10,6 +10,7 @@ import dev.millrace.engine.internal.snapshot.SnapshotContext;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.engine.internal.snapshot.SnapshotLog;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
+import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.source.CopySource;
@@ -46,7 +47,7 @@ record PipelineParts(
       PipelinePlan plan,
       LeadershipTerm leadershipTerm,
       MetricsRecorder metrics,
-      PipelineStart.Beginning beginning,
+      Beginning beginning,
       SnapshotRules rules,
       LongSupplier nanoClock) {
     ResourceStack resources = new ResourceStack();
@@ -76,13 +77,20 @@ record PipelineParts(
     opened.source().beforeLargeDocument(() -> BatchFiller.awaitTurn(plan.memory()));
     EventQueue queue = new EventQueue(() -> plan.memory().ofReadAhead(plan.readAheadBytes()));
     ReadRequests reads = new ReadRequests(queue::wake);
-    ReadStage reader = new ReadStage(opened.source(), queue, metrics, plan.memory());
+    ReadRounds rounds = new ReadRounds(plan.gather(), nanoClock);
+    ReadStage reader = new ReadStage(opened.source(), queue, metrics, plan.memory(), rounds);
     long saveEvery = plan.saveEvery().toMillis();
     SaveStage saver =
         new SaveStage(
             plan.name(), opened.store(), metrics, metrics.reach, nanoClock, saveEvery, queue::wake);
     DurableState durable = new DurableState(context.sink(), opened.start(), saver::saved);
-    SnapshotLog log = new SnapshotLog(plan.name(), opened.followed(), opened::filters, context);
+    SnapshotLog log =
+        new SnapshotLog(
+            plan.name(),
+            opened.followed(),
+            DocumentFingerprints.hasViews(opened.source().scope()),
+            opened::filters,
+            context);
     SnapshotCoordinator coordinator =
         new SnapshotCoordinator(
             context,

@@ -9,9 +9,12 @@ import dev.millrace.engine.internal.pipeline.StartDecision.Notice;
 import dev.millrace.engine.internal.pipeline.StartFacts.History;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.internal.exact.TimedSource;
+import dev.millrace.internal.owner.Ownership;
+import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.internal.sweep.SecondOpinion;
 import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Checkpoint;
@@ -19,6 +22,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Landmark;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -28,6 +32,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener.Connecting;
 import dev.millrace.source.StartFrom;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -41,18 +46,12 @@ import org.slf4j.LoggerFactory;
  * acquire the term, fence the target and read its checkpoint, save the start position, and only
  * then deliver.
  *
- * <p>A <em>term</em> is a number that grows each time that a leader takes over the pipeline. To
- * <em>fence</em> a target is to make it reject the writes of earlier terms. A <em>landmark</em> is
- * a change event or oplog entry that is at least as new as all data in the target. The checkpoint
- * records it: if the source's history later lacks it, the source was restored from a backup. The
- * <em>scope</em> is a text that identifies the followed collections and their rules, such as
- * filters. In names such as {@code CopyState}, <em>copy</em> means snapshot.
- *
  * @param lead this instance's leadership, which is checked before each batch is sent
  * @param copySource reads the documents for snapshots; null if the pipeline takes no snapshots
  * @param start the target has everything up to this checkpoint
  * @param documentTimes controls the past cluster times as of which the source looks up the
  *     documents of update events; empty if the source or the target does not support such lookups
+ * @param ownership empty if the target records no owners of tables
  */
 public record PipelineStart(
     Lead lead,
@@ -62,21 +61,9 @@ public record PipelineStart(
     Source source,
     @Nullable CopySource copySource,
     Checkpoint start,
-    Optional<DocumentTimes> documentTimes) {
+    Optional<DocumentTimes> documentTimes,
+    Optional<Ownership> ownership) {
   private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
-
-  /** Where a start begins to read the change stream, and why. */
-  public enum Beginning {
-    /** Resume from the stored position or, without one, as the plan specifies. */
-    STORED,
-    /** Changes were lost: start at the present, with new snapshots of all collections. */
-    AFTER_LOST_HISTORY,
-    /**
-     * As {@link #AFTER_LOST_HISTORY}, but the cause is that the source lacks a write that the
-     * target has, as after a restore of the source from a backup.
-     */
-    AFTER_RESTORE
-  }
 
   /**
    * Opens the connections, inspects source and target, applies the {@link StartDecision} on which
@@ -95,18 +82,22 @@ public record PipelineStart(
       CheckpointStore store = resources.keep(plan.store().get());
       Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
       if (sink instanceof SweepingSink sweeping) {
-        // A sweep ends a snapshot by deleting the rows that the snapshot did not find.
-        // SecondOpinion first checks in the source that a sample of those documents no longer
-        // exists.
+        // Before a sweep deletes rows, SecondOpinion checks in the source that a sample of their
+        // documents no longer exists.
         sweeping.checkSweepsWith(resources.keep(new SecondOpinion(plan.source()::copying)));
       }
-      Begun begun = leadershipTerm.acquireAndFence(store, sink, beginning != Beginning.STORED);
+
+      Begun begun =
+          leadershipTerm.acquireAndFence(
+              store,
+              sink,
+              beginning != Beginning.STORED,
+              () -> StartOwners.refuseNamesakeBeforeFence(plan, sink));
       Optional<Checkpoint> stored = begun.checkpoint();
       // Record the position now, so that the status shows it even if the source cannot be opened.
       stored.ifPresent(checkpoint -> metrics.resumesFrom(checkpoint.position()));
-      // Find out up to which time each table has all changes. A suspended table, whose changes the
-      // target skips, is complete at most up to its bookmark: the position from which it catches
-      // up.
+      // Find out up to which time each table has all changes. A suspended table is complete at most
+      // up to its bookmark.
       Optional<Freshness> times =
           stored.map(it -> Freshness.of(it, sink.suspended().keySet(), sink.bookmarks()));
       times.ifPresent(metrics::tablesReached);
@@ -121,14 +112,26 @@ public record PipelineStart(
       CopySource reader =
           progress.active() ? resources.keep(plan.source().copying(progress.edits())) : null;
       History history = history(stored, beginning, source);
-      SettingChanges settings = new SettingChanges(stored, plan.settings());
+      Optional<StartOwners> owners =
+          StartOwners.register(
+              plan, leadershipTerm.run(), sink, history, progress.edits(), overwrite != null);
+      if (owners.isPresent()) {
+        progress = owners.get().withoutForeignTables(progress);
+        overwrite = overwrite == null ? null : owners.get().including(overwrite);
+      }
+      if (overwrite != null && reader != null && sink instanceof SeizingSink seizing) {
+        overwrite = StartOwners.seizeRows(seizing, reader, progress, overwrite);
+      }
+      SettingChanges settings = settingChanges(plan, history);
       StartFacts facts =
           reader == null
               ? StartSurvey.withoutSnapshots(history)
               : new StartSurvey(history, progress, sink, reader)
                   .gather(overwrite, settings.needSnapshot());
 
-      CopyState decided = applyDecision(plan, StartDecision.of(facts), settings);
+      CopyState decided =
+          ChangedFilters.mark(
+              applyDecision(plan, StartDecision.of(facts), settings), facts, sink, reader);
       CopyState snapshots = times.map(it -> StartTimes.storeIn(decided, it, facts)).orElse(decided);
       if (reader != null && history.hasOtherScope()) {
         // A changed filter can exclude documents that the target already has. The new snapshot
@@ -147,10 +150,19 @@ public record PipelineStart(
         start = start.withExactness(ExactStart.begin(documentTimes.get(), history));
       }
       save(start, stored, store, metrics);
+      Optional<Ownership> ownership = owners.map(StartOwners::complete);
       leadershipTerm.hasStarted = true;
       logStart(plan, history, begun.term());
       return new PipelineStart(
-          leadershipTerm.lead(), begun.term(), store, sink, source, reader, start, documentTimes);
+          leadershipTerm.lead(),
+          begun.term(),
+          store,
+          sink,
+          source,
+          reader,
+          start,
+          documentTimes,
+          ownership);
     }
   }
 
@@ -161,7 +173,14 @@ public record PipelineStart(
         source.opened(),
         source.deployment(),
         source.scope(),
+        PrivateFingerprints.of(source),
         source.skipsChanges());
+  }
+
+  private static SettingChanges settingChanges(PipelinePlan plan, History history) {
+    List<LastingSetting> all = new ArrayList<>(plan.settings());
+    all.addAll(history.privateFields().toSettings());
+    return new SettingChanges(history.stored(), all);
   }
 
   /** Returns the snapshot progress to start with, or throws if the pipeline must not start. */

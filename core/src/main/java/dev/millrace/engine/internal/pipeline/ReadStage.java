@@ -1,23 +1,32 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.internal.memory.MemoryShare;
+import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Reads the change stream into the {@link EventQueue}. While the queue is full, it holds one batch
- * and keeps the source's session alive.
+ * and keeps the source's session alive. It pauses between {@linkplain ReadRounds rounds}.
  */
 final class ReadStage implements Stage {
   private final Source source;
   private final EventQueue queue;
   private final MetricsRecorder metrics;
   private final MemoryShare memory;
+  private final ReadRounds rounds;
+  private boolean isBetweenRounds;
   private @Nullable Batch unqueued;
   private volatile boolean stopping;
 
-  ReadStage(Source source, EventQueue queue, MetricsRecorder metrics, MemoryShare memory) {
+  ReadStage(
+      Source source,
+      EventQueue queue,
+      MetricsRecorder metrics,
+      MemoryShare memory,
+      ReadRounds rounds) {
+    this.rounds = rounds;
     this.memory = memory;
     this.source = source;
     this.queue = queue;
@@ -31,11 +40,23 @@ final class ReadStage implements Stage {
     }
     Batch batch = unqueued;
     if (batch == null) {
+      long pauseMillis = rounds.pauseMillis();
+      queue.requestPause(pauseMillis > 0);
+      isBetweenRounds = queue.isPausing();
+      if (isBetweenRounds) {
+        // The source takes this call as a sign of a slow target, so a short pause omits it.
+        if (pauseMillis > LONGEST_WAIT_MILLIS) {
+          source.keepAlive();
+        }
+        return Progress.IDLE;
+      }
       if (memory.pausesReading()) {
         source.keepAlive();
         return Progress.IDLE;
       }
       batch = source.poll(queue.pollMillis());
+      rounds.polled(PollEnd.of(source));
+      queue.requestPause(rounds.pauseMillis() > 0);
       metrics.read(batch.bytes(), batch.sourceTime());
     }
     if (queue.offer(batch)) {
@@ -49,7 +70,11 @@ final class ReadStage implements Stage {
 
   @Override
   public void awaitWork() throws InterruptedException {
-    queue.awaitSpace(LONGEST_WAIT_MILLIS);
+    if (isBetweenRounds) {
+      queue.awaitPauseEnd(Math.min(rounds.pauseMillis(), LONGEST_WAIT_MILLIS));
+    } else {
+      queue.awaitSpace(LONGEST_WAIT_MILLIS);
+    }
   }
 
   /** Prevents further polls, but does not interrupt a running one. */

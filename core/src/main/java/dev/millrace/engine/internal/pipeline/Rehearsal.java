@@ -52,8 +52,7 @@ public final class Rehearsal {
       // The edits name the collections that an operator has added or removed at run time.
       CopyState.Edits edits = stored.map(it -> it.copy().edits()).orElse(CopyState.Edits.NONE);
       Source source = resources.keep(plan.source().open(stored, plan.startFrom(), edits));
-      // The sink converts the changes without writing them. It gets the current leader's term, a
-      // number that grows with each takeover.
+      // The sink converts the changes without writing them. It gets the current leader's term.
       sink.rehearse(state.map(Stored::term).orElse(Term.NONE), stored, source.poll(0).changes());
       return true;
     } catch (MillraceException e) {

@@ -1,6 +1,5 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.engine.internal.pipeline.PipelineStart.Beginning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -20,8 +19,7 @@ import java.util.stream.Stream;
  * one. A snapshot deletes the target's rows whose documents it does not find, so it would delete
  * what may be the last copy of the data.
  *
- * <p>The <em>known</em> collections are those that earlier starts have seen in the source. If the
- * source still has the UUID of one of them, it was not replaced.
+ * <p>If the source still has the UUID of one of the {@link KnownCollections}, it was not replaced.
  */
 final class ReplacedSource {
   static final String CODE = "MR-POSITION-FOREIGN";

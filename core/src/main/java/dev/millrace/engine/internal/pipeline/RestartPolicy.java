@@ -5,7 +5,6 @@ import dev.millrace.codes.Reaction;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyPlan.HistoryLost;
 import dev.millrace.engine.internal.pipeline.DeliverStage.Reached;
-import dev.millrace.engine.internal.pipeline.PipelineStart.Beginning;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
@@ -16,10 +15,9 @@ import org.jspecify.annotations.Nullable;
  * Decides after each {@link Failure} whether the pipeline starts again, when, and from which
  * position. Not thread-safe.
  *
- * <p>A <em>term</em> is a number that grows each time that a leader takes over the pipeline. A
- * process <em>takes the term</em> by storing a higher number. The writes of the previous process
- * then fail with {@code Fenced}. A <em>history loss</em> means that the pipeline cannot resume
- * without missing changes, usually because the oplog no longer has its position.
+ * <p>A process <em>takes the term</em> by storing a higher number. The writes of the previous
+ * process then fail with {@code Fenced}. A <em>history loss</em> means that the pipeline cannot
+ * resume without missing changes, usually because the oplog no longer has its position.
  */
 public final class RestartPolicy {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);

@@ -40,6 +40,7 @@ final class SaveStage implements Stage {
   private final MetricsRecorder metrics;
   private final OplogReach oplogReach;
   private final boolean hasCostlySaves;
+  private final boolean isWrittenBySink;
   private final LongSupplier nanoClock;
   private final long everyNanos;
   private final Runnable whenSaved;
@@ -64,8 +65,7 @@ final class SaveStage implements Stage {
   /**
    * A position that advanced without a batch.
    *
-   * @param awaited whether a snapshot or a commit point (the report that the target equals the
-   *     source) waits until this position is saved
+   * @param awaited whether a snapshot or a commit point waits until this position is saved
    */
   private record IdlePosition(Checkpoint to, boolean awaited) {}
 
@@ -94,6 +94,7 @@ final class SaveStage implements Stage {
     this.metrics = metrics;
     this.oplogReach = oplogReach;
     this.hasCostlySaves = store.hasCostlySaves();
+    this.isWrittenBySink = store.isWrittenBySink();
     this.nanoClock = nanoClock;
     this.everyNanos = TimeUnit.MILLISECONDS.toNanos(everyMillis);
     this.whenSaved = whenSaved;
@@ -134,12 +135,20 @@ final class SaveStage implements Stage {
   @Override
   public Progress step() {
     Checkpoint due;
+    boolean isStored;
     long now = nanoClock.getAsLong();
     synchronized (monitor) {
       due = due(now);
       if (due == null) {
         return drained() ? Progress.DONE : Progress.IDLE;
       }
+      // A stop asks the store anyway, because no later batch would notice a lost commit.
+      isStored =
+          isWrittenBySink && draining == Draining.NO && !isStoreFailing && due.equals(delivered);
+    }
+    if (isStored) {
+      noteSaved(due);
+      return Progress.WORKED;
     }
     return save(due, now) ? Progress.WORKED : Progress.IDLE;
   }
@@ -214,6 +223,11 @@ final class SaveStage implements Stage {
       LOG.info("pipeline {}: can save the resume position again", pipeline);
     }
     isStoreFailing = false;
+    noteSaved(checkpoint);
+    return true;
+  }
+
+  private void noteSaved(Checkpoint checkpoint) {
     savedAt = nanoClock.getAsLong();
     metrics.saved(checkpoint.position());
     saved = checkpoint;
@@ -226,7 +240,6 @@ final class SaveStage implements Stage {
       }
     }
     whenSaved.run();
-    return true;
   }
 
   @Override
@@ -241,7 +254,7 @@ final class SaveStage implements Stage {
           !isSaveDueSoon || isStoreFailing
               ? 1_000
               : Math.max(
-                  1, TimeUnit.NANOSECONDS.toMillis(everyNanos - (nanoClock.getAsLong() - savedAt)));
+                  1, Math.ceilDiv(everyNanos - (nanoClock.getAsLong() - savedAt), 1_000_000));
       monitor.wait(millis);
     }
   }

@@ -12,10 +12,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Adapts the snapshot progress to a changed scope, that is, which collections, documents and fields
- * the pipeline reads. If only the selection of collections has changed, it is enough to list the
- * source's collections again. Another filter, projection or set of private fields requires new
- * snapshots of the collections that it applies to.
+ * Adapts the snapshot progress to a changed scope. If only the selection of collections has
+ * changed, it is enough to list the source's collections again. Another filter, projection or set
+ * of private fields requires new snapshots of the collections that it applies to.
  */
 final class ScopeChange {
   private ScopeChange() {}
@@ -24,7 +23,9 @@ final class ScopeChange {
    * @param notices receives what to log
    */
   static CopyState adapt(
-      CopyState copy, String before, String now, List<StartDecision.Notice> notices) {
+      CopyState copy, StartFacts.History history, List<StartDecision.Notice> notices) {
+    String before = history.stored().orElseThrow().scope();
+    String now = history.scope();
     if (DocumentFingerprints.hasViews(before) && !DocumentFingerprints.hasViews(now)) {
       copy = withoutViews(copy, notices);
     }
@@ -33,31 +34,34 @@ final class ScopeChange {
     if (stored.text().equals(wanted.text())) {
       return copy.active() ? copy.unlisted() : copy;
     }
+    RuleChanges rules = new RuleChanges(history);
     if (!copy.active()) {
       notices.add(
           warning(
-              "Millrace applies the new settings to new changes only, and does not correct what the target already has"));
+              "Millrace applies the new settings to new changes only, and does not correct what the target already has",
+              rules.settingsOf(Set.of())));
       return copy;
-    }
-    if (stored.byPattern().isEmpty() && wanted.byPattern().isEmpty()) {
-      notices.add(newSnapshotWarning("all collections"));
-      return copy.lost();
     }
     Set<Namespace> changed = new TreeSet<>();
     copy.collections()
         .forEach((name, it) -> {
-          if ((it.isPending() || it.status() == Status.DONE)
-              && !stored.of(name).equals(wanted.of(name))) {
+          if (it.isPending() || it.status() == Status.DONE) {
             changed.add(name);
           }
         });
+
+    boolean sparesAny = changed.removeIf(name -> !rules.affect(name));
+    if (!sparesAny && stored.byPattern().isEmpty() && wanted.byPattern().isEmpty()) {
+      notices.add(newSnapshotWarning("all collections", rules.settingsOf(changed)));
+      return copy.lost();
+    }
     if (DocumentFingerprints.describeSameDocuments(before, now)) {
       changed.stream()
           .filter(view -> wanted.byPattern().containsKey(view.toString()))
           .map("view %s needs a snapshot, because its definition has changed"::formatted)
           .forEach(text -> notices.add(new StartDecision.Notice(false, "", text)));
     } else if (!changed.isEmpty()) {
-      notices.add(newSnapshotWarning(Refills.names(changed)));
+      notices.add(newSnapshotWarning(Refills.names(changed), rules.settingsOf(changed)));
     }
     return copy.again(changed).unlisted();
   }
@@ -85,16 +89,14 @@ final class ScopeChange {
     return copy.updating(views);
   }
 
-  private static StartDecision.Notice newSnapshotWarning(String collections) {
+  private static StartDecision.Notice newSnapshotWarning(String collections, String settings) {
     return warning(
         "Millrace takes a new snapshot of %s and then DELETES documents from the target that the source lacks or a filter excludes (unless it reports MR-ROWS-KEPT)"
-            .formatted(collections));
+            .formatted(collections),
+        settings);
   }
 
-  private static StartDecision.Notice warning(String effect) {
-    return new StartDecision.Notice(
-        true,
-        "",
-        effect + ", because the filter, the projection or the private fields have changed");
+  private static StartDecision.Notice warning(String effect, String settings) {
+    return new StartDecision.Notice(true, "", effect + ", because " + settings + " has changed");
   }
 }

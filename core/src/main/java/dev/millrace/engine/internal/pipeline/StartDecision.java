@@ -47,9 +47,7 @@ sealed interface StartDecision {
     // The scope differs if the followed collections, filters or fields have changed since the
     // stored checkpoint.
     if (history.hasOtherScope()) {
-      progress =
-          ScopeChange.adapt(
-              progress, history.stored().orElseThrow().scope(), history.scope(), notices);
+      progress = ScopeChange.adapt(progress, history, notices);
     }
     if (progress.active() && history.needsScan()) {
       // The pipeline repeats snapshots instead of following a change stream, or did so before this

@@ -1,8 +1,8 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.CopyPlan.Overwrite;
-import dev.millrace.engine.internal.pipeline.PipelineStart.Beginning;
 import dev.millrace.internal.DeploymentIds;
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
@@ -45,6 +45,7 @@ record StartFacts(
       Position opened,
       String deployment,
       String scope,
+      PrivateFingerprints privateFields,
       boolean skipsChanges) {
 
     boolean isLost() {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * skips the questions whose answers cannot matter to the {@link StartDecision}, which decides
  * whether the pipeline starts and which collections get a new snapshot.
  *
- * <p>The <em>known</em> collections are those that earlier starts have seen in the source. If the
- * source still has the UUID of one of them, it is the same server.
+ * <p>If the source still has the UUID of one of the {@link KnownCollections}, it is the same
+ * server.
  */
 final class StartSurvey {
   /** How the opened change stream relates to the stored checkpoint. */
@@ -65,10 +65,10 @@ final class StartSurvey {
   StartFacts gather(@Nullable Overwrite overwrite, Set<Namespace> outdated) {
     KnownCollections known = new KnownCollections(progress, followed);
     Optional<StartFacts.SourceContents> contents = Optional.empty();
-    // If the stream continues from the checkpoint, check whether any table whose snapshot has
-    // begun was emptied. If it does not continue, all tables get a new snapshot anyway.
-    Set<Namespace> toCheck =
-        history.continues() ? new HashSet<>(Refills.begun(progress, followed)) : new HashSet<>();
+    // Check for emptied tables even if all get a new snapshot anyway. Until it ends, such a table
+    // would otherwise count as complete up to its previous time.
+    Set<Namespace> toCheck = new HashSet<>(Refills.begun(progress, followed));
+    followed.stream().filter(it -> StartTimes.reliesOnOldRows(it, progress)).forEach(toCheck::add);
     if (!history.provesSameServer() && !known.names().isEmpty()) {
       contents = Optional.of(readContents(known));
       if (!known.hasUuidAmong(contents.get().uuids())) {
@@ -78,6 +78,7 @@ final class StartSurvey {
     }
     Map<Namespace, Boolean> emptyTables = toCheck.isEmpty() ? Map.of() : sink.areEmpty(toCheck);
     if (contents.isEmpty()
+        && history.continues()
         && history.mayBeOfOldVersion()
         && !Refills.emptyWithoutRecord(progress, followed, emptyTables).isEmpty()) {
       // A table is empty, and the checkpoint of an older Millrace may not record that it has had

@@ -1,6 +1,5 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -11,42 +10,39 @@ import java.util.Map;
 /**
  * Preserves how old each table's data is when a pipeline's start schedules a new snapshot of it.
  *
- * <p>The <em>time of a table</em> is usually the cluster time before which the table has all
- * changes. The status and the metrics compute the table's age from it. That time is normally
- * derived from the resume position. But after changes were lost, a start moves the position to the
- * present, and an outdated table would look current. So this class stores the table's previous time
- * in its snapshot progress.
+ * <p>The status and the metrics compute a table's age from its {@linkplain
+ * dev.millrace.internal.age.TableTime time}. That time is normally derived from the resume
+ * position. But after changes were lost, a start moves the position to the present, and an outdated
+ * table would look current. So this class stores the table's previous time in its snapshot
+ * progress.
  */
 final class StartTimes {
   private StartTimes() {}
 
   /**
-   * Returns {@code decided} with the table's time added to each snapshot that has yet to begin.
+   * Returns {@code decided} with the table's time added to each snapshot that has yet to begin, or
+   * whose table was emptied.
    *
    * @param decided the snapshot progress that the {@link StartDecision} has chosen
    * @param previousTimes the times of the tables before this start
    */
   static CopyState storeIn(CopyState decided, Freshness previousTimes, StartFacts facts) {
     StartFacts.History history = facts.history();
-    // A collection's fingerprint changes with the rules that select its documents and fields.
-    DocumentFingerprints before = DocumentFingerprints.in(history.stored().orElseThrow().scope());
-    DocumentFingerprints now = DocumentFingerprints.in(history.scope());
+    RuleChanges rules = new RuleChanges(history);
     // After a restore of the source, or with --overwrite, the rows may not come from the source's
     // current history.
     boolean mayBeOtherData =
-        history.beginning() == PipelineStart.Beginning.AFTER_RESTORE
-            || facts.overwriting().isPresent();
+        history.beginning() == Beginning.AFTER_RESTORE || facts.overwriting().isPresent();
     Map<Namespace, CollectionCopy> changed = new HashMap<>();
     decided
         .collections()
         .forEach((name, copy) -> {
           // A pending snapshot has no collection UUID until it begins.
-          if (copy.isPending() && copy.uuid() == null) {
+          if (copy.isPending() && (copy.uuid() == null || wasEmptied(name, facts))) {
             // A table is "damaged" if it may lack even changes that are older than the table's
             // time. The status still computes its age from that time, but reports it as
             // incomplete.
-            boolean isDamaged =
-                mayBeOtherData || wasEmptied(name, facts) || !before.of(name).equals(now.of(name));
+            boolean isDamaged = mayBeOtherData || wasEmptied(name, facts) || rules.affect(name);
             previousTimes
                 .timeOf(name)
                 .map(it -> isDamaged ? it.damaged() : it)
@@ -56,8 +52,18 @@ final class StartTimes {
     return decided.updating(changed);
   }
 
+  /**
+   * Whether a table awaits its snapshot, and meanwhile counts as complete up to an earlier time.
+   */
+  static boolean reliesOnOldRows(Namespace name, CopyState progress) {
+    CollectionCopy copy = progress.collections().get(name);
+    return copy != null && copy.isPending() && copy.recovery().wasComplete();
+  }
+
   private static boolean wasEmptied(Namespace name, StartFacts facts) {
     CollectionCopy copy = facts.progress().collections().get(name);
-    return copy != null && copy.hasDelivered() && facts.emptyTables().getOrDefault(name, false);
+    return copy != null
+        && (copy.hasDelivered() || reliesOnOldRows(name, facts.progress()))
+        && facts.emptyTables().getOrDefault(name, false);
   }
 }

@@ -1,11 +1,12 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.internal.owner.OwningSink;
+import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sink.TableSink;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
@@ -51,11 +52,11 @@ final class TargetWaits {
 
   /**
    * Measures every method of an interface. It uses a proxy, so that methods that are added later
-   * are measured too. A {@link SweepingSink} or a {@link TableSink} stays one.
+   * are measured too. A sink keeps its internal interfaces, such as {@link SweepingSink}.
    */
   <T> T measuring(Class<T> type, T inner) {
     Class<?>[] interfaces =
-        Stream.of(type, SweepingSink.class, TableSink.class)
+        Stream.of(type, SweepingSink.class, OwningSink.class, SeizingSink.class)
             .filter(it -> it.isInstance(inner))
             .toArray(Class<?>[]::new);
     return type.cast(

@@ -17,9 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Queues the markers that the target receives between events: the start and the end of a snapshot,
- * and commit points (times up to which the target has every change). The stream and the snapshots
- * wait until this queue is empty. A marker changes the engine's state only when it enters a batch,
- * so no checkpoint is ahead of the target.
+ * and commit points. The stream and the snapshots wait until this queue is empty. A marker changes
+ * the engine's state only when it enters a batch, so no checkpoint is ahead of the target.
  */
 final class Announcements {
   private final ArrayDeque<Announcement> waiting = new ArrayDeque<>();

@@ -18,17 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Begins and cancels snapshots when the change stream reports that a collection was created,
- * dropped or renamed. {@link SnapshotCatalog} lists the rules, and applies those for a
- * <em>listing</em>: a query for the collections that the source has.
- *
- * <p>To <em>emit</em> an event is to put it into a batch for the target. A <em>commit point</em>
- * reports a cluster time at which the target equals the source, and the <em>barrier</em> is the
- * earliest time that it may have. A <em>sweep</em> removes the rows that are older than a snapshot.
- * A <em>generation</em> is the id and start time of one snapshot.
- *
- * <p>A {@code CollectionCopy} is the snapshot progress of one collection. {@code isFound} means
- * that a collection is known only from its rows in the target, and {@code LEFT} that the pipeline
- * no longer follows it.
+ * dropped or renamed. {@link SnapshotCatalog} lists the rules, and applies those for a listing.
  */
 final class CatalogEvents {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCatalog.class);
@@ -58,7 +48,7 @@ final class CatalogEvents {
   void beforeEvent(Change.Streamed change) {
     newName(change).filter(followed).ifPresent(this::warnIfRowsAreForeign);
     if (change instanceof Change.Dropped dropped) {
-      noteTableOfDroppedView(dropped);
+
       dropped
           .renamedTo()
           .ifPresent(to -> commitPoints.withdraw("collection " + to + " needs a snapshot"));
@@ -73,39 +63,6 @@ final class CatalogEvents {
       commitPoints.withdraw(
           "collection %s was renamed to %s".formatted(change.namespace(), renamed.to()));
     }
-  }
-
-  /**
-   * Records that the target has a table for a dropped view or time series, although this pipeline
-   * has left it out. The record keeps the table from being dropped, and lets a later collection of
-   * that name replace its rows.
-   */
-  private void noteTableOfDroppedView(Change.Dropped drop) {
-    CollectionSnapshot it = progress.find(drop.namespace());
-    if (it != null
-        && it.copy().status() == Status.NOT_COPYABLE
-        && isDropOfView(drop)
-        && context.sink().hasTable(it.namespace)) {
-      progress.become(it.namespace, CollectionCopy.found());
-      LOG.warn(
-          "MR-SINK-LEFTOVER: the rows of {} stay in the target, although the source has dropped that view or time series, because this pipeline did not write them. To keep them safe from `verify --repair`, exclude the name from this pipeline. If you do not need them, delete their table",
-          it.namespace);
-    }
-  }
-
-  /**
-   * Whether this event drops a view or a time series whose table this pipeline did not write. The
-   * target must not get the event, because the pipeline that writes the table would not notice its
-   * loss. Call it after {@link #beforeEvent}.
-   */
-  boolean wouldDropForeignTable(Change.Streamed change) {
-    CollectionSnapshot it = progress.find(change.namespace());
-    return it != null && it.copy().isFound() && isDropOfView(change);
-  }
-
-  /** Unlike a collection, a view has no UUID. MongoDB presents a time series as a view. */
-  private static boolean isDropOfView(Change.Streamed change) {
-    return change instanceof Change.Dropped && change.event().collectionUuid().isEmpty();
   }
 
   /** Returns the name that a replicated collection gets with this event. */
@@ -157,7 +114,7 @@ final class CatalogEvents {
     unreported.reported(name);
     switch (change) {
       case Change.Created created -> created(created);
-      case Change.Dropped dropped when wouldDropForeignTable(dropped) -> {}
+
       case Change.Dropped dropped -> {
         dropped(name, event);
         dropped

@@ -27,14 +27,11 @@ import org.slf4j.LoggerFactory;
  * {@link Gap} gets its events only from the {@link ReplayStream}, until the replay reaches the
  * position of the pipeline's stream. If the gap cannot be read, the collection gets a snapshot.
  *
- * <p>A collection is <em>suspended</em> while its table rejects writes; its <em>gap</em> is the
- * part of the stream that it has missed. The <em>replay</em> reads the gap from a second change
- * stream, one <em>page</em> of events at a time. To <em>emit</em> a change is to put it into a
- * batch for the target.
+ * <p>The <em>replay</em> reads the gap from a second change stream, one <em>page</em> of events at
+ * a time.
  *
- * <p>The <em>revision</em> is a counter that grows with each change of the snapshot progress, which
- * includes the gaps. Each batch carries it, so it shows how much of that progress the target has
- * stored.
+ * <p>Each batch carries the revision of the snapshot progress, which includes the gaps. So the
+ * revision shows how much of that progress the target has stored.
  */
 final class CatchUp {
   private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);

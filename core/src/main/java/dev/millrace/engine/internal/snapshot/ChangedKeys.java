@@ -5,12 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 
 /**
- * Records which documents of a collection changed while a snapshot window was open, and when.
+ * Records which documents of a collection changed while a {@link ChunkWindow} was open, and when.
  * Snapshot rows of these documents are skipped ({@link SnapshotRules}). Keys are canonical, because
  * the ids {@code 1} and {@code 1.0} name the same document.
- *
- * <p>A <em>window</em> is open from the request for a chunk of snapshot rows until these rows are
- * put into a batch.
  */
 final class ChangedKeys {
   private static final int WORTH_PRUNING = 10_000;

@@ -16,11 +16,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The snapshot of one collection: its stored progress, its ranges of {@code _id}s and their open
- * windows.
- *
- * <p>A <em>chunk</em> is the rows of one snapshot read. Its <em>window</em> tracks it from the
- * request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for the
- * target. A <em>listing</em> is a query for the collections that the source has.
+ * {@linkplain ChunkWindow windows}.
  */
 final class CollectionSnapshot {
   /**

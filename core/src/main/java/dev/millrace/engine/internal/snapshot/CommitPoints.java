@@ -10,17 +10,12 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Publishes commit points, the cluster times at which the target equals the source, and withdraws
- * them before a snapshot. To <em>withdraw</em> a point is to report that it is no longer valid. The
- * target is <em>consistent</em> while the last point is valid. A further point follows only after
- * new data or a withdrawal, and not before the configured interval has passed.
+ * Publishes {@linkplain CommitPoint commit points}, and withdraws them before a snapshot. To
+ * <em>withdraw</em> a point is to report that it is no longer valid. A further point follows only
+ * after new data or a withdrawal, and not before the configured interval has passed.
  *
- * <p>A collection is <em>suspended</em> while the target skips its changes, because its table
- * rejects writes. A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of
- * following a change stream.
- *
- * <p>The <em>barrier</em> is the earliest cluster time that a commit point may have. Snapshots
- * raise it to the time of their reads. There is no barrier before the pipeline's first snapshot.
+ * <p>Snapshots raise the {@linkplain CopyState#barrier barrier} to the time of their reads. There
+ * is no barrier before the pipeline's first snapshot.
  */
 final class CommitPoints {
   /**
@@ -98,8 +93,8 @@ final class CommitPoints {
   }
 
   /**
-   * Declares that the target no longer equals the source as the last point reported. Call it before
-   * a collection becomes incomplete in the target, as when it needs a snapshot.
+   * Declares that the last commit point is no longer valid. Call it before a collection becomes
+   * incomplete in the target, as when it needs a snapshot.
    */
   void withdraw(String reason) {
     if (withdrawing || !(progress.isConsistent() || mayHaveUnknownPoint)) {

@@ -20,9 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * One request to read documents of a collection again and deliver their current state.
  *
- * <p>To <em>emit</em> a change is to put it into a batch for the target. A change event
- * <em>supersedes</em> a document that was read if the event may be newer; the document is then
- * skipped.
+ * <p>A change event <em>supersedes</em> a document that was read if the event may be newer; the
+ * document is then skipped.
  */
 final class DocumentRefresh {
   private final Namespace namespace;

@@ -21,15 +21,10 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Executes requests to refresh documents, that is, to read them again and deliver their current
- * state. One request runs at a time. As in a snapshot (see {@link SnapshotRules}), a document is
- * skipped if it had a change event during the read, so a refresh never replaces a newer change. A
- * document that is not found is delivered as deleted.
- *
- * <p>To <em>emit</em> a change is to put it into a batch for the target.
- *
- * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
- * time were emitted.
+ * Executes requests to {@linkplain DocumentRefresh refresh} documents. One request runs at a time.
+ * As in a snapshot (see {@link SnapshotRules}), a document is skipped if it had a change event
+ * during the read, so a refresh never replaces a newer change. A document that is not found is
+ * delivered as deleted.
  */
 final class DocumentRefreshes {
   static final int MAX_IDS = 1_000;

@@ -16,8 +16,6 @@ import java.util.Objects;
  * <p>The source looks up the full document for each update event, possibly as of a later time. For
  * example, if the document for an update at time 5 is read as of time 8, no point is exact until
  * all events up to time 8 were emitted.
- *
- * <p>To <em>emit</em> a change is to put it into a batch for the target.
  */
 final class ExactPoints {
   private final DocumentTimes lookupTimes;
@@ -25,8 +23,11 @@ final class ExactPoints {
   /** A cluster time that no emitted event or looked-up document is newer than. */
   private long newest;
 
-  /** Whether all events up to {@link #newest} were emitted. */
-  private boolean isExact;
+  /**
+   * Whether all events up to {@link #newest} are known to be emitted, even if the frontier has not
+   * passed that time. An event outside a transaction shares its time with no other.
+   */
+  private boolean isNewestComplete;
 
   /**
    * Whether the source has already read the events up to {@code newest}, and they are few enough to
@@ -41,7 +42,7 @@ final class ExactPoints {
     Exactness stored = Objects.requireNonNull(start.exactness());
     this.lookupTimes = lookupTimes;
     this.newest = stored.newest();
-    this.isExact = stored.isExact();
+    this.isNewestComplete = stored.isExact();
   }
 
   /**
@@ -52,13 +53,8 @@ final class ExactPoints {
     lastEventTime = event.clusterTime();
     newest =
         ClusterTime.later(newest, ClusterTime.later(lookupTimes.newest(), event.clusterTime()));
-    isExact = newest == event.clusterTime() && !event.inTransaction();
+    isNewestComplete = newest == event.clusterTime() && !event.inTransaction();
     isNewestNear = newest == lookupTimes.newest() && lookupTimes.isNewestNear();
-  }
-
-  /** Records that all events before this time were emitted. */
-  void reached(long frontier) {
-    isExact |= ClusterTime.isAfter(frontier, newest);
   }
 
   /**
@@ -69,7 +65,7 @@ final class ExactPoints {
   void beforeReplay() {
     lookupTimes.skipToPresent();
     newest = ClusterTime.later(newest, lookupTimes.newest());
-    isExact = false;
+    isNewestComplete = false;
     isNewestNear = false;
   }
 
@@ -81,7 +77,7 @@ final class ExactPoints {
   boolean isNear(long frontier) {
     // A frontier that equals the newest time covers only earlier events, so the event of that very
     // time may still be in the next reply.
-    return !isExact
+    return !isExact(frontier)
         && isNewestNear
         && (ClusterTime.isAfter(newest, frontier) || lastEventTime != newest);
   }
@@ -90,7 +86,11 @@ final class ExactPoints {
     return newest;
   }
 
-  Exactness state() {
-    return new Exactness(newest, isExact);
+  Exactness state(long frontier) {
+    return new Exactness(newest, isExact(frontier));
+  }
+
+  private boolean isExact(long frontier) {
+    return isNewestComplete || ClusterTime.isAfter(frontier, newest);
   }
 }

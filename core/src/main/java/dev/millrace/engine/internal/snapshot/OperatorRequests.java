@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 public final class OperatorRequests {
   private final SnapshotProgress progress;
   private final SnapshotCatalog catalog;
+  private final FilterGuard filters;
   private final Queue<Submission> submitted = new ConcurrentLinkedQueue<>();
   private final Deque<Pending> unstored = new ConcurrentLinkedDeque<>();
   private final ReadRequests reads;
@@ -54,10 +55,12 @@ public final class OperatorRequests {
   OperatorRequests(
       SnapshotContext context,
       SnapshotCatalog catalog,
+      FilterGuard filters,
       ReadRequests reads,
       Predicate<Namespace> followed) {
     this.progress = context.progress();
     this.catalog = catalog;
+    this.filters = filters;
     this.reads = reads;
     this.removals = context.removals();
     this.refreshes =
@@ -107,8 +110,7 @@ public final class OperatorRequests {
   }
 
   /**
-   * Whether a restart with other collections is pending. Until then, no commit point may report
-   * that the target equals the source.
+   * Whether a restart with other collections is pending. Until then, there must be no commit point.
    */
   boolean isScopeChanging() {
     return restart != null;
@@ -347,6 +349,9 @@ public final class OperatorRequests {
       return;
     }
     for (CollectionSnapshot each : chosen) {
+      if (!names.isEmpty() && !keepsRows) {
+        filters.consent(each);
+      }
       catalog.requestNewSnapshot(each);
       removals.request(each, !keepsRows);
     }

@@ -16,13 +16,6 @@ import org.jspecify.annotations.Nullable;
  * works out its changed rows from the events of the underlying collections. If the source cannot do
  * that, the view is <em>outdated</em>. This class also records up to which time the table of each
  * view is <em>complete</em>, that is, has all changes.
- *
- * <p>To <em>emit</em> a change is to put it into a batch for the target. A <em>sweep</em> ends a
- * snapshot: it removes the rows that were last written before the snapshot began.
- *
- * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
- * time were read. A <em>commit point</em> reports a cluster time at which the target equals the
- * source.
  */
 final class OutdatedViews {
   /**

@@ -28,14 +28,11 @@ import org.jspecify.annotations.Nullable;
  * splits ranges so that every reader has work, and retries failed reads.
  *
  * <p>A collection is divided into <em>ranges</em> of {@code _id}s, which reader threads read in
- * parallel. A <em>chunk</em> is the rows of one snapshot read. Its <em>window</em> tracks it from
- * the request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for
- * the target.
+ * parallel.
  *
- * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
- * time were emitted. An <em>exact</em> read sees the documents as of the requested time; an inexact
- * read may see a later state. A collection's {@code copy()} is its snapshot progress, and its
- * {@code facts()} are its UUID and size, as MongoDB has listed them.
+ * <p>An <em>exact</em> read sees the documents as of the requested time; an inexact read may see a
+ * later state. A collection's {@code copy()} is its snapshot progress, and its {@code facts()} are
+ * its UUID and size, as MongoDB has listed them.
  */
 final class Prefetch {
   private static final long TRY_UNREADABLE_EVERY = TimeUnit.SECONDS.toNanos(30);
@@ -266,6 +263,7 @@ final class Prefetch {
   private boolean mayRead(CollectionSnapshot it, Entry.Copyable listingEntry, long now) {
     Long notBefore = it.notBeforeNanos;
     if (progress.isPaused(it.namespace)
+        || it.copy().isHeldByFilter()
         || !order.mayRead(it.namespace)
         || (notBefore != null && now - notBefore < 0)) {
       return false;

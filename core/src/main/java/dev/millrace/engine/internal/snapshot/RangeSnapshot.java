@@ -7,13 +7,7 @@ import java.util.Deque;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/**
- * The snapshot of one range of {@code _id}s: how far it was read, and how far emitted.
- *
- * <p>A <em>chunk</em> is the rows of one snapshot read. Its <em>window</em> tracks it from the
- * request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for the
- * target.
- */
+/** The snapshot of one range of {@code _id}s: how far it was read, and how far emitted. */
 final class RangeSnapshot {
   /** The bounds and the last emitted key, as the checkpoint stores them. */
   KeyRange range;

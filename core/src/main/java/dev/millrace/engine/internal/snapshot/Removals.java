@@ -15,20 +15,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether rows are removed from the target because MongoDB does not have their documents.
- * Every removal without a change event passes through here. A <em>reset</em> is a marker that the
- * target gets at the start of a snapshot. It empties a table whose rows have no <em>version</em>,
- * that is, do not record when they were written. A <em>sweep</em> is the marker at the end, and
- * removes the rows that are older than the snapshot. A <em>refresh</em> reads single documents
- * again, and deletes the row of each document that it does not find.
+ * Every removal without a change event passes through here: that of a {@linkplain Change.Reset
+ * reset}, a {@linkplain Change.Swept sweep} or a {@linkplain DocumentRefresh refresh}.
  *
  * <p>Settings such as {@code on_drop: keep} preserve rows whose documents no longer exist: the
  * <em>kept rows</em> ({@link KeptRows}). With such settings, nothing is removed unless an operator
  * has requested it. The exception is a table that cannot have kept rows, which is swept as usual:
  * see {@code hasNoKeptRows}.
- *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream. A collection is <em>suspended</em> while the target skips its changes, because its
- * table rejects writes. A {@code CollectionCopy} is the snapshot progress of one collection.
  *
  * <p>To <em>announce</em> a marker is to queue it for the target. Its {@code onEmitted} callback
  * runs when it enters a batch. If the marker is omitted to protect kept rows, the callback still
@@ -167,6 +160,9 @@ final class Removals {
    */
   boolean allows(Change.Renewed change) {
     CollectionSnapshot it = progress.find(change.namespace());
+    if (it != null && it.copy().isHeldByFilter()) {
+      return false;
+    }
     if (change.document() != null || !keptRows.any() || (it != null && hasNoKeptRows(it.copy()))) {
       return true;
     }

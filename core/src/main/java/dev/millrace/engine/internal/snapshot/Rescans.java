@@ -10,10 +10,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Repeats the snapshots of a pipeline that follows no change stream. Each such snapshot of a
- * collection is a <em>scan</em>. When the last running scan has ended and the configured pause has
- * passed, the scans of all collections begin together. While a long scan runs, collections with
- * much shorter scans are scanned again in parallel.
+ * Repeats the snapshots of a pipeline that {@linkplain dev.millrace.source.Scanning scans}. When
+ * the last running scan has ended and the configured pause has passed, the scans of all collections
+ * begin together. While a long scan runs, collections with much shorter scans are scanned again in
+ * parallel.
  *
  * <p>The commands {@code verify} and {@code copy} wait for a moment at which no scan runs. If each
  * collection had its own schedule, two long scans could overlap for ever, and that moment would

@@ -14,12 +14,8 @@ import org.slf4j.LoggerFactory;
  * table is dropped only after the target has stored that sweep. If the target has refused or
  * skipped the sweep, it reports the collection as suspended, and the table stays.
  *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream. A <em>sweep</em> ends a snapshot: it removes the rows that were last written
- * before the snapshot began. A collection is <em>suspended</em> while the target skips its changes,
- * because its table rejects writes. The <em>revision</em> is a counter that grows with each change
- * of the snapshot progress. {@code storedRevision} is its value in the last batch that the target
- * has stored.
+ * <p>{@code storedRevision} is the revision of the snapshot progress in the last batch that the
+ * target has stored.
  */
 final class ScanDrops {
   private static final Logger LOG = LoggerFactory.getLogger(ScanDrops.class);

@@ -19,25 +19,17 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Merges stream events, snapshot rows and announcements into one order, and provides the checkpoint
- * for each point in it. An <em>announcement</em>, or marker, reports the start or end of a
- * snapshot, or a time at which the target equals the source. Changes come in <em>runs</em>, such as
- * the events of one reply of the stream, or the rows of one snapshot read (a <em>chunk</em>). Each
- * run is finished before the next begins.
+ * Merges stream events, snapshot rows and {@link Announcements} into one order, and provides the
+ * checkpoint for each point in it. Changes come in <em>runs</em>, such as the events of one reply
+ * of the stream, or the rows of one chunk. Each run is finished before the next begins.
  *
  * <p>{@link #next} returns a change, and {@link #taken} confirms that it is in the batch: the
- * change is then <em>emitted</em>. After an announcement or, if snapshots are enabled, an event
- * about a whole collection, {@link #next} returns null until {@link #checkpoint} is called. So the
- * batch ends there, and a restart resumes exactly after it.
+ * change is then emitted. After an announcement or, if snapshots are enabled, an event about a
+ * whole collection, {@link #next} returns null until {@link #checkpoint} is called. So the batch
+ * ends there, and a restart resumes exactly after it.
  *
- * <p>A <em>commit point</em> reports a cluster time at which the target equals the source. A
- * checkpoint is <em>exact</em> if it covers all events up to the time of the newest delivered event
- * or document, so that the changes add up to a state that the source really had. A collection is
- * <em>suspended</em> while the target skips its changes, because its table rejects writes.
- *
- * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
- * time were emitted. Note that the type {@code Batch} is one reply of the stream, while "the batch"
- * in these comments is the one that is being filled for the target.
+ * <p>Note that the type {@code Batch} is one reply of the stream, while "the batch" in these
+ * comments is the one that is being filled for the target.
  */
 public final class Sequencer {
   /**
@@ -73,6 +65,9 @@ public final class Sequencer {
 
   /** The cluster time up to which all events were emitted. */
   private long covered;
+
+  /** The cluster time of the last decoded event of the stream, which may not be emitted yet. */
+  private long lastDecodedTime = ClusterTime.NONE;
 
   /** The newest emitted event that {@link #emittedThrough} does not include yet. */
   private Change.@Nullable Streamed last;
@@ -237,20 +232,17 @@ public final class Sequencer {
     Change event = replayRun.replay().next();
     if (event == null) {
       run = null;
-      if (exactPoints != null) {
-        // The stream may already have passed the time of the replayed documents. If the source is
-        // idle, the next commit point is the last one for a while, so it must show that.
-        exactPoints.reached(watermarks.frontier());
-      }
     }
     return event;
   }
 
   private @Nullable Change nextEvent(Change.Streamed event) {
-    if (exactPoints != null) {
-      exactPoints.reached(event.event().clusterTime());
-    }
+    lastDecodedTime = event.event().clusterTime();
     if (event instanceof Change.OnDocument) {
+      if (!snapshotter.filters().admit(event)) {
+        taken(event);
+        return null;
+      }
       if (progress.gap(event.namespace()) == null) {
         return event;
       }
@@ -273,10 +265,8 @@ public final class Sequencer {
     // while suspended. The collection gets a new snapshot afterwards.
     boolean overtakesGap =
         event instanceof Change.Created && progress.gap(event.namespace()) != null;
-    if (getsNoTable
-        || overtakesGap
-        || snapshotter.wouldDropForeignTable(event)
-        || !keptRows.delivers(event.event())) {
+    if (getsNoTable || overtakesGap || !keptRows.delivers(event.event())) {
+
       taken(event);
       return null;
     }
@@ -335,7 +325,7 @@ public final class Sequencer {
       run = new ReplayRun(replay);
       return true;
     }
-    ChunkWindow ready = chunkIsNext ? snapshotter.ready() : null;
+    ChunkWindow ready = chunkIsNext ? snapshotter.ready() : lastChunkOfView();
     chunkIsNext = false;
     if (ready == null && !coordinator.defersEvents() && beginStreamRun()) {
       return true;
@@ -349,6 +339,15 @@ public final class Sequencer {
     bytesSinceChunk = 0;
     run = new ChunkRun(ready);
     return true;
+  }
+
+  /**
+   * Returns a ready chunk that ends a view's snapshot, or null. It goes before the stream, whose
+   * rows are differences from this chunk, and would mix with the table's former result.
+   */
+  private @Nullable ChunkWindow lastChunkOfView() {
+    ChunkWindow ready = snapshotter.followsViews() ? snapshotter.ready() : null;
+    return ready != null && isLastChunk(ready) ? ready : null;
   }
 
   private boolean beginStreamRun() {
@@ -395,9 +394,6 @@ public final class Sequencer {
     emittedThrough = through.compareTo(emittedThrough) > 0 ? through : emittedThrough;
     long frontier = batch.frontier();
     watermarks.advanceFrontier(frontier);
-    if (exactPoints != null) {
-      exactPoints.reached(frontier);
-    }
     covered = ClusterTime.later(covered, ClusterTime.before(frontier));
   }
 
@@ -492,7 +488,32 @@ public final class Sequencer {
    * read the events up to that time.
    */
   public boolean isInsideLookup() {
-    return exactPoints != null && !batchMustEnd && exactPoints.isNear(watermarks.frontier());
+    return exactPoints != null && !batchMustEnd && exactPoints.isNear(decodedFrontier());
+  }
+
+  /**
+   * The frontier, advanced to an event that waits to be emitted. If that event begins the next
+   * batch, only its time shows that this batch has the whole transaction before it.
+   */
+  private long decodedFrontier() {
+    return ClusterTime.later(watermarks.frontier(), lastDecodedTime);
+  }
+
+  /**
+   * Whether the batch has only a part of a view's new result, whose rest is ready: more rows of one
+   * step or of the last chunk, or the sweep. A reader would see new rows beside those they replace.
+   */
+  public boolean isInsideView() {
+    if (batchMustEnd || !snapshotter.followsViews()) {
+      return false;
+    }
+    return announcements.next() instanceof Change.Swept
+        || (run instanceof ChunkRun chunk && isLastChunk(chunk.window))
+        || (run instanceof StreamRun stream && stream.viewRows().hasNext());
+  }
+
+  private static boolean isLastChunk(ChunkWindow window) {
+    return Objects.requireNonNull(window.rows).complete();
   }
 
   /** Whether this change is the first event of a transaction. */
@@ -527,7 +548,9 @@ public final class Sequencer {
       chunk.unrecorded = null;
     }
     Checkpoint reached = baseCheckpoint.at(emittedThrough).with(progress.state());
-    return exactPoints == null ? reached : reached.withExactness(exactPoints.state());
+    return exactPoints == null
+        ? reached
+        : reached.withExactness(exactPoints.state(decodedFrontier()));
   }
 
   /**

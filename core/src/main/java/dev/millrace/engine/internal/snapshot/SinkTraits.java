@@ -3,7 +3,6 @@ package dev.millrace.engine.internal.snapshot;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.TableSink;
 import dev.millrace.sink.internal.KeptRows;
 import java.util.HashMap;
 import java.util.List;
@@ -80,11 +79,6 @@ public final class SinkTraits {
 
   Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
     return sink.parents(collections);
-  }
-
-  /** Asks the target whether it has a table for this name, which any pipeline may have written. */
-  boolean hasTable(Namespace name) {
-    return sink instanceof TableSink tables && tables.collections().contains(name);
   }
 
   long deadLetters() {

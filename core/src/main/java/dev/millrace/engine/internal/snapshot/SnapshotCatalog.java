@@ -1,13 +1,14 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.CollectionSnapshot.Presence;
-import dev.millrace.internal.sweep.Verdict;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Recovery;
+import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.source.PrivateFields;
@@ -20,9 +21,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Decides from listings and events when the snapshot of a collection begins or is cancelled. A
- * <em>listing</em> is a query for the collections that the source has. The rules for a collection
- * are:
+ * Decides from listings and events when the snapshot of a collection begins or is cancelled. The
+ * rules for a collection are:
  *
  * <ul>
  *   <li>Found in the first listing, or unknown when its first event arrives: gets a snapshot.
@@ -43,29 +43,16 @@ import org.slf4j.LoggerFactory;
  *       of that name.
  * </ul>
  *
- * <p>To <em>emit</em> a change is to put it into a batch for the target. A snapshot that replaces
- * existing rows sends two markers to the target: a <em>reset</em> at its start, and a
- * <em>sweep</em> at its end, which removes the rows that are older than the snapshot. A <em>commit
- * point</em> reports a cluster time at which the target equals the source. A collection is
- * <em>suspended</em> while the target skips its changes, because its table rejects writes. A
- * <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a change
- * stream.
- *
- * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
- * time were emitted. The <em>barrier</em> is the earliest cluster time that a commit point may
- * have. A <em>generation</em> is the id and start time of one snapshot.
- *
- * <p>A {@code CollectionCopy} is the snapshot progress of one collection. If it is pending and has
- * no UUID, the snapshot has not begun; {@code again()} returns that state. {@code isFound} means
- * that a collection is known only from its rows in the target, and {@code LEFT} that it is no
- * longer followed. {@code copiesBeside} means that a table can receive a snapshot together with
- * changes; it is false if the rows do not record when they were written.
+ * <p>If a {@link CollectionCopy} is pending and has no UUID, the snapshot has not begun; {@code
+ * again()} returns that state.
  */
 final class SnapshotCatalog {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotCatalog.class);
 
   static final String NO_STREAM =
-      "a view or a time-series collection, and MongoDB has no change streams for these";
+      "a view or a time-series collection; to copy a view, "
+          + SkippedViews.CURE
+          + ". A time series needs --scan";
 
   private final SnapshotContext context;
   private final SnapshotProgress progress;
@@ -253,7 +240,10 @@ final class SnapshotCatalog {
       return;
     }
     CollectionCopy copy = it.copy();
-    if (copy.status() == Status.NOT_COPYABLE || copy.status() == Status.LEFT) {
+    if (copy.isHeldByFilter()) {
+      // FilterGuard decides when this snapshot may begin.
+      (copy.isPending() ? it : progress.become(name, copy.again())).markPresent(entry);
+    } else if (copy.status() == Status.NOT_COPYABLE || copy.status() == Status.LEFT) {
       beginSnapshot(name, entry, true);
     } else if (context.suspended().isWaiting(name)) {
       // The collection is suspended, so its snapshot must wait.
@@ -323,7 +313,8 @@ final class SnapshotCatalog {
    */
   private boolean mayHaveRowsOfView(CollectionSnapshot it) {
     return it.copy().generation().equals(Generation.NONE)
-        || Verdict.Refused.isCauseOf(context.suspended().reason(it.namespace));
+        || SuspensionCause.rootOf(context.suspended().reason(it.namespace))
+            == SuspensionCause.REFUSED_SWEEP;
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.snapshot;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
+import dev.millrace.engine.internal.snapshot.StreamInput.Urgency;
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -22,11 +23,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * Drives the work that the delivering thread does between two replies of the stream: snapshots,
  * commit points, retries of dead letters and operators' requests. It also publishes their status.
- *
- * <p>A <em>commit point</em> reports a cluster time at which the target equals the source. A
- * <em>listing</em> is a query for the collections that the source has. To <em>emit</em> a change is
- * to put it into a batch for the target. An <em>announcement</em> is a marker for the target, such
- * as the start of a snapshot.
  */
 public final class SnapshotCoordinator {
   private static final long UPDATE_VIEW_EVERY = TimeUnit.MILLISECONDS.toNanos(200);
@@ -53,6 +49,12 @@ public final class SnapshotCoordinator {
   /** Since when work has waited for the stream to advance, in nanoseconds; null if none waits. */
   private @Nullable Long waitingSince;
 
+  /** How far the stream was covered at the previous {@link #advance}. */
+  private long lastCovered;
+
+  /** How far the last stored batch covers the stream. */
+  private long storedCovered;
+
   private @Nullable Rescans rescans;
   private volatile CopyView view = CopyView.NONE;
   private long viewUpdatedAt;
@@ -75,13 +77,13 @@ public final class SnapshotCoordinator {
     snapshotter = new Snapshotter(context, catalog, reads, log);
     catchUp = new CatchUp(context, catalog, reads, replay);
     replaced = new ReplacedCollections(progress);
-    requests = new OperatorRequests(context, catalog, reads, followed);
+    requests = new OperatorRequests(context, catalog, snapshotter.filters(), reads, followed);
     retries =
         new DeadLetterRetries(
             context.sink(), (name, ids) -> requests.submit(new CopyRequest.Renew(name, ids)));
     // Use short polls right away. The first snapshot row waits until the stream has passed the time
     // of this start, and a poll reports a new position only when it ends.
-    queue.hurry(progress.isActive());
+    queue.hurry(progress.isActive() ? Urgency.URGENT : Urgency.NONE);
     updateView(context.nanoClock().getAsLong());
   }
 
@@ -131,6 +133,7 @@ public final class SnapshotCoordinator {
    */
   public void acknowledged(Checkpoint checkpoint, long covered) {
     durable.acknowledged(checkpoint, covered);
+    storedCovered = covered;
     if (progress.isActive()) {
       context.suspended().acknowledged(checkpoint.copy().revision());
       progress.stored(context.suspended().timesAfter(checkpoint));
@@ -180,40 +183,64 @@ public final class SnapshotCoordinator {
       if (hasCaughtUp) {
         commits.setBacklog(false);
       }
-      commits.advance(covered, now);
+      // Between two rounds, a regular point would need a commit of its own.
+      boolean joinsNextRound =
+          queue.isPausing() && covered == storedCovered && progress.isConsistent() && !hasCaughtUp;
+      if (!joinsNextRound) {
+        commits.advance(covered, now);
+      }
       if (hasCaughtUp) {
         updateView(now);
         requests.caughtUp();
       }
     }
-    boolean waits = waitsForStream(covered) && !holdsStream();
-    Long since = waitingSince;
-    if (!waits) {
-      waitingSince = null;
-    } else if (since == null) {
-      waitingSince = now;
-    } else if (now - since >= FORCE_ADVANCE_AFTER) {
-      snapshotter.forceStreamAdvance(now);
-    }
-    // Use short polls during a listing too, or a long poll would delay the snapshots that follow
-    // it.
-    queue.hurry(waits || !snapshotter.hasCurrentListing());
+    urgeStream(covered, now);
     if (now - viewUpdatedAt >= UPDATE_VIEW_EVERY
         || progress.isConsistent() != view.commit().consistent()) {
       updateView(now);
     }
   }
 
+  private void urgeStream(long covered, long now) {
+    boolean waits = waitsForStream(covered) && !holdsStream();
+    Urgency urgency = urgency(waits);
+    queue.hurry(urgency);
+    // Under a steady load a commit point always waits for the newest event, but needs no help.
+    boolean advancesByItself = urgency == Urgency.ROUTINE && covered != lastCovered;
+    lastCovered = covered;
+    Long since = waitingSince;
+    if (!waits) {
+      waitingSince = null;
+    } else if (since == null || advancesByItself) {
+      waitingSince = now;
+    } else if (now - since >= FORCE_ADVANCE_AFTER && !queue.isPausing()) {
+      snapshotter.forceStreamAdvance(now);
+    }
+  }
+
+  private Urgency urgency(boolean waits) {
+    // A long poll or a pause during a listing would delay the snapshots that follow it.
+    if (!snapshotter.hasCurrentListing()) {
+      return Urgency.URGENT;
+    }
+    if (!waits) {
+      return Urgency.NONE;
+    }
+    return hasWorkThatWaits() || !progress.isConsistent() ? Urgency.URGENT : Urgency.ROUTINE;
+  }
+
+  private boolean hasWorkThatWaits() {
+    return snapshotter.waitsForStream()
+        || catchUp.waitsForStream()
+        || requests.isCatchingUp()
+        || requests.refreshes().waitsForStream();
+  }
+
   /** Whether a snapshot, a refresh or a commit point waits for the stream to advance. */
   public boolean waitsForStream(long covered) {
     // A view that lags holds the position back. No further event of the stream would move it.
     long read = ClusterTime.later(covered, ClusterTime.before(context.watermarks().frontier()));
-    return progress.isActive()
-        && (snapshotter.waitsForStream()
-            || catchUp.waitsForStream()
-            || requests.isCatchingUp()
-            || requests.refreshes().waitsForStream()
-            || commits.waitsForStream(read));
+    return progress.isActive() && (hasWorkThatWaits() || commits.waitsForStream(read));
   }
 
   /** Whether queued events must wait for a snapshot. */
@@ -223,7 +250,7 @@ public final class SnapshotCoordinator {
 
   /** Whether queued events must wait, for a snapshot or for a collection that is catching up. */
   public boolean defersEvents() {
-    return holdsStream() || catchUp.holdsStream();
+    return holdsStream() || catchUp.holdsStream() || snapshotter.filters().holdsStream();
   }
 
   /** Whether work waits until a target that collects batches has committed them. */

@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -16,15 +17,13 @@ import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Logs the size and the end of each snapshot, and the collections that cannot be replicated. A
- * <em>listing</em> is a query for the collections that the source has.
- */
+/** Logs the size and the end of each snapshot, and the collections that cannot be replicated. */
 public final class SnapshotLog {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotLog.class);
 
   private final String pipeline;
   private final String scope;
+  private final String noun;
   private final Predicate<Namespace> isFiltered;
   private final SnapshotContext context;
   private final SnapshotProgress progress;
@@ -47,10 +46,10 @@ public final class SnapshotLog {
    * thousands.
    */
   private record Snapshot(List<Namespace> collections, long sinceNanos, boolean isResumed) {
-    String subject() {
+    String subject(String noun) {
       return collections.size() == 1
           ? collections.getFirst().toString()
-          : count(collections.size(), "collection");
+          : count(collections.size(), noun);
     }
   }
 
@@ -58,9 +57,14 @@ public final class SnapshotLog {
    * @param scope the database and the collections that the pipeline follows, for messages
    */
   public SnapshotLog(
-      String pipeline, String scope, Predicate<Namespace> isFiltered, SnapshotContext context) {
+      String pipeline,
+      String scope,
+      boolean hasViews,
+      Predicate<Namespace> isFiltered,
+      SnapshotContext context) {
     this.pipeline = pipeline;
     this.scope = scope;
+    this.noun = hasViews ? "view" : "collection";
     this.isFiltered = isFiltered;
     this.context = context;
     this.progress = context.progress();
@@ -83,6 +87,7 @@ public final class SnapshotLog {
           endsAfterSnapshot() ? "" : " yet",
           scope);
     }
+    List<Namespace> views = new ArrayList<>();
     new TreeMap<>(listing.collections())
         .forEach((name, entry) -> {
           if (entry.equals(Entry.NotCopyable.ABSENT)) {
@@ -91,10 +96,17 @@ public final class SnapshotLog {
                 pipeline,
                 name,
                 endsAfterSnapshot() ? "" : ", unless it is created later");
+          } else if (entry instanceof Entry.NotCopyable(String reason)
+              && SkippedViews.isReason(reason)) {
+            views.add(name);
           } else if (entry instanceof Entry.NotCopyable(String reason)) {
             LOG.warn("MR-SOURCE-NO-STREAM: pipeline {} leaves out {} ({})", pipeline, name, reason);
           }
         });
+    if (!views.isEmpty()) {
+      // This is no warning, because a view has no documents of its own.
+      LOG.info("MR-SOURCE-NO-STREAM: pipeline {} {}", pipeline, SkippedViews.withCure(views));
+    }
   }
 
   /**
@@ -180,7 +192,7 @@ public final class SnapshotLog {
     LOG.info(
         "pipeline {}: snapshot of {} {}: {} in total",
         pipeline,
-        snapshot.subject(),
+        snapshot.subject(noun),
         snapshot.isResumed() ? "resumes after " + count(copied, "document") : "begins",
         copies.stream().anyMatch(it -> it.estimated() < 0)
             ? "an unknown number of documents"
@@ -202,13 +214,13 @@ public final class SnapshotLog {
     LOG.info(
         "pipeline {}: snapshot of {} {}: {}{}{}",
         pipeline,
-        snapshot.subject(),
+        snapshot.subject(noun),
         cancelled == snapshot.collections().size() ? "is cancelled" : "is complete",
         count(documents, "document"),
         snapshot.isResumed() ? "" : String.format(Locale.ROOT, " in %,.1f s", seconds),
         cancelled == 0
             ? ""
-            : "; %s dropped or renamed meanwhile".formatted(count(cancelled, "collection")));
+            : "; %s dropped or renamed meanwhile".formatted(count(cancelled, noun)));
   }
 
   private static String count(long number, String noun) {

@@ -23,17 +23,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mutable form of the snapshot progress that each checkpoint stores. It always matches what the
  * {@link Sequencer} has emitted.
- *
- * <p>To <em>emit</em> a change is to put it into a batch for the target. The <em>revision</em> is a
- * counter that grows with each change of the progress. A <em>commit point</em> reports a cluster
- * time at which the target equals the source.
- *
- * <p>A {@code CollectionCopy} is the stored progress of one collection. The <em>time of a
- * table</em> is usually the cluster time before which it has all changes; for an incomplete table,
- * it shows since when a snapshot has been needed. The table's <em>age</em> is how long ago that
- * time was. A <em>generation</em> identifies one snapshot of a collection, and has the time at
- * which it began. A collection is <em>suspended</em> while the target skips its changes, because
- * its table rejects writes.
  */
 final class SnapshotProgress {
   /** Whether the pipeline takes snapshots. */

@@ -8,19 +8,15 @@ import dev.millrace.model.CopyState;
  * The rules that merge a snapshot into the stream, so that no row replaces a newer change or brings
  * back a deleted document. Tests override each rule to show that it is needed.
  *
- * <p>A <em>chunk</em> is the rows of one snapshot read. Its <em>window</em> tracks it from the
- * request until its rows are emitted. To <em>emit</em> a change is to put it into a batch for the
- * target. A <em>listing</em> is a query for the collections that the source has. A <em>commit
- * point</em> reports a cluster time at which the target equals the source.
- *
  * <p>The rules use three cluster times of {@link Watermarks}. E ({@code emitted}) is the time of
  * the newest emitted event. All events before F ({@code frontier}) were emitted. Z ({@code anchor})
  * is MongoDB's time when the pipeline started, so nothing that an earlier run delivered is newer
  * than Z.
  *
  * <ol>
- *   <li>A window opens at a time L that is not before any emitted event ({@link #readFrom}). From
- *       then on, the key and time of each event of the collection are recorded.
+ *   <li>A {@linkplain ChunkWindow window} opens at a time L that is not before any emitted event
+ *       ({@link #readFrom}). From then on, the key and time of each event of the collection are
+ *       recorded.
  *   <li>The rows are read at L or later. The source reports a time H that no row is newer than.
  *   <li>The rows are emitted when F has passed H ({@link #mayEmit}), so all further events are
  *       newer.
@@ -35,10 +31,10 @@ import dev.millrace.model.CopyState;
  * <p>These rules use only the order of delivery, so they hold for append-only targets such as Kafka
  * as well as for tables. They do not cover two cases. First, a document that was deleted while the
  * stream was not followed has no event; its row is removed at the end of the snapshot, because the
- * row's version (the time of its last write) is older than the snapshot. Second, if a table's rows
- * have no such version, the stream pauses during the snapshot, and the rows are emitted without
- * waiting for F to pass H. Older events can then overwrite newer rows for a while, so there is no
- * commit point until the stream has caught up.
+ * row's version is older than the snapshot. Second, if a table's rows have no version, the stream
+ * pauses during the snapshot, and the rows are emitted without waiting for F to pass H. Older
+ * events can then overwrite newer rows for a while, so there is no commit point until the stream
+ * has caught up.
  */
 public class SnapshotRules {
   /**
@@ -74,7 +70,7 @@ public class SnapshotRules {
 
   /**
    * Whether the window belongs to the current snapshot. A drop, a rename or a new snapshot changes
-   * the generation (the id of the snapshot), and a new collection has another UUID.
+   * the generation, and a new collection has another UUID.
    */
   boolean isCurrent(ChunkWindow window, CollectionCopy copy) {
     return copy.isPending()

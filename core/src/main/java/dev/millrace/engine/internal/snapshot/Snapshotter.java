@@ -31,10 +31,6 @@ import org.slf4j.LoggerFactory;
  * Takes snapshots while the stream continues. It requests listings and chunks, records the events
  * that supersede rows, and decides by the {@link SnapshotRules} when the {@link Sequencer} may emit
  * a chunk.
- *
- * <p>A <em>listing</em> is a query for the collections that the source has. A <em>chunk</em> is the
- * rows of one snapshot read. Its <em>window</em> tracks it from the request until its rows are
- * emitted. To <em>emit</em> a change is to put it into a batch for the target.
  */
 final class Snapshotter {
   private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
@@ -53,6 +49,7 @@ final class Snapshotter {
   private final SnapshotOrder order;
   private final Prefetch prefetch;
   private final ShardPoll shardPoll;
+  private final FilterGuard filters;
   private final SnapshotLog log;
 
   private Listing listing = Listing.UNKNOWN;
@@ -89,13 +86,22 @@ final class Snapshotter {
     this.catalog = catalog;
     this.reads = reads;
     this.order = new SnapshotOrder(context);
+    this.filters = new FilterGuard(context, reads);
     this.prefetch = new Prefetch(context, reads, order);
     this.shardPoll = new ShardPoll(reads, nanoClock, catalog::wantListing);
     this.forcedAt = nanoClock.getAsLong() - FORCE_ADVANCE_EVERY;
   }
 
+  FilterGuard filters() {
+    return filters;
+  }
+
   void followViews(OutdatedViews outdated) {
     views = outdated;
+  }
+
+  boolean followsViews() {
+    return views != null;
   }
 
   /** Processes finished reads and submits the next ones. Call it only between changes. */
@@ -127,6 +133,7 @@ final class Snapshotter {
     }
     shardPoll.advance();
     if (progress.isListed()) {
+      filters.advance(nanoClock.getAsLong());
       finishCompleteSnapshots();
       prefetch.advance();
     }
@@ -324,11 +331,6 @@ final class Snapshotter {
     }
   }
 
-  /** See {@link CatalogEvents#wouldDropForeignTable}. */
-  boolean wouldDropForeignTable(Change.Streamed change) {
-    return catalog.events().wouldDropForeignTable(change);
-  }
-
   private void reportWhatIsLeftOut(Change.Created created) {
     Change.Created.Contents contents = created.contents();
     if (contents == Change.Created.Contents.NOT_REPLICATED) {
@@ -349,7 +351,7 @@ final class Snapshotter {
       return;
     }
     if (!(change instanceof Change.OnDocument one)) {
-      catalog.events().afterEvent(change);
+      filters.follow(change, () -> catalog.events().afterEvent(change));
       return;
     }
     afterChange(one, change.event().clusterTime(), change instanceof Change.Upsert);

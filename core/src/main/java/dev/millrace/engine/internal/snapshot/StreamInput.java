@@ -8,6 +8,20 @@ public interface StreamInput {
   /** Removes and returns the oldest batch, or null if there is none. Does not block. */
   @Nullable Batch poll();
 
-  /** While true, the reader polls an idle stream often, so that its position advances sooner. */
-  void hurry(boolean now);
+  /** Sets how soon the stream's position must advance. */
+  void hurry(Urgency urgency);
+
+  /** Whether the reader waits for its next round, so that the position cannot advance. */
+  boolean isPausing();
+
+  /** What waits for the stream's position. */
+  enum Urgency {
+    NONE,
+
+    /** Only the next regular commit point waits. The reader polls an idle stream often. */
+    ROUTINE,
+
+    /** A snapshot, a repair or a user waits. The reader also makes no pause between rounds. */
+    URGENT
+  }
 }

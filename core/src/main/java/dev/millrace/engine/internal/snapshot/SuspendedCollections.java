@@ -20,25 +20,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Schedules the repair of <em>suspended</em> collections: a {@link
- * dev.millrace.sink.SuspendingSink} skips their changes, because their tables reject writes. If the
- * target has a valid {@link Bookmark}, the position from which it skipped, {@link CatchUp} delivers
- * the missed changes (the <em>gap</em>). Otherwise the collection gets a new snapshot. Only such a
- * repair shows whether the table accepts writes again. Each time that it does not, the pause before
- * the next repair doubles.
+ * Schedules the repair of the collections that a {@link dev.millrace.sink.SuspendingSink} has
+ * suspended. If the target has a valid {@link Bookmark}, {@link CatchUp} delivers the missed
+ * changes. Otherwise the collection gets a new snapshot. Only such a repair shows whether the table
+ * accepts writes again. Each time that it does not, the pause before the next repair doubles.
  *
  * <p>The target's report, its list of suspended collections, describes acknowledged batches only.
  * So it is ignored for a collection whose snapshot began or ended in a later batch.
  *
- * <p>The <em>revision</em> is a counter in each checkpoint, which grows with each change of the
- * snapshot progress. A <em>sweep</em> ends a snapshot, and removes the <em>stale</em> rows: those
- * that were last written before the snapshot's start. A <em>commit point</em> reports a cluster
- * time at which the target equals the source.
- *
- * <p>The <em>frontier</em> shows how far the change stream has come: all events before this cluster
- * time were put into batches. After a start, the pipeline asks MongoDB for its current time,
- * because no row that an earlier process wrote can be newer than that. {@code
- * watermarks.isAnchored()} is true once that answer has arrived.
+ * <p>After a start, the pipeline asks MongoDB for its current time, because no row that an earlier
+ * process wrote can be newer than that. {@code watermarks.isAnchored()} is true once that answer
+ * has arrived.
  */
 final class SuspendedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedCollections.class);
@@ -204,7 +196,7 @@ final class SuspendedCollections {
     if (!mayCatchUp || uuid == null || (knownGap == null && copy.isPending())) {
       return null;
     }
-    // A bookmark is valid only if it belongs to the collection's latest snapshot ("generation").
+    // A bookmark is valid only if it belongs to the collection's latest snapshot.
     return Bookmark.parse(bookmarks.getOrDefault(name, Bookmark.NONE))
         .filter(it -> it.generation().equals(copy.generation().id()))
         .map(it -> new Gap(uuid, it.position()))

@@ -11,10 +11,9 @@ import java.util.UUID;
  * Finds collections that appear without a change event, as those of a replica set that becomes a
  * shard.
  *
- * <p>A listing is the list of collections that MongoDB returns at one cluster time. An unknown
- * collection in one listing proves nothing: the change stream lags, so its {@code create} event may
- * still arrive. It counts as unreported only if the stream has advanced beyond the time of that
- * listing without an event about it, and a second listing still shows it.
+ * <p>An unknown collection in one listing proves nothing: the change stream lags, so its {@code
+ * create} event may still arrive. It counts as unreported only if the stream has advanced beyond
+ * the time of that listing without an event about it, and a second listing still shows it.
  */
 final class UnreportedCollections {
   private record Sighting(UUID uuid, long time) {}

@@ -4,8 +4,8 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
 
 /**
- * The cluster times that show how far the stream was emitted, that is, put into batches. They are
- * E, F and Z in {@link SnapshotRules} and core/DESIGN.md.
+ * The cluster times that show how far the stream was emitted. They are E, F and Z in {@link
+ * SnapshotRules} and core/DESIGN.md.
  */
 final class Watermarks {
   /** E: the time of the newest event emitted. */

@@ -24,8 +24,7 @@ import java.util.Optional;
  * machine's clock. Times are microseconds since 1970. One thread at a time moves the clock; any
  * thread may call {@link #of}.
  *
- * <p>The <em>open commit</em> is the target transaction that is being prepared. The
- * <em>version</em> of a row records the cluster time of the event or read that wrote it.
+ * <p>The <em>open commit</em> is the target transaction that is being prepared.
  */
 public final class ChangeClock {
   /** The least gap between the times of two commits. {@link #reserveEarly} uses the gap. */

@@ -6,7 +6,6 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyPlan.HistoryLost;
 import dev.millrace.engine.CopyPlan.Snapshot;
 import dev.millrace.engine.Fakes;
-import dev.millrace.engine.internal.pipeline.PipelineStart.Beginning;
 import dev.millrace.engine.internal.pipeline.RestartPolicy.Next;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Failure;

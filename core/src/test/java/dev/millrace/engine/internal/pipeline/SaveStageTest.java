@@ -54,6 +54,24 @@ class SaveStageTest {
   }
 
   @Test
+  void asksAStoreThatTheSinkWritesOnlyForIdlePositionsAndAtTheStop() {
+    store.writtenBySink = true;
+    SaveStage inTarget = newSaver();
+    inTarget.delivered(at(Fakes.position(1)));
+    inTarget.step();
+    assertThat(inTarget.saved()).isEqualTo(at(Fakes.position(1)));
+
+    inTarget.delivered(at(Fakes.position(2)));
+    inTarget.idle(at(Fakes.behind(2, 5)), false);
+    pass(300);
+    inTarget.step();
+    inTarget.delivered(at(Fakes.position(9)));
+    inTarget.drain(true);
+    inTarget.step();
+    assertThat(store.saved).containsExactly(at(Fakes.behind(2, 5)), at(Fakes.position(9)));
+  }
+
+  @Test
   void anIdleMoveIsWrittenAtMostEveryTenSeconds() {
     saver.delivered(at(Fakes.position(1)));
     saver.step();

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import dev.millrace.engine.CopyPlan.Overwrite;
-import dev.millrace.engine.internal.pipeline.PipelineStart.Beginning;
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
@@ -130,6 +130,7 @@ class StartDecisionTest {
               opened,
               deployment,
               scope,
+              PrivateFingerprints.NONE,
               opened.isOfScan()),
           isFirst ? CopyState.NEW : progress,
           followed,

@@ -40,12 +40,11 @@ class ExactPointsTest {
     ExactPoints points = new ExactPoints(new Window(end), start);
 
     points.emitted(update(1));
-    points.reached(end);
-    assertThat(points.state().isExact()).isFalse();
+    assertThat(points.state(end).isExact()).isFalse();
     assertThat(points.isNear(end)).isTrue();
 
     points.emitted(update(2));
-    assertThat(points.state().isExact()).isTrue();
+    assertThat(points.state(end).isExact()).isTrue();
     assertThat(points.isNear(end)).isFalse();
   }
 

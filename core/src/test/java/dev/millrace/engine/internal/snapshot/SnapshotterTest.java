@@ -32,7 +32,7 @@ class SnapshotterTest {
           context,
           fixture.catalog(),
           new ReadRequests(() -> {}),
-          new SnapshotLog("test", "shop/*", any -> false, context));
+          new SnapshotLog("test", "shop/*", false, any -> false, context));
 
   /** One collection in two ranges. */
   private static CopyState copying() {

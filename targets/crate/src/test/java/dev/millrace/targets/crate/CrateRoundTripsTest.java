@@ -12,6 +12,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.crate.client.CrateHttp;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.Guards;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -76,7 +77,11 @@ class CrateRoundTripsTest extends CrateFixture {
     try (HttpClient http = CrateHttp.connections(Patience.LIMIT);
         ReplayedCrate gateway = new ReplayedCrate(asked -> LiveCrate.forward(http, asked))) {
       Sink sink = fenced(crate.config(gateway.node(), TableOptions.USUAL));
-      deliver(sink, source.insert(ORDERS, doc(0, "a")), commitPoint());
+      deliverCopy(
+          Guards.guarded(sink),
+          CopyStates.copied(ORDERS),
+          source.insert(ORDERS, doc(0, "a")),
+          commitPoint());
       gateway.asked.clear();
       for (int i = 1; i <= 5; i++) {
         deliverCopy(sink, CopyStates.copied(ORDERS), source.insert(ORDERS, doc(i, "a")));

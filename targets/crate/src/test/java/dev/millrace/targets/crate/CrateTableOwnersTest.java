@@ -3,13 +3,19 @@ package dev.millrace.targets.crate;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.CommitPoint;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.crate.client.CrateHttp;
+import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.Guards;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.SystemTest;
 import java.net.http.HttpClient;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
@@ -78,16 +84,16 @@ class CrateTableOwnersTest extends CrateFixture {
     Change drop = source.dropDatabase("shop");
     deliver(started(), drop, source.insert(ORDERS, doc(1, "new")));
 
-    deliver(otherPipeline(crate.config()), drop);
+    deliver(Guards.guarded(otherPipeline(crate.config())), drop);
 
     assertHolds(ORDERS, doc(1, "new"));
   }
 
   @Test
   void remembersTheOwnerOfATableThatIsDroppedAndCreatedAgain() {
-    Sink owner = started();
+    Sink owner = Guards.guarded(started());
     deliver(owner, source.insert(ORDERS, doc(1, "old")));
-    Sink other = otherPipeline(crate.config());
+    Sink other = Guards.guarded(otherPipeline(crate.config()));
     Change inNewTable = source.insert(ITEMS, doc(1, "a"));
     Change drop = source.dropDatabase("shop");
     deliver(owner, drop);
@@ -131,7 +137,9 @@ class CrateTableOwnersTest extends CrateFixture {
     deliver(started(), source.insert(ORDERS, doc(1, "old")));
     interrupt(source.rename(ORDERS, ITEMS), "RENAME TO");
 
-    deliver(otherPipeline(crate.config()), source.insert(ORDERS, doc(2, "new")));
+    deliver(
+        Guards.seizing(otherPipeline(crate.config()), ORDERS),
+        source.insert(ORDERS, doc(2, "new")));
 
     assertHolds(ITEMS, doc(1, "old"));
     assertHolds(ORDERS, doc(2, "new"));
@@ -152,12 +160,61 @@ class CrateTableOwnersTest extends CrateFixture {
       assertThat(view.collections()).contains(ORDERS);
     }
 
-    deliver(otherPipeline(crate.config()), source.dropDatabase("shop"));
+    deliver(Guards.guarded(otherPipeline(crate.config())), source.dropDatabase("shop"));
     deliver(started(), source.insert(ORDERS, doc(2, "b")));
 
     assertThat(crate.tables()).doesNotContain("items");
     assertHolds(ORDERS, doc(1, "a"), doc(2, "b"));
     deliver(started(), source.dropDatabase("shop"));
     assertThat(crate.tables()).doesNotContain("orders");
+  }
+
+  @Test
+  void aFormerOwnerWritesNeitherRowsNorACommitPoint() {
+    CopyState copied = CopyStates.copied(ORDERS);
+    Change point = new Change.Committed(new CommitPoint(source.time(), true, "", List.of()));
+    Sink owner = Guards.guarded(started());
+    deliverCopy(owner, copied, source.insert(ORDERS, doc(1, "a")), point);
+
+    Guards.seizing(otherPipeline(crate.config()), ORDERS);
+
+    assertFails("MR-TABLE-LOST", () -> deliverCopy(owner, copied, point));
+    assertFails("MR-TABLE-LOST", () -> deliverCopy(owner, copied, source.drop(ORDERS)));
+    assertHolds(ORDERS, doc(1, "a"));
+    assertThat(crate.committed("orders").orElseThrow().consistent()).isFalse();
+  }
+
+  @Test
+  void ofTwoPipelinesThatClaimATableAtOnceOnlyTheFirstWrites() {
+    Sink fast = Guards.guarded(otherPipeline(crate.config()));
+    AtomicBoolean isDue = new AtomicBoolean();
+    try (HttpClient http = CrateHttp.connections(Patience.LIMIT);
+        ReplayedCrate gateway =
+            new ReplayedCrate(asked -> {
+              if (asked.has("excluded.revision") && isDue.getAndSet(false)) {
+                deliver(fast, source.insert(ORDERS, doc(1, "fast")));
+              }
+              return LiveCrate.forward(http, asked);
+            })) {
+      Sink slow = Guards.guarded(fenced(crate.config(gateway.node(), TableOptions.USUAL)));
+      isDue.set(true);
+      deliver(slow, source.insert(ORDERS, doc(2, "slow")));
+    }
+
+    assertHolds(ORDERS, doc(1, "fast"));
+  }
+
+  @Test
+  void anUpgradeLeavesATableThatThePipelineHasLost() {
+    deliver(started(), source.insert(ORDERS, doc(1, "a")));
+    CrateTarget renaming = crate.config(TableOptions.USUAL.named(new TableName("next")));
+    try (var upgrade = renaming.upgrade("orders").orElseThrow()) {
+      var rename = upgrade.left().getFirst();
+
+      Guards.seizing(otherPipeline(crate.config()), ORDERS);
+
+      assertFails("MR-TABLE-LOST", () -> upgrade.step(FIRST, rename));
+      assertThat(upgrade.left()).isEmpty();
+    }
   }
 }

@@ -1,10 +1,13 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Nearest;
 import dev.millrace.table.UnexpectedNames;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.Lake;
@@ -12,14 +15,17 @@ import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.settings.TableLayout;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.targets.iceberg.table.UpgradePlanner;
 import dev.millrace.targets.iceberg.table.Warnings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +35,7 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.apache.iceberg.Table;
 
 /**
  * Tests catalog, storage and table names for {@code millrace check}. It removes what it creates.
@@ -169,9 +176,14 @@ final class IcebergCheck {
         .filter(it -> !contents.suspendedCollections().contains(it.collection()))
         .forEach(entry ->
             lake.find(entry.name(), entry.id())
-                .flatMap(it ->
-                    new UpgradePlanner(settings, entry.collection(), it, Map.of()).keptNames())
-                .ifPresent(findings::add));
+                .ifPresent(it -> {
+                  new UpgradePlanner(settings, entry.collection(), it, Map.of())
+                      .keptNames()
+                      .ifPresent(findings::add);
+                  findings.addAll(
+                      unknownPartitions(
+                          settings, entry.collection(), it.schema().idToName().values()));
+                }));
     UnexpectedNames names = names(settings, lake, contents, any -> true);
     for (Change.Read document : documents) {
       Namespace collection = document.namespace();
@@ -180,8 +192,9 @@ final class IcebergCheck {
       }
       String name = settings.names().table(settings.tables().name(), collection, taken::contains);
       taken.add(name);
-      if (lake.find(name).filter(it -> !lake.isOwn(name, it)).isPresent()) {
-        findings.add(Finding.fault(lake.failures().of(TableException.foreign(name)).failure()));
+      Optional<Table> foreign = lake.find(name).filter(it -> !lake.isOwn(name, it));
+      if (foreign.isPresent()) {
+        findings.add(refusal(lake, name, foreign.get()));
         continue;
       }
       StringJoiner columns = new StringJoiner(", ").add("id (string)");
@@ -200,8 +213,42 @@ final class IcebergCheck {
           .forEach(it -> names.column(collection, name, "", it.field(), it.name()));
       plan.types().forEach((column, type) -> columns.add("%s (%s)".formatted(column, type)));
       findings.add(Finding.ok("table %s will get columns: %s".formatted(name, columns)));
+      findings.addAll(unknownPartitions(settings, collection, plan.types().keySet()));
     }
     findings.addAll(names.findings());
     return findings;
+  }
+
+  /** Unlike the other settings, {@code partition_by} names columns instead of fields. */
+  private static List<Finding> unknownPartitions(
+      IcebergSettings settings, Namespace collection, Collection<String> columns) {
+    Set<String> known = new HashSet<>(columns);
+    known.addAll(RowFormat.OWN_COLUMNS.idToName().values());
+    if (settings.tables().softDeletes()) {
+      known.add(RowFormat.DELETED_AT);
+    }
+    return settings.lake().layout(collection).partitionBy().stream()
+        .map(TableLayout.Partition::column)
+        .filter(it -> !known.contains(it))
+        .map(it ->
+            Finding.warning(
+                "MR-ICEBERG-PARTITION",
+                "the table of %s will not follow `partition_by` in `sink.layout`, because it has no column %s: %s"
+                    .formatted(
+                        collection,
+                        it,
+                        Nearest.byTypo(it, known)
+                            .map("did you mean %s?"::formatted)
+                            .orElse("correct the name, unless the column comes later"))))
+        .toList();
+  }
+
+  /** The code shows {@code copy} whether {@code --overwrite} would get the table. */
+  private static Finding refusal(Lake lake, String name, Table table) {
+    Failure failure =
+        lake.failures().of(TableException.foreign(name, table, lake.pipeline())).failure();
+    return TableLabel.otherOwner(name, table, lake.pipeline()).isPresent()
+        ? Finding.fault(OwnerMessages.FOREIGN, failure.message())
+        : Finding.fault(failure);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -37,7 +38,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs a {@link LakeWriter} on a thread of its own: batches, commits and maintenance take turns.
  */
-final class IcebergSink extends TableWriter implements BufferingSink {
+final class IcebergSink extends TableWriter implements BufferingSink, SeizingSink {
   /** Usually enough to unlock the index, which spares the next start from building another one. */
   private static final Duration CLOSE_WITHIN = Duration.ofSeconds(2);
 
@@ -196,6 +197,16 @@ final class IcebergSink extends TableWriter implements BufferingSink {
   @Override
   public Set<Namespace> collections() {
     return resultOf(submit(writer::collections));
+  }
+
+  /** Returns no collection, because a seized table is empty. */
+  @Override
+  public Set<Namespace> seize(Set<Namespace> collections) {
+    return resultOf(
+        submit(() -> {
+          writer.seize(collections);
+          return Set.of();
+        }));
   }
 
   @Override

@@ -2,6 +2,8 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.internal.fields.ColumnSettings;
+import dev.millrace.internal.fields.NamedField;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
@@ -12,6 +14,7 @@ import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.CatalogProbe;
@@ -22,10 +25,12 @@ import dev.millrace.targets.iceberg.settings.LakeOptions;
 import dev.millrace.writer.TargetWithColumns;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** One namespace of an Iceberg catalog. */
 record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tables)
@@ -48,6 +53,19 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
   @Override
   public IcebergTarget with(DeclaredTypes types) {
     return new IcebergTarget(catalog, lake, tables.with(types));
+  }
+
+  @Override
+  public Map<String, String> rowSettings() {
+    Map<String, String> layouts = new TreeMap<>();
+    lake.layouts()
+        .forEach((name, it) ->
+            layouts.put(
+                name,
+                it.partitionBy().stream().map(by -> by.transform() + " " + by.column()).toList()
+                    + " "
+                    + new TreeMap<>(it.numbers())));
+    return RowSettings.of(tables, Map.of("sink.layout", layouts.toString()));
   }
 
   @Override
@@ -102,6 +120,15 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
         tables.columns().rules().named().keySet(),
         "sink.layout",
         lake.layouts().keySet());
+  }
+
+  @Override
+  public List<NamedField> namedFields() {
+    List<NamedField> fields = new ArrayList<>(TargetWithColumns.super.namedFields());
+    fields.addAll(
+        ColumnSettings.in(
+            "sink.layout", lake.layouts(), it -> Map.of("numbers", it.numbers().keySet())));
+    return fields;
   }
 
   IcebergSettings settings() {

@@ -178,8 +178,9 @@ final class IcebergUpgrade implements TableUpgrade {
    * interrupted rename.
    */
   private void rename(LakeState state, Contents.Entry entry, String name) {
-    if (lake.find(name).filter(it -> !VacantTables.isVacant(lake, name, it)).isPresent()) {
-      throw TableException.foreign(name);
+    Optional<Table> taken = lake.find(name).filter(it -> !VacantTables.isVacant(lake, name, it));
+    if (taken.isPresent()) {
+      throw TableException.foreign(name, taken.get(), lake.pipeline());
     }
 
     String id = IcebergNames.randomId();

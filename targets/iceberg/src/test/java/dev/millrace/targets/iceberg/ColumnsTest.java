@@ -8,6 +8,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.MissingValues;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import java.io.IOException;
 import java.time.Duration;
@@ -230,5 +231,19 @@ class ColumnsTest extends LakeFixture {
     assertThatThrownBy(() -> commit(put("{_id: 2, note: 'n'}")))
         .hasMessageContainingAll("MR-ICEBERG-UNAVAILABLE", "table orders", "another commit")
         .hasMessageNotContaining("refresh");
+  }
+
+  @Test
+  void advisesAnotherTypeOnlyForValuesOfAnotherType() {
+    start("");
+    commit(put("{_id: 1, s: 'a', ok: true}"));
+    commit(put("{_id: 2, s: 'a\\u0000', ok: 'yes'}"));
+    assertThat(sink.sink().missingValues().get(ORDERS))
+        .containsOnlyKeys("ok", MissingValues.ofRightType("s"));
+
+    start("");
+    commit(put("{_id: 3, s: 'b\\u0000', ok: 'no'}"));
+    assertThat(sink.sink().missingValues().get(ORDERS))
+        .containsOnlyKeys("ok", MissingValues.ofUnknownType("s"));
   }
 }

@@ -303,6 +303,8 @@ class IcebergPipelineTest {
                 "127.0.0.1",
                 "PYSPARK_PYTHON",
                 python.toString()));
+    // Spark's Hadoop calls Subject.getSubject, which JDK 25 refuses.
+    builder.environment().put("JAVA_HOME", Binaries.system().jdk21().toString());
     Process process = builder.start();
     opened.add(process::destroyForcibly);
     return process;

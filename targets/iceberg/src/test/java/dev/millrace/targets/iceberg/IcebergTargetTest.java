@@ -106,6 +106,19 @@ class IcebergTargetTest extends LakeFixture {
   }
 
   @Test
+  void checkCoversTheNamesInALayout() {
+    IcebergTarget target =
+        lake.target("layout: {orders: {partition_by: [X, id, _id], numbers: {y: long}}}");
+    assertThat(check(target))
+        .filteredOn(it -> it.code().equals("MR-ICEBERG-PARTITION"))
+        .singleElement()
+        .matches(it -> it.message().endsWith("no column X: did you mean x?"));
+    assertThat(target.namedFields())
+        .map(it -> it.setting() + it.path())
+        .containsExactly("sink.layout.orders.numbers[y]");
+  }
+
+  @Test
   void checkShowsTheColumnsAndLeavesNothing() {
     assertThat(check(new TestLake(folder).target("")))
         .allMatch(it -> it.level() == Finding.Level.OK);

@@ -11,6 +11,10 @@ import dev.millrace.targets.kafka.client.KafkaErrors;
 import dev.millrace.targets.kafka.client.OffsetRange;
 import dev.millrace.targets.kafka.client.TopicReader;
 import dev.millrace.targets.kafka.client.TopicReaders;
+import dev.millrace.targets.kafka.records.HeaderMaker;
+import dev.millrace.targets.kafka.settings.ValueForm;
+import dev.millrace.targets.kafka.topics.OtherPipelines;
+import dev.millrace.targets.kafka.topics.RecordOwners;
 import dev.millrace.targets.kafka.topics.StateTopic;
 import dev.millrace.targets.kafka.topics.TopicAdmin;
 import dev.millrace.targets.kafka.topics.TopicCatalog;
@@ -23,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
@@ -32,12 +37,19 @@ import org.apache.kafka.common.errors.TransactionalIdNotFoundException;
 
 /** Checks whether Kafka would accept the pipeline's records. Creates no topics or records. */
 final class KafkaCheck {
+  /** How many offsets at the end of each partition show who else writes to a topic. */
+  private static final int LAST_OFFSETS = 20;
+
   private final KafkaTarget config;
   private final Clients clients;
   private final Admin admin;
   private final TopicAdmin topics;
   private final List<Finding> findings = new ArrayList<>();
   private final Set<String> missing = new TreeSet<>();
+
+  /** The names in Kafka of the usable topics, by configured name. */
+  private final Map<String, String> usable = new HashMap<>();
+
   private boolean areSettingsHidden;
 
   private KafkaCheck(KafkaTarget config, Clients clients, Admin admin) {
@@ -114,11 +126,42 @@ final class KafkaCheck {
         findings.add(Finding.fault(e.failure()));
       }
     }
+    if (config.value() == ValueForm.DOCUMENT) {
+      checkOwners(trial, state);
+    }
     checkTransactions();
     if (findings.stream().noneMatch(it -> it.level() == Finding.Level.FAULT)) {
       findings.addFirst(summary(brokers));
     }
     return findings;
+  }
+
+  private void checkOwners(Trial trial, StateTopic.State state)
+      throws ExecutionException, InterruptedException {
+    var others = new OtherPipelines(config, clients, topics, new TopicReaders(clients, admin));
+    var owners = new RecordOwners(others, state.catalog(), state.checkpoint().stream().toList());
+    Map<String, Set<String>> found = new TreeMap<>();
+    try (TopicReader reader = new TopicReader(clients, admin)) {
+      for (Change.Read document : trial.documents()) {
+        Namespace name = document.namespace();
+        String topic = usable.get(config.topics().of(name));
+        if (topic != null) {
+          reader.read(
+              reader.visible(topic).stream().map(it -> it.last(LAST_OFFSETS)).toList(),
+              record -> {
+                if (!config.topics().isShared()
+                    || HeaderMaker.namespaces(record.headers()).contains(name)) {
+                  owners
+                      .otherOwnerOf(name, record)
+                      .ifPresent(
+                          it -> found.computeIfAbsent(topic, any -> new TreeSet<>()).add(it));
+                }
+              });
+        }
+      }
+    }
+    found.forEach((topic, all) ->
+        findings.add(Finding.warning(RecordOwners.CODE, RecordOwners.warning(topic, all))));
   }
 
   private Finding summary(int brokers) {
@@ -162,6 +205,7 @@ final class KafkaCheck {
     if (!now.isUsable(isTable)) {
       throw KafkaErrors.forbidden(config, now.name(), null);
     }
+    usable.put(configuredName, now.name());
     areSettingsHidden |= isTable && now.settings().isEmpty();
     TopicCatalog.Topic known =
         before.filter(it -> !now.replaces(it.id())).orElse(TopicCatalog.Topic.of(now));

@@ -31,6 +31,11 @@ public final class KafkaCodes implements CodeSection {
             "Kafka rejects a request. The message has the reason.",
             "Correct that cause. Millrace does not skip the change."),
         new Code(
+            "MR-KAFKA-FOREIGN",
+            Reaction.CONTINUES,
+            "A topic has documents of another pipeline. No snapshot, drop, rename or repair of this pipeline removes their keys.",
+            "Give each pipeline its own `sink.topic`. To DELETE the keys that this source does not have, add `--overwrite` to `run` or `copy` once."),
+        new Code(
             "MR-KAFKA-INTERRUPTED",
             Reaction.RETRIES,
             "Kafka ended the transaction: it timed out, or another producer uses the same `transactional.id`. Unless you have set `transaction.timeout.ms`, Millrace doubles it after a timeout, up to 15 minutes or the broker's maximum.",

@@ -72,6 +72,11 @@ record KafkaTarget(
   }
 
   @Override
+  public Map<String, String> rowSettings() {
+    return Map.of("sink.tombstones", String.valueOf(tombstones));
+  }
+
+  @Override
   public List<LastingSetting> lastingSettings() {
     return List.of(
         LastingSetting.ofDocuments("sink.topic", topics.template()),

@@ -4,6 +4,8 @@ import com.mongodb.client.ClientSession;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -25,6 +27,7 @@ import dev.millrace.targets.mongodb.definitions.SinkDefinitions;
 import dev.millrace.targets.mongodb.state.CommitDocument;
 import dev.millrace.targets.mongodb.state.DeadLetters;
 import dev.millrace.targets.mongodb.state.MongoDeadLetterStore;
+import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.SuspendedCollections;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
@@ -59,19 +62,18 @@ import org.bson.BsonValue;
  * and each part has its own transaction. If snapshots are enabled, the engine ends the whole batch
  * after such a step, so the batch has only one part.
  *
- * <p>Documents need no version field, because each change arrives once and in order. A target
- * document is <em>stale</em> if it no longer exists in the source. While a snapshot writes over
- * existing documents, the sink records the ids that it writes. Afterwards it deletes all other
- * documents of that collection as stale.
+ * <p>Documents need no version field, because each change arrives once and in order. While a
+ * snapshot writes over existing documents, the sink records the ids that it writes. Afterwards it
+ * deletes all other documents of that collection as stale.
  *
- * <p>The <em>engine</em> is the part of Millrace that reads the source and calls this sink. Each
- * checkpoint has the resume position and, in {@code copy()}, the progress of the snapshots.
+ * <p>The <em>engine</em> is the part of Millrace that reads the source and calls this sink.
  */
 final class MongoSink extends TableWriter {
 
   private final TargetClient target;
   private final Secret sourceUri;
   private final StateDocument state;
+  private final MongoOwnerStore owners;
 
   /** Replicates indexes and collection options; empty if the settings ask for neither. */
   private final Optional<SinkDefinitions> definitions;
@@ -92,10 +94,7 @@ final class MongoSink extends TableWriter {
   /** The collections whose changes are skipped, because they cannot be written to the target. */
   private final SuspendedCollections suspended;
 
-  /**
-   * Stores the <em>commit point</em>: a cluster time at which the whole target is consistent with
-   * the source.
-   */
+  /** Stores the commit point. */
   private final CommitDocument commits;
 
   private final Components components;
@@ -105,9 +104,9 @@ final class MongoSink extends TableWriter {
   private final SinkCalls calls;
 
   /**
-   * Supplies the first checkpoint of a reverse pipeline; empty for all other pipelines. In a
-   * <em>cut-over</em>, the applications switch from a source A to its target B. A reverse pipeline
-   * (the "way back") then replicates from B to A.
+   * Supplies the first checkpoint of a reverse pipeline; empty for all other pipelines. After a
+   * cut-over from a source A to its target B, a reverse pipeline (the "way back") replicates from B
+   * to A.
    */
   private final Supplier<Optional<Checkpoint>> afterCutover;
 
@@ -164,6 +163,12 @@ final class MongoSink extends TableWriter {
     this.afterCutover =
         () -> config.wayBackOf().map(new WayBackStart(target, config, pipeline, state)::after);
     this.calls = new SinkCalls(target, "millrace-" + pipeline + "-mongodb");
+    this.owners = new MongoOwnerStore(target, config, state, written, calls::call);
+  }
+
+  @Override
+  public Optional<OwnerStore> owners() {
+    return Optional.of(owners);
   }
 
   /** The records of suspended collections, dead letters and commit points. */
@@ -200,7 +205,7 @@ final class MongoSink extends TableWriter {
    * Takes over the pipeline, so that the writes of earlier leaders fail, and returns the checkpoint
    * to resume from.
    *
-   * @param term a number that grows each time an instance takes over the pipeline
+   * @param term the new leader's term
    * @param stored the checkpoint from the checkpoint store, which may differ from the checkpoint
    *     that was written with the last batch
    */
@@ -222,6 +227,7 @@ final class MongoSink extends TableWriter {
       collections.create(written.namespace());
     }
     collections.create(suspended.namespace());
+    collections.create(owners.namespace());
     suspended.load();
     deadLetters.load();
     if (!targetState.steps().isEmpty()) {
@@ -239,7 +245,9 @@ final class MongoSink extends TableWriter {
     Set<Namespace> missing = collections.missing(uuids);
     moved.review(missing, uuids);
     // Add to `written` the collections that earlier versions of Millrace wrote but did not list.
-    targetCheckpoint.map(Checkpoint::copy).ifPresent(components.ownership()::recordDelivered);
+    targetCheckpoint
+        .map(it -> Owners.read(owners).withoutForeignTables(it.copy()))
+        .ifPresent(components.ownership()::recordDelivered);
     if (!missing.isEmpty()) {
       withdrawCommitPoint("a target collection no longer exists");
     }
@@ -264,14 +272,14 @@ final class MongoSink extends TableWriter {
   }
 
   /**
-   * Whether the sink needs a batch, even an empty one. That is so after a cut-over, and when it is
-   * time to check that the target still has all committed batches. The sink reacts to a cut-over or
-   * to lost batches only when it writes, so an idle pipeline would miss both.
+   * Whether the sink needs a batch, even an empty one. That is so after a cut-over or the loss of a
+   * collection, and when it is time to check that the target still has all committed batches. The
+   * sink reacts to these only when it writes, so an idle pipeline would miss them.
    */
   @Override
   public boolean needsParcel() {
     return state.batches().isCheckDue()
-        || definitions.filter(it -> it.follower().isCutOver()).isPresent();
+        || definitions.filter(it -> it.follower().isLockedOut()).isPresent();
   }
 
   /** Records in the target that it is no longer consistent with the source. */
@@ -396,10 +404,12 @@ final class MongoSink extends TableWriter {
       BatchPart part, Optional<Checkpoint> partCheckpoint, Checkpoint batchCheckpoint) {
     definitions.ifPresent(it -> it.rememberCreateOptions(part.created()));
     Optional<BatchChain.Link> link = partCheckpoint.map(state.batches()::next);
-    PartTransaction transaction = new PartTransaction(components, part, link, batchCheckpoint);
+    PartTransaction transaction =
+        PartTransaction.admitted(components, part, link, batchCheckpoint, guard());
     transaction.write();
     link.ifPresent(state.batches()::committed);
     steps.finish(transaction.steps(), Optional.of(batchCheckpoint), sweepCheck());
+    guard().committed();
     return link.map(BatchChain.Link::checkpoint);
   }
 

@@ -222,4 +222,9 @@ public record MongoTarget(
     unused.removeIf(key -> used.contains(TargetNames.plain(key)));
     return unused.isEmpty() ? Map.of() : Map.of("sink.namespaces", unused);
   }
+
+  @Override
+  public boolean gathersChanges() {
+    return true;
+  }
 }

@@ -2,11 +2,9 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
-import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
-import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -21,19 +19,20 @@ import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetCollection;
 import dev.millrace.targets.mongodb.client.TargetNames;
 import dev.millrace.targets.mongodb.cutover.CutoverRecord;
+import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
 import dev.millrace.targets.mongodb.writing.CollectionErrors;
 import dev.millrace.targets.mongodb.writing.CollectionWriter;
 import dev.millrace.targets.mongodb.writing.TargetCollections;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 
 /** Checks a MongoDB target for {@code millrace check}, and rolls back all writes. */
@@ -96,44 +95,20 @@ public final class MongoTargetCheck {
       return target.translatingErrors(
           "looking for existing documents in",
           () -> {
-            WrittenCollections written =
-                new WrittenCollections(target, config.database(), pipeline);
+            Set<BsonBinary> written =
+                Set.copyOf(
+                    new WrittenCollections(target, config.database(), pipeline).read().values());
+            Owners owners = Owners.read(new MongoOwnerStore(target, config.settings(), pipeline));
             Map<Namespace, String> found = new HashMap<>();
             for (Namespace source : sources) {
               collections
                   .find(source)
-                  .filter(it -> !isOwner(config, pipeline, written.writersOf(it.uuid())))
+                  .filter(it -> !written.contains(it.uuid()) || !owners.othersOf(source).isEmpty())
                   .filter(it -> !collections.isEmpty(it.name()))
                   .ifPresent(it -> found.put(source, "collection " + it.name()));
             }
             return found;
           });
-    }
-  }
-
-  /**
-   * Whether this pipeline owns a target collection: of all pipelines that have written to it, this
-   * one began its snapshot last.
-   *
-   * @param writers the source collection of each such pipeline, by pipeline name
-   */
-  private static boolean isOwner(
-      MongoTarget config, String pipeline, Map<String, Namespace> writers) {
-    return writers.entrySet().stream()
-        .max(
-            Comparator.comparing(
-                it -> snapshots(config, it.getKey()).since(it.getValue()), Long::compareUnsigned))
-        .filter(it -> it.getKey().equals(pipeline))
-        .isPresent();
-  }
-
-  private static CopyState snapshots(MongoTarget config, String pipeline) {
-    try (CheckpointStore store = config.positions(pipeline)) {
-      return store
-          .read()
-          .flatMap(CheckpointStore.Stored::checkpoint)
-          .map(Checkpoint::copy)
-          .orElse(CopyState.NONE);
     }
   }
 

@@ -107,8 +107,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   }
 
   /**
-   * Opens the store of the stream's dead letters (records of rejected documents), without creating
-   * the stream.
+   * Opens the store of the stream's dead letters, without creating the stream.
    *
    * @throws MillraceException as {@link #open}
    */
@@ -140,7 +139,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
    * Takes over the pipeline: reads the end of the stream, and returns the checkpoint to resume
    * from. Throws if a leader with a higher term has written to the stream.
    *
-   * @param term a number that grows each time an instance takes over the pipeline
+   * @param term the new leader's term
    * @param stored the checkpoint from the checkpoint store, which may differ from the checkpoint
    *     that was written with the last batch
    */
@@ -265,8 +264,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   @Override
   public Map<Namespace, List<BsonValue>> rejected() {
     if (config.misfits() == MisfitPolicy.STOP) {
-      // A misfit is a document that no message can hold. With this policy it stops the pipeline,
-      // so retry no dead letters: their documents might be rejected again.
+      // With this policy, a document that no message can hold stops the pipeline, so retry no dead
+      // letters: their documents might be rejected again.
       return Map.of();
     }
     if (retries.isPassComplete()) {

@@ -71,6 +71,16 @@ public final class SearchCodes implements CodeSection {
             "A value does not fit its field's type, the index has no room for the field, or the server forbids its name. The rest of the document is indexed.",
             "Correct the documents, or run `millrace rebuild NAME`, with `--mapping` for a field that you have defined. For more fields, raise `index.mapping.total_fields.limit` and run `millrace snapshot`."),
         new Code(
+            "MR-SEARCH-VECTORS",
+            Reaction.CONTINUES,
+            "OpenSearch keeps the vectors of a native index outside `_source`. If a document had an empty list before the first embedding arrived, searches can fail or show another document's embedding.",
+            "Run `millrace rebuild NAME`. Create your own indexes with `index.knn.derived_source.enabled: false`."),
+        new Code(
+            "MR-SEARCH-POINTS",
+            Reaction.CONTINUES,
+            "Points name their latitude first. The search index follows the names, but MongoDB reads the first number as the longitude, so the two find different documents.",
+            "Store the longitude first, or use GeoJSON."),
+        new Code(
             "MR-SEARCH-MISFIT",
             Reaction.REJECTS,
             "A strict mapping or an ingest pipeline rejects a document, or it is too large for a request.",

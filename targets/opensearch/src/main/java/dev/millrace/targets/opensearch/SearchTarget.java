@@ -17,12 +17,14 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
+import dev.millrace.table.internal.rules.RowSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.RebuildableTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.opensearch.client.Cluster;
 import dev.millrace.targets.opensearch.client.Login;
 import dev.millrace.targets.opensearch.client.SearchHttp;
+import dev.millrace.targets.opensearch.index.DerivedVectors;
 import dev.millrace.targets.opensearch.index.DocumentIds;
 import dev.millrace.targets.opensearch.index.Index;
 import dev.millrace.targets.opensearch.index.IndexNames;
@@ -40,6 +42,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The indexes with one prefix in a cluster of OpenSearch or Elasticsearch. */
@@ -93,10 +96,7 @@ public record SearchTarget(
       List<Finding> findings =
           new ArrayList<>(List.of(Finding.ok(product + " at " + cluster.nodes().getFirst())));
       for (Change.Read document : trial.documents()) {
-        findings.addAll(
-            check(
-                storage.indexes(),
-                names.index(names.table(tables.name().of(document.namespace())))));
+        findings.addAll(check(storage.indexes(), document.namespace()));
       }
       return findings;
     } catch (MillraceException e) {
@@ -104,12 +104,18 @@ public record SearchTarget(
     }
   }
 
-  private static List<Finding> check(Indexes indexes, String name) {
+  private List<Finding> check(Indexes indexes, Namespace collection) {
+    String name = names.index(names.table(tables.name().of(collection)));
     try {
-      indexes.find(name);
+      Optional<Index> found = indexes.find(name);
+      found.ifPresent(names.mark()::refuseForeign);
       // The aliases need the same privileges, which a role for the exact name does not give.
       indexes.findAll(name + Index.NEXT);
-      return List.of();
+      return found
+          .flatMap(it -> DerivedVectors.warning(it, collection))
+          .map(it -> Finding.warning(DerivedVectors.CODE, it))
+          .stream()
+          .toList();
     } catch (MillraceException e) {
       if (!Blame.isAssigned(e)) {
         throw e;
@@ -176,8 +182,14 @@ public record SearchTarget(
                       IndexRebuild.FAILED,
                       "%s has no index in %s. Name a collection or view that `millrace status` lists"
                           .formatted(collection, cluster.name())));
+      view.refuseForeign(collection);
       return new IndexRebuild(openStorage(pipeline).indexes(), name, isNative);
     }
+  }
+
+  @Override
+  public Map<String, String> rowSettings() {
+    return RowSettings.of(tables, Map.of("sink.indexes", new TreeMap<>(names.chosen()).toString()));
   }
 
   @Override

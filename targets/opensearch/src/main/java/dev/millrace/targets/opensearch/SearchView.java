@@ -2,12 +2,17 @@ package dev.millrace.targets.opensearch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.internal.owner.OwnerMessages;
+import dev.millrace.internal.owner.Owners;
+import dev.millrace.internal.owner.Writer;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.MissingValues;
 import dev.millrace.targets.opensearch.client.Json;
+import dev.millrace.targets.opensearch.index.DerivedVectors;
 import dev.millrace.targets.opensearch.index.Documents;
 import dev.millrace.targets.opensearch.index.Index;
 import dev.millrace.targets.opensearch.index.IndexNames;
@@ -53,6 +58,18 @@ final class SearchView extends StorageView {
 
   private Stream<Index> index(Namespace collection) {
     return indexName(collection).stream().flatMap(it -> storage.indexes().findAll(it).stream());
+  }
+
+  /** Throws if another pipeline writes the collection's index. */
+  void refuseForeign(Namespace collection) {
+    index(collection).forEach(names.mark()::refuseForeign);
+    List<Writer> others = Owners.read(owners().orElseThrow()).othersOf(collection);
+    if (!others.isEmpty()) {
+      throw Failure.fatal(
+          OwnerMessages.FOREIGN,
+          "the index of %s belongs to %s. Run the command for that pipeline, or first take the index over with --overwrite"
+              .formatted(collection, OwnerMessages.described(others)));
+    }
   }
 
   private boolean usesHashes(Namespace collection) {
@@ -145,6 +162,9 @@ final class SearchView extends StorageView {
             name
                 + ": its index is older than `sink.native`, and keeps its ids and types until a rebuild with --fresh");
       }
+      found.stream()
+          .flatMap(it -> DerivedVectors.warning(it, name).stream())
+          .forEach(it -> lines.add(DerivedVectors.CODE + ": " + it));
       found.stream()
           .flatMap(it -> it.mapping().maps().stream())
           .forEach(field ->

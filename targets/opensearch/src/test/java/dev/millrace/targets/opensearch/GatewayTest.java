@@ -33,6 +33,7 @@ import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
@@ -51,6 +52,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * What the lab's servers lack, in a gateway before one: TLS, API keys, signatures and a limit on
@@ -166,6 +169,23 @@ class GatewayTest extends SearchFixture {
     rewriteAddress = address -> address.replace("preference=_primary", "preference=_unknown");
 
     assertSnapshotDeletesOnlyWhatItLacks();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"index.knn.derived_source, knn_vector", "index.knn, double"})
+  void storesEmbeddingsOnAServerThatLacksASetting(String unknown, String type) {
+    rewriteBody =
+        (address, body) ->
+            new String(body, UTF_8).replace(unknown, "index.unknown").getBytes(UTF_8);
+    connect(new Login.None(), authority);
+    setNative(true);
+    String document = "{_id: 1, embedding: %s}".formatted(Collections.nCopies(64, 0.5));
+
+    insert(document);
+    rebuild(false, document);
+
+    assertThat(live.fields("orders").at("/embedding/type").asString()).isEqualTo(type);
+    assertThat(differing(document)).isEmpty();
   }
 
   private void assertSnapshotDeletesOnlyWhatItLacks() {

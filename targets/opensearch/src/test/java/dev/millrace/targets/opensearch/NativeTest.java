@@ -2,22 +2,29 @@ package dev.millrace.targets.opensearch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import dev.millrace.lab.Lab;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.RawValue;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BinaryVector;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.Document;
 import org.junit.jupiter.api.Test;
 
 @OnBothServers
 class NativeTest extends SearchFixture {
   private static final String ID = "00112233-4455-6677-8899-aabbccddeeff";
+  private static final String NEAR = "{geo_distance: {distance: '1km', place: [13, 52]}}";
 
   NativeTest(Product product) {
     super(product);
@@ -72,20 +79,85 @@ class NativeTest extends SearchFixture {
     deliver(source.insert(ORDERS, usual));
     deliver(source.insert(ORDERS, odd));
 
-    assertThat(live.find("orders", "{geo_distance: {distance: '1km', place: [13, 52]}}"))
-        .containsExactly("1", "2");
+    assertThat(live.find("orders", NEAR)).containsExactly("1", "2");
     assertThat(live.fields("orders").at("/size/type").asString()).isEqualTo("double");
     assertThat(live.call("GET ~orders/_source/1").path("packed")).hasSize(64);
     assertThat(differing(List.of(usual, odd))).isEmpty();
-    // The lab's OpenSearch lacks the plugin for vectors.
-    if (product == Product.ELASTICSEARCH && System.getProperty("search.url") == null) {
-      assertThat(
-              live.find(
-                  "orders",
-                  "{knn: {field: 'packed', num_candidates: 5, query_vector: %s}}".formatted(list)))
-          .containsExactly("1", "2");
-      assertThat(named()).containsOnlyKeys("list");
-    }
+    String nearest =
+        product == Product.ELASTICSEARCH
+            ? "{knn: {field: 'packed', num_candidates: 5, query_vector: %s}}"
+            : "{knn: {packed: {k: 5, vector: %s}}}";
+    assertThat(live.find("orders", nearest.formatted(list))).containsExactly("1", "2");
+    assertThat(named()).containsOnlyKeys("list");
+  }
+
+  @Test
+  void findsEachFormOfAPointThatMongoDbFinds() {
+    List<String> forms =
+        List.of(
+            "[13, 52]",
+            "[13, 52, 1]",
+            "[13, 52, 1, 2]",
+            "[13, 52, 'roof']",
+            "[NumberDecimal('13.0'), NumberLong(52)]",
+            "{x: 13, y: 52}",
+            "{x: 13, y: 52, type: 'Point'}",
+            "{'0': 13, '1': 52}",
+            "{lon: 13, lat: 52}",
+            "{longitude: 13.0001, latitude: 52}",
+            "{lng: 13, lat: 52, street: 'A'}",
+            "{coordinates: [13, 52], type: 'Point'}",
+            "{type: 'Point', coordinates: [13, 52, 1]}",
+            "{type: 'Point', coordinates: [13, 52, 1, 2]}",
+            "{type: 'Point', coordinates: {lng: 13, lat: 52}}",
+            "{type: 'MultiPoint', coordinates: [[1, 2], [13, 52]]}",
+            "{type: 'GeometryCollection', geometries: [{type: 'Point', coordinates: [13, 52]}]}");
+    String[] documents =
+        forms.stream()
+            .map(it -> "{_id: %d, place: %s}".formatted(forms.indexOf(it), it))
+            .toArray(String[]::new);
+    MongoCollection<Document> mongo =
+        Lab.mongo().client().getDatabase(Lab.freshName("points")).getCollection("orders");
+    mongo.createIndex(new Document("place", "2dsphere"));
+    mongo.insertMany(Stream.of(documents).map(Document::parse).toList());
+    List<String> near =
+        mongo
+            .find(Filters.nearSphere("place", 13, 52, 0.0001, null))
+            .map(it -> it.get("_id").toString())
+            .into(new ArrayList<>());
+    mongo.drop();
+
+    insert(documents);
+
+    assertThat(live.find("orders", NEAR))
+        .containsExactlyInAnyOrderElementsOf(near)
+        .hasSameSizeAs(forms);
+    assertThat(named()).containsOnlyKeys("place.street", "place.type");
+    assertThat(differing(documents)).isEmpty();
+  }
+
+  @Test
+  void followsTheNamesOfCoordinatesAndNoticesAnEditedPoint() {
+    String[] documents = {
+      "{_id: 1, place: {lat: 52, lng: 13}}", "{_id: 2, place: {lat: 52, lon: 13}}"
+    };
+    insert(documents);
+    assertThat(live.find("orders", NEAR)).containsExactly("1", "2");
+
+    live.call("POST ~orders/_update/1", "{doc: {place: {lon: 14}}}");
+
+    assertThat(differing(documents)).containsExactly("1");
+  }
+
+  @Test
+  void keepsAPointThatIsMappedAsAnObjectUntilAFreshRebuild() {
+    String document = "{_id: 1, place: {lng: 13, lat: 52, street: 'A'}}";
+    live.call("PUT ~orders", "{mappings: {properties: {'place.lng': {type: 'double'}}}}");
+    insert(document);
+    assertThat(live.find("orders", "{term: {'place.lng': 13}}")).containsExactly("1");
+
+    assertThat(rebuild(true, document)).contains("field place from object to geo_point");
+    assertThat(live.find("orders", NEAR)).containsExactly("1");
   }
 
   @Test

@@ -66,6 +66,24 @@ class UserIndexesTest extends SearchFixture {
   }
 
   @Test
+  void sweepsAndRebuildsOnAClusterThatForbidsExpensiveQueries() {
+    String setting = "{transient: {'search.allow_expensive_queries': %s}}";
+    live.call("PUT ~orders", "{settings: {number_of_shards: 3}}");
+    insert("{_id: 'kept'}", "{_id: 'deleted'}");
+    live.call("PUT ~orders/_doc/foreign", "{}");
+    live.call("PUT _cluster/settings", setting.formatted("false"));
+    try {
+      snapshot("{_id: 'kept'}");
+      assertThat(live.ids("orders")).containsExactly("kept");
+
+      rebuild(false, "{_id: 'kept'}");
+      assertThat(live.ids("orders")).containsExactly("kept");
+    } finally {
+      live.call("PUT _cluster/settings", setting.formatted("null"));
+    }
+  }
+
+  @Test
   void rejectsADocumentWithoutQuotingItsValue() {
     live.call(
         "PUT ~orders",

@@ -175,12 +175,14 @@ final class PostgresDatabase implements SideDatabase {
    * session and its lock could outlive this process.
    */
   private boolean lockAsOwner() throws SQLException {
-    return runsPipeline && !session.isPooled() && tryOwnerLock("pg_try_advisory_lock_shared");
+    return runsPipeline
+        && !session.isPooled()
+        && tryOwnerLock("pg_try_advisory_lock_shared", pipeline);
   }
 
-  private boolean tryOwnerLock(String function) throws SQLException {
+  private boolean tryOwnerLock(String function, String ofPipeline) throws SQLException {
     String sql = "SELECT 1 WHERE %s(hashtextextended(?, 0))".formatted(function);
-    return Queries.any(connection, sql, dialect.quoted("millrace_state") + pipeline);
+    return Queries.any(connection, sql, dialect.quoted("millrace_state") + ofPipeline);
   }
 
   /**
@@ -191,11 +193,16 @@ final class PostgresDatabase implements SideDatabase {
    */
   @Override
   public Optional<Boolean> isOwnerConnected() {
+    return isConnected(pipeline);
+  }
+
+  @Override
+  public Optional<Boolean> isConnected(String anyPipeline) {
     String isUpLongEnough = "SELECT 1 WHERE pg_postmaster_start_time() < now() - interval '20 min'";
     return read(
         "looking for a running instance in",
         it -> {
-          boolean isLocked = !tryOwnerLock("pg_try_advisory_xact_lock");
+          boolean isLocked = !tryOwnerLock("pg_try_advisory_xact_lock", anyPipeline);
           boolean isKnown = isLocked || (!session.isPooled() && Queries.any(it, isUpLongEnough));
           return isKnown ? Optional.of(isLocked) : Optional.empty();
         });

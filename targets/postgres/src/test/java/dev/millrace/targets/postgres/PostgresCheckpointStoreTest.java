@@ -1,7 +1,5 @@
 package dev.millrace.targets.postgres;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.Reading;
@@ -50,14 +48,10 @@ class PostgresCheckpointStoreTest extends TargetStoreContractTest {
         CREATE OR REPLACE TRIGGER note AFTER INSERT OR UPDATE ON millrace_state
           FOR EACH ROW EXECUTE FUNCTION note()
         """);
-    // Only a large checkpoint creates the table of parts.
-    boolean hasParts = schema.tables().contains("millrace_state_parts");
-    if (hasParts) {
-      reading.execute(
-          "CREATE OR REPLACE TRIGGER note AFTER INSERT OR UPDATE ON millrace_state_parts FOR EACH ROW EXECUTE FUNCTION note()");
-    }
+
+    reading.execute(
+        "CREATE OR REPLACE TRIGGER note AFTER INSERT OR UPDATE ON millrace_state_parts FOR EACH ROW EXECUTE FUNCTION note()");
     work.run();
-    assertThat(schema.tables().contains("millrace_state_parts")).isEqualTo(hasParts);
     return Long.parseLong(reading.lines("SELECT sum(bytes) FROM written").getFirst());
   }
 

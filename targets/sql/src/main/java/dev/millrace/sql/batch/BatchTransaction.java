@@ -1,5 +1,6 @@
 package dev.millrace.sql.batch;
 
+import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -61,7 +62,8 @@ public final class BatchTransaction implements Tables<SQLException> {
       CommitTable commits,
       SuspendedTables suspended,
       Recovery recovery,
-      SweepCheck sweepCheck) {
+      SweepCheck sweepCheck,
+      TableGuard guard) {
     Bookkeeping<Connection, SQLException> books() {
       return new Bookkeeping<>(suspended, deadLetters, commits);
     }
@@ -130,7 +132,8 @@ public final class BatchTransaction implements Tables<SQLException> {
       Queries.execute(connection, dialect().constraints().checkSql());
     }
     BatchSteps<Connection, SQLException> batch =
-        new BatchSteps<>(tables.parts().config(), parts.books(), connection, this, through);
+        new BatchSteps<>(
+            tables.parts().config(), parts.books(), connection, this, through, parts.guard());
     for (Namespace name : tables.takeDueForReview()) {
       jobs.add(name, () -> tables.reviewColumns(name));
     }
@@ -140,6 +143,7 @@ public final class BatchTransaction implements Tables<SQLException> {
     for (Namespace damaged : cascades.damaged()) {
       keys().reachedByDeletes(damaged).forEach(child -> requestSnapshotOfChild(child, damaged));
     }
+    tables.replaced().watch(through, parts.guard()::ownsAlone);
     parts.suspended().addIncomplete(connection, tables.incomplete(), through);
     batch.finish();
     // Check deferred constraints now. An error at COMMIT would not start the search for the

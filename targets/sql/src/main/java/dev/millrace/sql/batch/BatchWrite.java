@@ -15,6 +15,7 @@ import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.database.TableError;
 import dev.millrace.sql.database.TrialDatabase;
 import dev.millrace.sql.state.FreshnessTable;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.table.TableStep;
@@ -33,8 +34,8 @@ import org.slf4j.LoggerFactory;
  * together ({@link StatementQueue}), and usually costs two round trips. Later attempts use
  * savepoints to find the table or row that has failed.
  *
- * <p>If one table rejects writes, its collection is <em>suspended</em>: the sink skips its changes,
- * so that the other collections can continue.
+ * <p>If one table rejects writes, its collection is suspended, so that the other collections can
+ * continue.
  */
 public final class BatchWrite {
   private static final Logger LOG = LoggerFactory.getLogger(BatchWrite.class);
@@ -49,6 +50,8 @@ public final class BatchWrite {
 
   /** The pipeline's row in {@code millrace_state}, which holds the checkpoint. */
   private final StateTable state;
+
+  private final SqlOwnerStore owners;
 
   /** Records for users the time up to which each table is complete. */
   private final FreshnessTable freshness;
@@ -81,6 +84,7 @@ public final class BatchWrite {
   public BatchWrite(
       Parts parts,
       StateTable state,
+      SqlOwnerStore owners,
       FreshnessTable freshness,
       BatchChain batchChain,
       List<TableStep> steps,
@@ -88,6 +92,7 @@ public final class BatchWrite {
     this.parts = parts;
     this.database = parts.database();
     this.state = state;
+    this.owners = owners;
     this.freshness = freshness;
     this.batchChain = batchChain;
     this.suspended = parts.suspended();
@@ -180,7 +185,7 @@ public final class BatchWrite {
     // run it separately, so that an error of that update is not blamed on a collection's table.
     boolean queuesCheckpoint = isQueued && isFirstAttempt;
     if (!queuesCheckpoint) {
-      state.save(connection, link, database.name());
+      saveCheckpoint(connection, link);
     }
     try {
       if (isQueued) {
@@ -190,7 +195,7 @@ public final class BatchWrite {
         // commit after the restart has read the checkpoint.
         queue.hold(() -> {
           if (queuesCheckpoint) {
-            state.save(connection, link, database.name());
+            saveCheckpoint(connection, link);
           }
           applySteps(connection, transaction);
         });
@@ -208,6 +213,11 @@ public final class BatchWrite {
       errorKind = isQueued ? transaction.classifyTableError(e) : transaction.classify(e);
       throw e;
     }
+  }
+
+  private void saveCheckpoint(Connection connection, BatchChain.Link link) throws SQLException {
+    state.save(connection, link, database.name());
+    owners.requireNoLoss(connection);
   }
 
   private void applySteps(Connection connection, BatchTransaction transaction) throws SQLException {

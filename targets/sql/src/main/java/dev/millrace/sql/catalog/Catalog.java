@@ -11,6 +11,7 @@ import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.sql.table.ColumnWarnings;
 import dev.millrace.sql.table.HistoryTable;
@@ -95,6 +96,8 @@ public final class Catalog {
   /** Finds the tables again if their list in {@code millrace_collections} was lost. */
   private final UnrecordedTables unrecorded;
 
+  private final ReplacedTables replaced;
+
   private boolean skipsPrivateFieldUpdates;
 
   /**
@@ -155,6 +158,7 @@ public final class Catalog {
     this.rowSecurity = new RowSecurity(parts);
     this.adopted = new AdoptedTables(parts);
     this.unrecorded = new UnrecordedTables(parts);
+    this.replaced = new ReplacedTables(this, parts);
   }
 
   public ForeignKeyCatalog foreignKeys() {
@@ -179,8 +183,8 @@ public final class Catalog {
   }
 
   /**
-   * Prepares the bookkeeping for sweeps, which remove the rows that a snapshot did not find. Call
-   * it before {@link #sweeps}, and before a table is opened.
+   * Prepares the bookkeeping for sweeps. Call it before {@link #sweeps}, and before a table is
+   * opened.
    */
   public void prepareSweeps(String pipeline) throws SQLException {
     unchangedRows = Optional.of(new UnchangedRows(dialect, connection, pipeline));
@@ -202,6 +206,10 @@ public final class Catalog {
     return unrecorded;
   }
 
+  public ReplacedTables replaced() {
+    return replaced;
+  }
+
   AdoptedTables adopted() {
     return adopted;
   }
@@ -210,7 +218,7 @@ public final class Catalog {
    * Requests a snapshot, unless the table has no {@code version} column. A snapshot would first
    * empty such a table, so the user must decide.
    */
-  private void fillBySnapshot(Namespace namespace, String reason) throws SQLException {
+  void fillBySnapshot(Namespace namespace, String reason) throws SQLException {
     Optional<String> name = nameOf(namespace);
     boolean isVersioned =
         name.isEmpty()
@@ -245,6 +253,7 @@ public final class Catalog {
   public void create() throws SQLException {
     names.create();
     privateRows.create();
+    replaced.create();
     parts.postponed().create();
     if (typed.isPresent()) {
       typed.get().create();
@@ -408,6 +417,7 @@ public final class Catalog {
     if (!dialect.metadata().exists(connection, name)) {
       definitions.create(namespace, name, firstRows);
     } else {
+      new TableNumbers(dialect, connection).record(name);
       if (inventory().hasRows(name)) {
         adopted.add(namespace, name);
       }

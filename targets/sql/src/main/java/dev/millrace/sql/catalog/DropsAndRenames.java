@@ -12,6 +12,7 @@ import dev.millrace.sql.database.StatementQueue.Task;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.sql.table.ChildTables;
 import dev.millrace.sql.table.PrivateRows;
 import dev.millrace.sql.table.RelatedRows;
@@ -171,6 +172,7 @@ public final class DropsAndRenames {
   /** Removes the records of a table that was dropped. */
   void forget(TableOwner owner) throws SQLException {
     tables.close(owner.namespace());
+    new TableNumbers(dialect, connection).remove(owner.table());
     if (typed.isPresent()) {
       typed.get().forget(owner.table());
     }
@@ -439,6 +441,7 @@ public final class DropsAndRenames {
       tables.assign(to, next);
       names.reserve(from, name);
       privateRows.renamed(name, next);
+      new TableNumbers(dialect, connection).rename(name, next);
       return true;
     }
     names.add(from, name);

@@ -1,7 +1,7 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
@@ -10,7 +10,6 @@ import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.RelatedTables.Related;
-import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.table.ChildTables;
 import dev.millrace.sql.table.HistoryTable;
@@ -22,7 +21,6 @@ import dev.millrace.writer.columns.NewColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -41,7 +39,7 @@ public final class NamePlanner {
   private final Dialect dialect;
   private final Connection connection;
   private final TableOptions config;
-  private final StateTable state;
+  private final Owners owners;
   private final TableNames names;
   private final Map<Namespace, String> known;
   private final Map<String, List<FieldColumn>> columns;
@@ -53,12 +51,12 @@ public final class NamePlanner {
   /** The present names of the tables that will be renamed. */
   private final Set<String> freed;
 
-  public NamePlanner(Dialect dialect, Connection connection, TableOptions config, StateTable state)
+  public NamePlanner(Dialect dialect, Connection connection, TableOptions config, Owners owners)
       throws SQLException {
     this.dialect = dialect;
     this.connection = connection;
     this.config = config;
-    this.state = state;
+    this.owners = owners;
     this.names = new TableNames(dialect, connection, config.name());
     this.known = names.known();
     this.columns = new ColumnCatalog(dialect, connection).all();
@@ -137,18 +135,16 @@ public final class NamePlanner {
 
   /**
    * Returns this pipeline's tables. With {@code snapshot: never} the checkpoint lists no
-   * collections, so it returns the tables that cannot belong to another pipeline.
+   * collections, so it returns the tables that the pipeline has claimed.
    */
   private Map<Namespace, String> own(Checkpoint checkpoint) throws SQLException {
     Map<Namespace, String> own = new LinkedHashMap<>(known);
     own.keySet().removeIf(PrivateFields::isTemporary);
-    if (!checkpoint.copy().collections().isEmpty()) {
-      own.keySet().retainAll(checkpoint.copy().collections().keySet());
-      return own;
-    }
-    Collection<CopyState> all = state.snapshotsOfAll(connection).values();
-    all.forEach(it -> own.keySet().removeAll(it.collections().keySet()));
-    return all.stream().filter(it -> it.collections().isEmpty()).count() > 1 ? Map.of() : own;
+    Set<Namespace> listed = checkpoint.copy().collections().keySet();
+    own.keySet()
+        .removeIf(it ->
+            listed.isEmpty() ? !owners.isOwn(it) : !listed.contains(it) || owners.isForeign(it));
+    return own;
   }
 
   /** Returns the next names of the tables that change. One can take the name that another frees. */

@@ -9,6 +9,7 @@ import dev.millrace.sql.database.ExclusiveStatements.Refusal;
 import dev.millrace.sql.database.SqlErrors;
 import dev.millrace.sql.database.TableError;
 import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.SqlOwnerStore;
 import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.table.LateColumns;
 import dev.millrace.sql.table.PostponedMessages;
@@ -38,6 +39,7 @@ public final class PostponedWork {
 
   private final Database database;
   private final StateTable state;
+  private final SqlOwnerStore owners;
   private final Catalog tables;
   private final PostponedChanges postponed;
   private final DocumentCells documents;
@@ -64,10 +66,12 @@ public final class PostponedWork {
   }
 
   /** Reads the changes that earlier starts have postponed, in the open transaction. */
-  public PostponedWork(Database database, StateTable state, Catalog tables, Layout layout)
+  public PostponedWork(
+      Database database, StateTable state, SqlOwnerStore owners, Catalog tables, Layout layout)
       throws SQLException {
     this.database = database;
     this.state = state;
+    this.owners = owners;
     this.tables = tables;
     this.postponed = tables.parts().postponed();
     this.documents = new DocumentCells(tables.parts().config(), layout);
@@ -139,6 +143,7 @@ public final class PostponedWork {
           if (newest.compareTo(stored.term()) > 0) {
             throw state.fencingError(stored.term(), newest);
           }
+          owners.requireNoLoss(connection);
           return work.on(connection);
         });
   }

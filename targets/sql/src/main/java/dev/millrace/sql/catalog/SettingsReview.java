@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
@@ -9,7 +10,6 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.state.RelatedTables;
-import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.table.ColumnWarnings;
 import dev.millrace.sql.table.PrivateRows;
 import dev.millrace.sql.table.TypedTables;
@@ -47,8 +47,10 @@ public final class SettingsReview {
   }
 
   /** Warns of names that differ from the settings. */
-  public void reviewNames(StateTable state, Checkpoint checkpoint) throws SQLException {
-    new NamePlanner(dialect, connection, config, state).warnings(checkpoint).forEach(warnings::add);
+  public void reviewNames(Owners owners, Checkpoint checkpoint) throws SQLException {
+    new NamePlanner(dialect, connection, config, owners)
+        .warnings(checkpoint)
+        .forEach(warnings::add);
   }
 
   /**

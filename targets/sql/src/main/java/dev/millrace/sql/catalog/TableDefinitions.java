@@ -5,6 +5,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.state.PostponedChanges;
+import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.sql.table.PrivateRows;
 import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.Row;
@@ -57,6 +58,7 @@ final class TableDefinitions {
                   dialect.ddl().documentColumn(),
                   dialect.ddl().versionColumn(),
                   config.softDeletes() ? ", deleted_at " + dialect.ddl().timestampType() : ""));
+      new TableNumbers(dialect, connection).record(name);
     }
   }
 

@@ -90,6 +90,11 @@ public interface Database extends AutoCloseable {
     return Optional.empty();
   }
 
+  /** As {@link #isOwnerConnected}, for any pipeline. */
+  default Optional<Boolean> isConnected(String pipeline) {
+    return Optional.empty();
+  }
+
   /** Converts a SQL error to a failure, whose kind decides how the pipeline reacts. */
   MillraceException failure(SQLException e, String doing);
 

@@ -30,6 +30,14 @@ public interface Dialect extends ColumnNames {
   }
 
   /**
+   * Whether the database can have replicas that get its rows but not its DDL. They stop at the
+   * first row of a new table.
+   */
+  default boolean mayReplicateWithoutDdl() {
+    return false;
+  }
+
+  /**
    * Returns the SQL types and conversions for the columns that each hold one field of a document.
    */
   ColumnValues columnValues();
@@ -74,4 +82,7 @@ public interface Dialect extends ColumnNames {
   default boolean isReservedColumn(String name) {
     return columnValues().isReserved(name);
   }
+
+  /** What gives a pipeline tables of its own, for messages. */
+  String otherPlace();
 }

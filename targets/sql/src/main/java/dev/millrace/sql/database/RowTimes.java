@@ -13,6 +13,7 @@ import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -30,6 +31,14 @@ public final class RowTimes {
    * @param columns the columns that the upsert writes; {@code id} must be the first
    */
   public static String upsertAssignments(SqlDml dml, TableShape table, Collection<String> columns) {
+    return upsertAssignments(dml, table, columns, it -> "excluded." + it);
+  }
+
+  /**
+   * @param newValue returns the expression to assign to a column
+   */
+  public static String upsertAssignments(
+      SqlDml dml, TableShape table, Collection<String> columns, UnaryOperator<String> newValue) {
     List<String> content = columns.stream().skip(1).filter(it -> !it.equals("version")).toList();
     String isSame = dml.areSame(compared("held.", content), compared("excluded.", content));
     if (table.columns().documentType().equals("jsonb")) {
@@ -41,7 +50,7 @@ public final class RowTimes {
         "CASE WHEN %s THEN held.changed_at ELSE excluded.changed_at END".formatted(isSame);
     return columns.stream()
         .skip(1)
-        .map(it -> it + " = " + (it.equals(CHANGED_AT) ? time : "excluded." + it))
+        .map(it -> it + " = " + (it.equals(CHANGED_AT) ? time : newValue.apply(it)))
         .collect(Collectors.joining(", "));
   }
 

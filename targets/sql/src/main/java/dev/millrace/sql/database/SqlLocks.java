@@ -13,6 +13,11 @@ public interface SqlLocks {
   /** The end of a SELECT that locks its rows. Empty if the transaction locks them anyway. */
   String forUpdateClause();
 
+  /** Returns the statement that makes other writers of a table wait; empty if they wait anyway. */
+  default String lockWritersSql(String quotedTable) {
+    return "";
+  }
+
   /** Returns the statement that limits lock waits to a second; empty if statements never wait. */
   String shortTimeoutSql();
 

@@ -66,6 +66,12 @@ public interface SqlMetadata {
   List<String> attachments(Connection connection, String table, Collection<String> own)
       throws SQLException;
 
+  /**
+   * Describes the views, generated columns, indexes and other objects that may read a table's
+   * column {@code document}.
+   */
+  List<String> documentReaders(Connection connection, String table) throws SQLException;
+
   /** The tables that have a usable partial index whose name begins with this text. */
   Set<String> tablesWithPartialIndex(Connection connection, String prefix) throws SQLException;
 
@@ -73,4 +79,12 @@ public interface SqlMetadata {
    * Returns each column's number by its name. Only a drop and a new column of that name raise it.
    */
   Map<String, Integer> columnNumbers(Connection connection, String table) throws SQLException;
+
+  /** Whether each user who may write to {@code model} may also write to {@code table}. */
+  default boolean hasWritersOf(Connection connection, String table, String model)
+      throws SQLException {
+    return true;
+  }
+
+  TableNumbering tableNumbering();
 }

@@ -11,11 +11,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A pipeline's rows in {@code millrace_audit}, one for each collection. The first write creates the
- * table. Every method works inside the transaction that is open.
+ * A pipeline's rows in {@code millrace_audit}, one for each collection. Every method works inside
+ * the transaction that is open.
  */
 public final class AuditTable {
-  private static final String NAME = "millrace_audit";
+  static final String NAME = "millrace_audit";
+  static final String COLUMNS =
+      """
+      pipeline TEXT NOT NULL,
+      database_name TEXT NOT NULL,
+      collection_name TEXT NOT NULL,
+      state TEXT NOT NULL,
+      PRIMARY KEY (pipeline, database_name, collection_name)
+      """;
 
   private final Dialect dialect;
   private final String pipeline;
@@ -41,14 +49,7 @@ public final class AuditTable {
   public void save(Connection connection, Namespace collection, @Nullable String json)
       throws SQLException {
     OwnTable own = new OwnTable(dialect, connection, NAME);
-    own.create(
-        """
-        pipeline TEXT NOT NULL,
-        database_name TEXT NOT NULL,
-        collection_name TEXT NOT NULL,
-        state TEXT NOT NULL,
-        PRIMARY KEY (pipeline, database_name, collection_name)
-        """);
+    own.create(COLUMNS);
     if (json == null) {
       own.update("DELETE FROM %s WHERE " + OF_COLLECTION, pipeline, collection);
     } else {

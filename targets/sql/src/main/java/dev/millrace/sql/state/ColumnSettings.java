@@ -9,6 +9,8 @@ import dev.millrace.writer.columns.TableColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -37,10 +39,7 @@ public final class ColumnSettings {
       throws SQLException {
     OwnTable own = new OwnTable(dialect, connection, NAME);
     own.create("pipeline TEXT NOT NULL PRIMARY KEY, settings TEXT NOT NULL");
-    Optional<BsonDocument> before =
-        own.texts("SELECT settings FROM %s WHERE pipeline = ?", pipeline).stream()
-            .findFirst()
-            .map(BsonDocument::parse);
+    Optional<BsonDocument> before = stored(own);
     BsonDocument settings =
         StoredRules.write(rules.usual())
             .append("collections", StoredRules.writeMap(rules.named(), StoredRules::write));
@@ -50,11 +49,57 @@ public final class ColumnSettings {
     own.update(
         "INSERT INTO %s VALUES (?, ?) ON CONFLICT (pipeline) DO UPDATE SET settings = excluded.settings",
         pipeline, dialect.storable(settings.toJson()));
-    return before.map(it ->
-        new ColumnRules(
-            StoredRules.read(it),
-            StoredRules.readMap(
-                it.getArray("collections"), each -> StoredRules.read(each.asDocument()))));
+    return before.map(ColumnSettings::parse);
+  }
+
+  /**
+   * Reads the settings of the last start.
+   *
+   * @param assumed supplies {@code snake_case} and {@code history}, which this table lacks
+   */
+  public Optional<ColumnRules> read(Connection connection, ColumnRules assumed)
+      throws SQLException {
+    OwnTable own = new OwnTable(dialect, connection, NAME);
+    return own.exists() ? stored(own).map(it -> completed(parse(it), assumed)) : Optional.empty();
+  }
+
+  private static ColumnRules completed(ColumnRules stored, ColumnRules assumed) {
+    Map<String, FieldRules> named = new HashMap<>(stored.named());
+    // An entry that the command lacks must count as a difference, even if it only had a history.
+    named.replaceAll((name, it) -> {
+      FieldRules given = assumed.named().get(name);
+      return given == null
+          ? completed(it, false, true)
+          : completed(it, given.snakeCase(), given.history());
+    });
+    return new ColumnRules(completed(stored.usual(), assumed.usual().snakeCase(), false), named);
+  }
+
+  private static FieldRules completed(FieldRules it, boolean snakeCase, boolean history) {
+    return new FieldRules(
+        it.flatten(),
+        snakeCase,
+        it.include(),
+        it.exclude(),
+        it.names(),
+        it.types(),
+        it.key(),
+        it.childTables(),
+        history,
+        it.maxColumns());
+  }
+
+  private Optional<BsonDocument> stored(OwnTable own) throws SQLException {
+    return own.texts("SELECT settings FROM %s WHERE pipeline = ?", pipeline).stream()
+        .findFirst()
+        .map(BsonDocument::parse);
+  }
+
+  private static ColumnRules parse(BsonDocument it) {
+    return new ColumnRules(
+        StoredRules.read(it),
+        StoredRules.readMap(
+            it.getArray("collections"), each -> StoredRules.read(each.asDocument())));
   }
 
   /**
@@ -71,7 +116,7 @@ public final class ColumnSettings {
                 after.names().keySet(),
                 after.types().keySet())
             .flatMap(Collection::stream)
-            .anyMatch(path -> after.hasColumn(path) && !before.hasColumn(path))
+            .anyMatch(path -> givesColumn(before, after, path))
         || (after.flatten() > 0
             && before.types().keySet().stream()
                 .anyMatch(path -> staysJson(before, path) && !staysJson(after, path)));
@@ -94,6 +139,12 @@ public final class ColumnSettings {
             .filter(path -> !before.isNamed(path))
             .anyMatch(path ->
                 table.maps().stream().anyMatch(map -> path.startsWith(table.path(map) + ".")));
+  }
+
+  /** A field of a compound id has a column in every table only once a setting asks for it. */
+  private static boolean givesColumn(FieldRules before, FieldRules after, String path) {
+    return after.hasColumn(path)
+        && (!before.hasColumn(path) || (before.isBesideId(path) && !after.isBesideId(path)));
   }
 
   private static boolean staysJson(FieldRules rules, String path) {

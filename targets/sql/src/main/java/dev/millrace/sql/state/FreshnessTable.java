@@ -4,6 +4,9 @@ import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sql.database.Dialect;
@@ -18,6 +21,9 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,6 +44,8 @@ public final class FreshnessTable {
   private static final Logger LOG = LoggerFactory.getLogger(FreshnessTable.class);
   private static final String NAME = "millrace_freshness";
   private static final String SAVEPOINT = "SAVEPOINT millrace_freshness";
+  private static final String DELETE_ROW =
+      "DELETE FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?";
   private static final int ROWS_PER_STATEMENT = 1_000;
 
   /**
@@ -75,6 +83,10 @@ public final class FreshnessTable {
 
   private Rows nextRows = rows;
   private boolean hasWarned;
+  private Set<Namespace> streamed = Set.of();
+
+  /** The progress that stands for {@link #streamed} in a checkpoint without any. */
+  private CopyState withoutSnapshots = CopyState.NONE;
 
   /** What this class knows about the pipeline's rows in {@code millrace_freshness}. */
   private sealed interface Rows {}
@@ -145,14 +157,39 @@ public final class FreshnessTable {
     rows = nextRows;
   }
 
+  /** Deletes the rows of a pipeline that has lost these tables, and may never run again. */
+  static void forget(Dialect dialect, Connection connection, String pipeline, Set<Namespace> lost)
+      throws SQLException {
+    OwnTable own = new OwnTable(dialect, connection, NAME);
+    if (own.exists()) {
+      StatementQueue.of(connection)
+          .hold(() -> {
+            for (Namespace name : lost) {
+              own.enqueue(DELETE_ROW, pipeline, name);
+            }
+          });
+    }
+  }
+
+  /** Names the tables of a pipeline without snapshots, because its checkpoints list none. */
+  public void streamsTo(Set<Namespace> collections) {
+    if (!collections.equals(streamed)) {
+      streamed = collections;
+      CollectionCopy complete = CollectionCopy.empty(new UUID(0, 0), Generation.NONE);
+      withoutSnapshots =
+          CopyState.NEW.with(
+              collections.stream().collect(Collectors.toMap(it -> it, it -> complete)));
+    }
+  }
+
   private OwnTable tableIn(Connection connection) {
     return new OwnTable(dialect, connection, NAME);
   }
 
-  private Freshness timesAfter(Checkpoint checkpoint) {
+  private Freshness timesAfter(Checkpoint stored) {
+    Checkpoint checkpoint = stored.copy().active() ? stored : stored.with(withoutSnapshots);
     Map<Namespace, Suspensions.Suspension> all = suspensions.all();
     Freshness before = times == null ? Freshness.of(checkpoint) : times;
-    // A bookmark is the stream position from which a collection's changes have been skipped.
     return before.after(checkpoint, all.keySet(), Suspensions.bookmarksOf(all));
   }
 
@@ -224,9 +261,7 @@ public final class FreshnessTable {
       throws SQLException {
     for (Namespace name : before.keySet()) {
       if (!after.containsKey(name)) {
-        own.enqueue(
-            "DELETE FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?",
-            pipeline, name);
+        own.enqueue(DELETE_ROW, pipeline, name);
       }
     }
     List<Map.Entry<Namespace, TableTime>> changed =

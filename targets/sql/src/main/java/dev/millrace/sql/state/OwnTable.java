@@ -16,10 +16,12 @@ import org.jspecify.annotations.Nullable;
  * A table in which Millrace keeps its own records, in the open transaction. In a statement, {@code
  * %s} stands for the table. A {@link Namespace} fills two parameters: database and collection.
  *
- * <p>Tables that few pipelines need are created at their first use. Those that record a refusal of
- * the database are created at the start, because it may refuse them too.
+ * <p>Tables that few pipelines need are created at their first use, or by {@link LateTables}. Those
+ * that record a refusal of the database are created at the start, because it may refuse them too.
  */
 record OwnTable(Dialect dialect, Connection connection, String name) {
+  private static final String SAVEPOINT = "SAVEPOINT millrace_create";
+
   String quoted() {
     return dialect.quoted(name);
   }
@@ -53,7 +55,33 @@ record OwnTable(Dialect dialect, Connection connection, String name) {
     }
   }
 
-  private String createSql(String columns) {
+  /**
+   * As {@link #create}, but a refusal leaves the transaction intact. Returns whether the table
+   * exists.
+   */
+  boolean createIfAllowed(String columns) throws SQLException {
+    if (exists()) {
+      return true;
+    }
+    boolean isCreated = false;
+    Queries.execute(connection, SAVEPOINT);
+    try {
+      Queries.execute(connection, createSql(columns));
+      // The pipeline of another user would fail at a table that exists, but is closed to it.
+      isCreated = dialect.metadata().hasWritersOf(connection, name, StateTable.NAME);
+    } catch (SQLException e) {
+      if (!dialect.errors().classify(e).mayAffectOnlyOneTable()) {
+        throw e;
+      }
+    }
+    if (!isCreated) {
+      Queries.execute(connection, "ROLLBACK TO " + SAVEPOINT);
+    }
+    Queries.execute(connection, "RELEASE " + SAVEPOINT);
+    return isCreated;
+  }
+
+  String createSql(String columns) {
     return "CREATE TABLE IF NOT EXISTS %s (%s)".formatted(quoted(), columns.strip());
   }
 

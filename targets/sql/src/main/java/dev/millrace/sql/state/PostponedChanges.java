@@ -1,5 +1,6 @@
 package dev.millrace.sql.state;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.sql.database.ExclusiveStatements.Refusal;
@@ -7,6 +8,7 @@ import dev.millrace.sql.database.Queries;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -172,5 +174,22 @@ public final class PostponedChanges {
     own.enqueue("UPDATE %s SET table_name = ? WHERE table_name = ?", name, table);
     rows.rename(table, name);
     mayHaveChanged = true;
+  }
+
+  /**
+   * Makes this pipeline complete the changes that a former owner has postponed for these
+   * collections.
+   */
+  void takeOver(Map<Namespace, String> tables) throws SQLException {
+    Set<String> names = new HashSet<>(tables.values());
+    new RelatedTables(dialect, connection)
+        .all().stream()
+            .filter(it -> tables.containsValue(it.table()))
+            .forEach(it -> names.add(it.name()));
+    for (String table : own.texts("SELECT DISTINCT table_name FROM %s")) {
+      if (names.contains(table)) {
+        own.enqueue("UPDATE %s SET pipeline = ? WHERE table_name = ?", pipeline, table);
+      }
+    }
   }
 }

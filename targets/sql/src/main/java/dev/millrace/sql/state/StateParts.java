@@ -17,11 +17,13 @@ import org.bson.BsonDocument;
 
 /**
  * The parts of a large checkpoint, one in each row of {@code millrace_state_parts}. The pipeline's
- * row in the {@link StateTable} then has only the checkpoint's small fixed part (the head), and
- * that row's lock covers these rows too.
+ * row in the {@link StateTable} then has only the checkpoint's {@linkplain CheckpointDelta head},
+ * and that row's lock covers these rows too.
  */
 final class StateParts {
-  private static final String NAME = "millrace_state_parts";
+  static final String NAME = "millrace_state_parts";
+  static final String COLUMNS =
+      "pipeline TEXT NOT NULL, name TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (pipeline, name)";
   private static final int ROWS_PER_STATEMENT = 1_000;
 
   private final Dialect dialect;
@@ -40,17 +42,15 @@ final class StateParts {
   }
 
   /**
-   * Returns the text for {@code millrace_state}: the whole checkpoint, or only the small fixed part
-   * (the head) of a large one. Creates the table for the first large one.
+   * Returns the text for {@code millrace_state}: the whole checkpoint, or only the head of a large
+   * one. Creates the table for the first large one.
    */
   String textOf(Connection connection, Optional<Checkpoint> base, Checkpoint next)
       throws SQLException {
     if (isSplit(next)
         && base.filter(this::isSplit).isEmpty()
         && !dialect.metadata().exists(connection, NAME)) {
-      String sql =
-          "CREATE TABLE IF NOT EXISTS %s (pipeline TEXT NOT NULL, name TEXT NOT NULL, part TEXT NOT NULL, PRIMARY KEY (pipeline, name))"
-              .formatted(table());
+      String sql = new OwnTable(dialect, connection, NAME).createSql(COLUMNS);
       StatementQueue.of(connection)
           .alone(() ->
               isRefused =

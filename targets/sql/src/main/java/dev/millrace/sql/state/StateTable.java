@@ -5,7 +5,6 @@ import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Format;
 import dev.millrace.model.MillraceException;
@@ -19,9 +18,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -30,14 +27,13 @@ import java.util.Optional;
  *
  * <p>Every method works inside the open transaction.
  *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. Only the
- * instance with the stored term may write.
+ * <p>Only the instance with the stored term may write.
  *
  * <p>The column {@code format} holds the <em>format version</em> of the stored data. A release of
  * Millrace refuses to start if that number is higher than its own {@code NEWEST_FORMAT}.
  */
 public final class StateTable {
-  private static final String NAME = "millrace_state";
+  static final String NAME = "millrace_state";
   private static final String LAYOUT_COLUMN = "columns";
 
   /**
@@ -118,18 +114,11 @@ public final class StateTable {
     return read(connection, toWrite ? dialect.locks().forUpdateClause() : "", StateParts::headIn);
   }
 
-  /** The snapshot progress of all pipelines that have a checkpoint here, by their names. */
-  public Map<String, CopyState> snapshotsOfAll(Connection connection) throws SQLException {
-    Map<String, CopyState> all = new HashMap<>();
-    if (tableIn(connection).exists()) {
-      for (String name : tableIn(connection).texts("SELECT pipeline FROM %s")) {
-        new StateTable(dialect, name)
-            .read(connection)
-            .flatMap(Stored::checkpoint)
-            .ifPresent(it -> all.put(name, it.copy()));
-      }
-    }
-    return all;
+  /** The names of all pipelines that have a row here. */
+  List<String> pipelines(Connection connection) throws SQLException {
+    return tableIn(connection).exists()
+        ? tableIn(connection).texts("SELECT pipeline FROM %s")
+        : List.of();
   }
 
   /** Whether the stored term equals this one. Does not read the checkpoint, which can be large. */
@@ -288,7 +277,7 @@ public final class StateTable {
 
   /**
    * Stores a batch's checkpoint, but only if the stored row has the same term and the previous
-   * batch's mark. A <em>mark</em> is a batch's unique id, and is stored in its checkpoint. So a
+   * batch's mark. Each batch has its own {@linkplain dev.millrace.table.DataMark mark}, so a
    * different stored mark shows that the database has lost commits.
    *
    * @param link the new checkpoint, and the previous batch's mark. If that mark is empty, only the

@@ -6,6 +6,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableStep;
 import dev.millrace.writer.batch.StoredSuspensions;
@@ -20,12 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Stores a pipeline's suspensions in {@code millrace_suspended}.
- *
- * <p>A collection is suspended if its table rejects writes or needs a new snapshot. The sink leaves
- * out its changes meanwhile.
- */
+/** Stores a pipeline's suspensions in {@code millrace_suspended}. */
 public final class SuspendedTables extends StoredSuspensions<Connection, SQLException> {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
   private static final String NAME = "millrace_suspended";
@@ -85,7 +81,7 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
     Map<Namespace, Suspension> stored = new HashMap<>();
     for (List<String> row : own.rows(sql, it -> it, pipeline)) {
       Suspension suspension = Suspension.of(dialect.original(row.get(2)), row.get(3));
-      if (!isTrial || !suspension.reason().startsWith(INCOMPLETE)) {
+      if (!isTrial || SuspensionCause.of(suspension.reason()) != SuspensionCause.SNAPSHOT_DUE) {
         stored.put(own.collection(row), suspension);
       }
     }

@@ -14,11 +14,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Records the rows that a repeated snapshot has found unchanged. A snapshot ends with a sweep,
- * which deletes the rows whose versions are older than the snapshot. Unchanged rows are not
- * written, so the sweep would delete them too. To prevent that, each gets a note: a row in {@code
- * millrace_unchanged_rows} with its new version. {@code millrace_sweeps} lists the collections with
- * such notes.
+ * Records the rows that a repeated snapshot has found unchanged. Unchanged rows are not written, so
+ * their versions stay older than the snapshot, and the sweep would delete them. To prevent that,
+ * each gets a note: a row in {@code millrace_unchanged_rows} with its new version. {@code
+ * millrace_sweeps} lists the collections with such notes.
  *
  * <p>While a sweep depends on notes, the format version in {@code millrace_state} is raised, so
  * that older versions of Millrace, which ignore notes, refuse to start.
@@ -26,6 +25,11 @@ import java.util.Optional;
  * <p>Every method works inside the open transaction.
  */
 public final class UnchangedRows {
+  static final String SWEEPS = "millrace_sweeps";
+  static final String SWEEP_COLUMNS =
+      "collection_key BIGINT NOT NULL PRIMARY KEY, pipeline TEXT NOT NULL, swept_version TEXT";
+  static final String NOTES = "millrace_unchanged_rows";
+
   /** The id of an extra note. If it is missing, another program has emptied the table of notes. */
   private static final String SENTINEL = "";
 
@@ -63,17 +67,18 @@ public final class UnchangedRows {
     this.connection = connection;
     this.pipeline = pipeline;
     this.state = new StateTable(dialect, pipeline);
-    this.sweeps = new OwnTable(dialect, connection, "millrace_sweeps");
-    this.notes = new OwnTable(dialect, connection, "millrace_unchanged_rows");
+    this.sweeps = new OwnTable(dialect, connection, SWEEPS);
+    this.notes = new OwnTable(dialect, connection, NOTES);
   }
 
-  /** The tables are created by the first snapshot that finds rows in its table. */
   private void create() throws SQLException {
-    sweeps.createLate(
-        "collection_key BIGINT NOT NULL PRIMARY KEY, pipeline TEXT NOT NULL, swept_version TEXT");
-    notes.createLate(
-        "collection_key BIGINT NOT NULL, id %s NOT NULL, %s, PRIMARY KEY (collection_key, id)"
-            .formatted(dialect.dml().bytewise("TEXT"), dialect.ddl().versionColumn()));
+    sweeps.createLate(SWEEP_COLUMNS);
+    notes.createLate(noteColumns(dialect));
+  }
+
+  static String noteColumns(Dialect dialect) {
+    return "collection_key BIGINT NOT NULL, id %s NOT NULL, %s, PRIMARY KEY (collection_key, id)"
+        .formatted(dialect.dml().bytewise("TEXT"), dialect.ddl().versionColumn());
   }
 
   /**

@@ -9,12 +9,14 @@ import java.util.List;
 
 /**
  * Lists in {@code millrace_unclaimed_columns} the columns that Millrace may have written before its
- * records were lost, and whose fields are not known yet. The table exists only after such a loss.
+ * records were lost, and whose fields are not known yet.
  *
  * <p>Every method works inside the open transaction.
  */
 public final class UnclaimedColumns {
-  private static final String NAME = "millrace_unclaimed_columns";
+  static final String NAME = "millrace_unclaimed_columns";
+  static final String COLUMNS =
+      "table_name TEXT NOT NULL, column_name TEXT NOT NULL, PRIMARY KEY (table_name, column_name)";
 
   private final OwnTable own;
 
@@ -36,8 +38,7 @@ public final class UnclaimedColumns {
     if (columns.isEmpty()) {
       return;
     }
-    own.create(
-        "table_name TEXT NOT NULL, column_name TEXT NOT NULL, PRIMARY KEY (table_name, column_name)");
+    own.create(COLUMNS);
     for (String column : columns) {
       own.enqueue("INSERT INTO %s VALUES (?, ?) ON CONFLICT DO NOTHING", table, column);
     }

@@ -12,6 +12,7 @@ import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
@@ -141,6 +142,7 @@ public final class ChildTables implements RelatedRows {
     MismatchedRows.createIndex(connection, dialect, name, PARENT);
     catalog.remove(name);
     catalog.add(name, columns, 0);
+    new TableNumbers(dialect, connection).record(name);
   }
 
   @Override

@@ -210,6 +210,11 @@ public final class ColumnReview {
       plan.found().getOrDefault(column.field(), Set.of()).stream()
           .filter(type -> type != column.type())
           .forEach(type -> otherType(table, column, type));
+      if (column.field().equals(FieldRules.ID) && !ColumnType.TEXT.accepts(column.type())) {
+        table
+            .column(FieldRules.ID_AS_TEXT)
+            .ifPresent(text -> warnings.idsMoved(table, text, column));
+      }
       if (column.type() == ColumnType.JSON
           && table.hasColumnsInside(column.field())
           && !table.rules().flattens(table.path(column.field()))) {
@@ -260,11 +265,14 @@ public final class ColumnReview {
     Map<String, ColumnType> sourceTypes = new HashMap<>();
     from.presentAndWaiting().forEach(column -> sourceTypes.put(column.field(), column.type()));
     String source = dialect.quoted(from.name());
+    boolean lacksIds =
+        TextIds.belongInFirstColumn(to.present()) && !TextIds.belongInFirstColumn(from.present());
     List<FieldColumn> lacking =
         having(
             to,
             it ->
                 (!sourceTypes.containsKey(it.field()) && from.documentsMayContain(it.field()))
+                    || (it.field().equals(FieldRules.ID) && lacksIds)
                     || (it.isMap()
                         && !from.maps().contains(it.field())
                         && from.hasColumnsInside(it.field())));

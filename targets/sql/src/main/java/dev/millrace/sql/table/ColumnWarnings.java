@@ -8,6 +8,7 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.MissingValues;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TextIds;
@@ -95,28 +96,42 @@ public final class ColumnWarnings {
     }
     String begin =
         "column %s of table %s is NULL in the rows that list its field in `_mismatches`"
-            .formatted(column.name(), table.name());
+            .formatted(inSentence(column), table.name());
     warn(
         dialect.code("MISMATCH"),
         found == column.type()
             ? begin
-                + ", because the database cannot store their values in it. Read them from `document`"
+                + ". "
+                + ColumnAdvice.retyping(
+                    table.namespace(), MissingValues.ofRightType(table.path(column.field())))
             : "%s: it has type %s, and their values have type %s. `document` has the values. %s"
                 .formatted(begin, column.type().word(), found.word(), retyping(table, column)));
+  }
+
+  void idsMoved(TableColumns table, FieldColumn text, FieldColumn added) {
+    warn(
+        dialect.code("MISMATCH"),
+        "column %s of table %s is NULL in the rows whose ids have type %s, because it has type text. Read those ids from the new column %s"
+            .formatted(text.name(), table.name(), added.type().word(), added.name()));
   }
 
   void storedAsText(TableColumns table, FieldColumn column, ColumnType found) {
     warn(
         dialect.code("MISMATCH"),
         "column %s of table %s has type text, but some values have type %s. The column has them, but queries compare them as text. %s"
-            .formatted(column.name(), table.name(), found.word(), retyping(table, column)));
+            .formatted(inSentence(column), table.name(), found.word(), retyping(table, column)));
   }
 
   void staysText(TableColumns table, FieldColumn column) {
     warn(
         dialect.code("MISMATCH"),
         "column %s of table %s stays text although its first values have another type, because Millrace cannot change it, for example while a view uses it. Queries compare the values as text, and objects are NULL. %s"
-            .formatted(column.name(), table.name(), retyping(table, column)));
+            .formatted(inSentence(column), table.name(), retyping(table, column)));
+  }
+
+  /** Quotes a name of several words. Otherwise its warning would not be grouped with alike ones. */
+  private static String inSentence(FieldColumn column) {
+    return column.name().contains(" ") ? '"' + column.name() + '"' : column.name();
   }
 
   private static String retyping(TableColumns table, FieldColumn column) {

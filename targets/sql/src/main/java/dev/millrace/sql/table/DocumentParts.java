@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts between a whole document and its parts in a row. With the setting {@code document:
- * rest}, the column {@code document} stores only the <em>rest</em>: the values that no other column
- * holds.
+ * rest}, the column {@code document} stores only the {@linkplain
+ * dev.millrace.writer.columns.internal.RestWriter rest}.
  *
  * <p>If both {@code document} and a column have a value for a field, the one in {@code document} is
  * used. So a row that has its whole document is also valid in a table with {@code document: rest}.

@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Converts the column {@code document} of a collection's table between its two forms: the
- * <em>whole</em> document, and the <em>rest</em>, which has only the values that no other column
- * holds (the setting {@code document: rest}).
+ * <em>whole</em> document, and the {@linkplain DocumentParts rest} (the setting {@code document:
+ * rest}).
  *
  * <p>The columns {@code version} and {@code changed_at} are not updated, because the row still
  * represents the same document. Every method works inside the open transaction.

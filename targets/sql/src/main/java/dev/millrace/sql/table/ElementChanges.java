@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.ToIntFunction;
 
 /**
@@ -54,22 +55,22 @@ final class ElementChanges {
   void write(Map<String, List<Item>> arrays, Set<String> withRows) throws SQLException {
     Map<String, List<Item>> stored = new LinkedHashMap<>(arrays);
     stored.keySet().retainAll(withRows);
-    Map<String, BitSet> unchanged = unchangedPositions(stored);
+    Map<String, BitSet> kept = keepOrUpdate(stored);
     BitSet none = new BitSet();
     List<ElementRange> outdated =
         stored.keySet().stream()
-            .flatMap(id -> ElementRange.except(id, unchanged.getOrDefault(id, none)).stream())
+            .flatMap(id -> ElementRange.except(id, kept.getOrDefault(id, none)).stream())
             .toList();
     if (!outdated.isEmpty()) {
       writer.delete(outdated);
       counts.require(
-          Write.DELETE, stored.keySet(), id -> unchanged.getOrDefault(id, none).cardinality());
+          Write.DELETE, stored.keySet(), id -> kept.getOrDefault(id, none).cardinality());
     }
     inChunks(
         arrays,
         values,
         rows -> {
-          rows.removeIf(it -> unchanged.getOrDefault(it.parent(), none).get(it.position()));
+          rows.removeIf(it -> kept.getOrDefault(it.parent(), none).get(it.position()));
           if (!rows.isEmpty()) {
             writer.insert(rows);
           }
@@ -77,16 +78,18 @@ final class ElementChanges {
     counts.require(Write.INSERT, arrays.keySet(), id -> arrays.getOrDefault(id, List.of()).size());
   }
 
-  private Map<String, BitSet> unchangedPositions(Map<String, List<Item>> arrays)
-      throws SQLException {
+  /** Returns the positions whose rows stay, because they are unchanged or were updated here. */
+  private Map<String, BitSet> keepOrUpdate(Map<String, List<Item>> arrays) throws SQLException {
     Map<String, BitSet> positions = new HashMap<>();
+    Function<ElementRow, BitSet> siblings =
+        row -> positions.computeIfAbsent(row.parent(), any -> new BitSet());
     inChunks(
         arrays,
         values.uncounted(),
         rows -> {
-          for (ElementRow row : writer.unchanged(rows)) {
-            positions.computeIfAbsent(row.parent(), any -> new BitSet()).set(row.position());
-          }
+          writer.unchanged(rows).forEach(it -> siblings.apply(it).set(it.position()));
+          rows.removeIf(it -> siblings.apply(it).get(it.position()));
+          writer.updateInPlace(rows).forEach(it -> siblings.apply(it).set(it.position()));
         });
     return positions;
   }

@@ -28,8 +28,8 @@ import java.util.Optional;
  * <p>The related tables are child tables, which have a row for each element of an array, and the
  * history, which keeps the earlier states of documents.
  *
- * <p>A row's <em>version</em> is a text that sorts in the order of the changes in the source. If
- * the table has the column {@code version}, a write never replaces a row with a newer version.
+ * <p>If the table has the column {@code version}, a write never replaces a row with a newer
+ * version.
  */
 public final class Table implements AutoCloseable {
   private final Connection connection;

@@ -13,6 +13,7 @@ import dev.millrace.sql.state.ColumnSettings;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
@@ -188,6 +189,7 @@ public final class TypedTables {
         dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));
     MismatchedRows.createIndex(connection, dialect, table, "id");
     catalog.remove(table);
+    new TableNumbers(dialect, connection).record(table);
     catalog.add(table, columns, 0);
   }
 

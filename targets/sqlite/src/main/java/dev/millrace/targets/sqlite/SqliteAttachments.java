@@ -1,5 +1,6 @@
 package dev.millrace.targets.sqlite;
 
+import dev.millrace.sql.database.Queries;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -43,6 +44,20 @@ final class SqliteAttachments {
   /** Matches {@code main.} before a table's name. A closing quote can follow {@code main}. */
   private static final String OPTIONAL_SCHEMA = "(?:main[\"'`\\]]?\\s*\\.)?";
 
+  /** Matches the column's name, and a star that selects all columns. */
+  private static final Pattern DOCUMENT =
+      Pattern.compile("\\bdocument\\b|(?:select|distinct|[,.])\\s*\\*");
+
+  /**
+   * SQLite does not show a column's expression, so all count if the table's SQL names {@code
+   * document} twice.
+   */
+  private static final String GENERATED_COLUMNS =
+      """
+      SELECT 'column ' || c.name FROM sqlite_schema s, pragma_table_xinfo(s.name) c
+      WHERE s.name = ? COLLATE NOCASE AND s.sql LIKE '%(%DOCUMENT%DOCUMENT%' AND c.hidden > 1
+      """;
+
   private SqliteAttachments() {}
 
   /**
@@ -57,12 +72,7 @@ final class SqliteAttachments {
     if (own.contains(TableShape.MISMATCHES)) {
       ours.addAll(indexes(connection, table));
     }
-    Pattern named =
-        Pattern.compile(
-            "(?<![\\p{L}\\p{N}_.])"
-                + OPTIONAL_SCHEMA
-                + Pattern.quote(lower(table))
-                + "(?![\\p{L}\\p{N}_])");
+    Pattern named = mentionOf(table);
     List<String> found = new ArrayList<>();
     try (PreparedStatement select = connection.prepareStatement(OBJECTS)) {
       select.setString(1, table);
@@ -75,6 +85,32 @@ final class SqliteAttachments {
       }
     }
     found.removeAll(ours);
+    return found;
+  }
+
+  private static Pattern mentionOf(String table) {
+    return Pattern.compile(
+        "(?<![\\p{L}\\p{N}_.])"
+            + OPTIONAL_SCHEMA
+            + Pattern.quote(lower(table))
+            + "(?![\\p{L}\\p{N}_])");
+  }
+
+  /** Describes the attachments whose SQL may read the column {@code document}. */
+  static List<String> documentReaders(Connection connection, String table) throws SQLException {
+    Pattern named = mentionOf(table);
+    List<String> found = new ArrayList<>();
+    Queries.select(
+        connection,
+        OBJECTS,
+        row -> {
+          String sql = lower(row.getString(4));
+          if ((row.getBoolean(3) || named.matcher(sql).find()) && DOCUMENT.matcher(sql).find()) {
+            found.add(row.getString(1) + " " + row.getString(2));
+          }
+        },
+        table);
+    found.addAll(Queries.texts(connection, GENERATED_COLUMNS, table));
     return found;
   }
 

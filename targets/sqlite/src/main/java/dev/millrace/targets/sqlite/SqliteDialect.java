@@ -93,4 +93,9 @@ enum SqliteDialect implements Dialect {
   public List<String> fixedColumnNames() {
     return List.of("rowid", "oid", "_rowid_");
   }
+
+  @Override
+  public String otherPlace() {
+    return "another file";
+  }
 }

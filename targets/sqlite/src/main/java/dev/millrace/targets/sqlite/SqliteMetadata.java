@@ -2,6 +2,7 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlMetadata;
+import dev.millrace.sql.database.TableNumbering;
 import dev.millrace.writer.columns.OptionalColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -136,6 +137,11 @@ final class SqliteMetadata implements SqlMetadata {
   }
 
   @Override
+  public List<String> documentReaders(Connection connection, String table) throws SQLException {
+    return SqliteAttachments.documentReaders(connection, table);
+  }
+
+  @Override
   public Set<String> tablesWithPartialIndex(Connection connection, String prefix)
       throws SQLException {
     return Set.copyOf(
@@ -143,5 +149,10 @@ final class SqliteMetadata implements SqlMetadata {
             connection,
             "SELECT tbl_name FROM sqlite_schema WHERE type = 'index' AND name GLOB ? AND sql LIKE '% WHERE %'",
             prefix + "*"));
+  }
+
+  @Override
+  public TableNumbering tableNumbering() {
+    return new SqliteTableNumbering();
   }
 }

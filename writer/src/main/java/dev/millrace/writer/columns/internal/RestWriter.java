@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Writes the column {@code document} of a row. Usually that is the whole document. With the setting
  * {@code document: rest}, it is only the <em>rest</em>: the fields that the row's other columns do
- * not hold exactly, as plain JSON (without type markers). The fields that are left out are not
- * converted to JSON at all. Not thread-safe.
+ * not hold exactly, as plain JSON. The fields that are left out are not converted to JSON at all.
+ * Not thread-safe.
  */
 public final class RestWriter {
   /**

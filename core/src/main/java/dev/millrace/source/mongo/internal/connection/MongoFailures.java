@@ -331,7 +331,7 @@ public final class MongoFailures {
       return new MillraceException(
           new Failure.PositionLost(
               "MR-HISTORY-LOST",
-              "changes are lost: MongoDB's oplog no longer reaches back to the resume position"),
+              "Millrace cannot read the changes that it has missed: MongoDB's oplog no longer reaches back to the resume position"),
           e);
     }
     if (code == NO_MATCHING_DOCUMENT) {

@@ -39,9 +39,6 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The thread that reads the change stream calls {@link #wasRead}. Any thread may call {@code
  * close}. The thread that delivers the events calls all other methods.
- *
- * <p>A <em>window</em> is a series of consecutive change events whose documents are looked up
- * together.
  */
 public final class DocumentLookup implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(DocumentLookup.class);

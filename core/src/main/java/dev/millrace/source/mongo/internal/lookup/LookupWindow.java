@@ -3,7 +3,8 @@ package dev.millrace.source.mongo.internal.lookup;
 import java.util.Map;
 
 /**
- * The looked-up documents for a run of consecutive events.
+ * The looked-up documents for a <em>window</em>: a series of consecutive change events whose
+ * documents are looked up together.
  *
  * @param from the place of the first event, as {@link ReadAhead} numbers it
  * @param until the place after the last event

@@ -5,16 +5,14 @@ import dev.millrace.model.Operation;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 
 /**
- * Chooses where a <em>window</em> ends: a series of consecutive change events whose documents are
- * all looked up as of the last update among them. The engine puts a whole window into one batch for
- * the target. So a window must not extend across a place at which a batch has to end.
+ * Chooses where a {@link LookupWindow} ends. The documents of its events are all looked up as of
+ * the last update among them. The engine puts a whole window into one batch for the target. So a
+ * window must not extend across a place at which a batch has to end.
  *
  * <p>The number of collections does not end a window. Each window needs one query for each of its
  * collections, so short windows would multiply the queries. A target that cannot take so many
  * collections ends its batch early, and that batch is marked as not exact: the target may then show
  * a state that the source never had.
- *
- * <p>A <em>commit point</em> reports a cluster time at which the target equals the source.
  */
 final class WindowEnd {
 

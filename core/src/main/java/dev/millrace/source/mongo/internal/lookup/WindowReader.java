@@ -21,9 +21,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks up the documents for a window ({@link LookupWindow}), which is a series of consecutive
- * change events. It chooses where the window ends, and queries all its collections at once. Not
- * thread-safe.
+ * Looks up the documents for a {@link LookupWindow}. It chooses where the window ends, and queries
+ * all its collections at once. Not thread-safe.
  *
  * <p>No event shows how large its document is, and each reply could have 16 MB. So each document
  * gets a <em>share</em> of the memory. If a document exceeds its share, the query returns only its
@@ -33,9 +32,6 @@ import org.jspecify.annotations.Nullable;
  * <p>If reads as of a past cluster time are on ({@link PastReads}), all documents are read as of
  * the window's last update, and the window must fit into one batch for the target. If its documents
  * turn out to be too large for that, a shorter window is read instead.
- *
- * <p>A <em>place</em> is a number that locates an event among the queued replies of the change
- * stream. Later events have greater places.
  */
 final class WindowReader {
   /** The limit of ids in one query, so that the first event does not wait long. */

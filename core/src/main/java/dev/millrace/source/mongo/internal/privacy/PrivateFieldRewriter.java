@@ -28,6 +28,10 @@ import org.jspecify.annotations.Nullable;
  * field named {@code 0}. Whole documents follow the same rule, so that both give the same result.
  */
 public final class PrivateFieldRewriter {
+  /** Changes from before a rename carry the old name, so they need its rule. */
+  public static final String ADVICE_AFTER_RENAME =
+      "After a rename, add the new name to `private.collections`. Remove the old name only when the pipeline has caught up, and no collection will get that name again.";
+
   static final String MASKED = "***";
 
   private static final byte[] FULL = ascii("fullDocument");

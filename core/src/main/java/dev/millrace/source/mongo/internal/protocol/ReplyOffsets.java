@@ -31,4 +31,12 @@ public final class ReplyOffsets {
     at = document + BsonBytes.readInt32(bytes, document);
     return document;
   }
+
+  public static int count(RawReply reply) {
+    int documents = 0;
+    for (ReplyOffsets all = new ReplyOffsets(reply); all.hasNext(); all.next()) {
+      documents++;
+    }
+    return documents;
+  }
 }

@@ -23,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  * Reads a collection in the order of its ids, with one plain {@code find} for each page. Scans use
  * this class. Other snapshots page with index bounds ({@code min} and {@code max}), which Amazon
  * DocumentDB lacks.
- *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream.
  */
 final class CollectionPages {
   private static final BsonDocument BY_ID = new BsonDocument("_id", new BsonInt32(1));

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.scan;
 
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Position;
@@ -16,15 +17,13 @@ import org.bson.BsonTimestamp;
  * advances with a {@link ScanClock}, which generates substitutes for cluster times. The position
  * must advance because the engine delivers the rows of a snapshot only when the stream has reached
  * the time at which they were read.
- *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream.
  */
-public final class EmptyStream implements Source {
+public final class EmptyStream implements Source, PrivateFingerprints.Known {
   private final ScanClock clock;
   private final Position opened;
   private final String deployment;
   private final String scope;
+  private final PrivateFingerprints privateFields;
   private final Duration scanEvery;
   private final boolean skipsChanges;
   private long lastTick;
@@ -66,11 +65,17 @@ public final class EmptyStream implements Source {
    *     the engine scans all collections again; false to continue an interrupted scan
    */
   public EmptyStream(
-      ScanClock clock, String deployment, String scope, Duration scanEvery, boolean skipsChanges) {
+      ScanClock clock,
+      String deployment,
+      String scope,
+      PrivateFingerprints privateFields,
+      Duration scanEvery,
+      boolean skipsChanges) {
     this.clock = clock;
     this.lastTick = clock.tick();
     this.opened = Position.ofScan(lastTick);
     this.deployment = deployment;
+    this.privateFields = privateFields;
     this.scope = scope;
     this.scanEvery = scanEvery;
     this.skipsChanges = skipsChanges;
@@ -90,6 +95,11 @@ public final class EmptyStream implements Source {
   @Override
   public String scope() {
     return scope;
+  }
+
+  @Override
+  public PrivateFingerprints privateFingerprints() {
+    return privateFields;
   }
 
   @Override

@@ -22,9 +22,6 @@ import org.bson.RawBsonDocument;
  * Checks that the source's address still leads to the same MongoDB server. A scan deletes the
  * target's rows whose documents the server lacks. If another server took over the address, the scan
  * would delete valid rows. Thread-safe.
- *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream.
  */
 public final class SameServer {
   private final ScannedServer server;

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.scan;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.PrivateFields;
@@ -110,13 +111,13 @@ public final class ScanCatalog {
       return new Entry.Copyable(
           it.uuid(database), false, -1, -1, it.options().containsKey("collation"));
     }
+    if (!isView) {
+      return new Entry.NotCopyable("a time-series collection; to copy it, " + ASK_FOR_IT);
+    }
     return new Entry.NotCopyable(
-        isView
-            ? "a view; to copy it, "
-                + (isNamed
-                    ? ASK_FOR_IT
-                    : "name it among the collections" + (includesViews ? "" : " and " + ASK_FOR_IT))
-            : "a time-series collection; to copy it, " + ASK_FOR_IT);
+        isNamed
+            ? SkippedViews.MISTAKEN + ". To scan it as a collection, " + ASK_FOR_IT
+            : SkippedViews.REASON);
   }
 
   private Entry measured(Definition it) {

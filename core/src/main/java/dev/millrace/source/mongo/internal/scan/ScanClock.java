@@ -7,10 +7,6 @@ import java.util.concurrent.TimeUnit;
  * Generates substitutes for cluster times, because a scanned server may have none, and rows need
  * them for their versions. Each time consists of a second and a counter. The second is that of the
  * server's clock, except that it never moves backwards. Thread-safe.
- *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream. The <em>version</em> of a row records the cluster time of the event or read that
- * wrote it.
  */
 public final class ScanClock {
   /**

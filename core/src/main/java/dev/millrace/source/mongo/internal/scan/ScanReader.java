@@ -40,9 +40,8 @@ import org.bson.RawBsonDocument;
  * Reads the documents of scans from the primary, as they are at present. It names no cluster time
  * and no collection UUID in a command, because only recent replica sets accept those.
  *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream. A <em>chunk</em> is a request for the next page of a collection. The times in the
- * results come from {@code ScanClock}, which generates substitutes for cluster times.
+ * <p>The times in the results come from {@code ScanClock}, which generates substitutes for cluster
+ * times.
  */
 public final class ScanReader implements CopySource {
   /**
@@ -276,8 +275,7 @@ public final class ScanReader implements CopySource {
 
   /**
    * Runs the read, and turns a permanent error of the server into {@code Refused}. A view is
-   * refused without a read if it is based on a collection with private fields, which are the fields
-   * that the configuration hides from the target.
+   * refused without a read if it is based on a collection with private fields.
    *
    * @param it the collection or view that had this name before the read
    */

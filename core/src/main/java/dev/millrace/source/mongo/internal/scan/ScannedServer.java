@@ -22,9 +22,6 @@ import org.bson.BsonString;
 /**
  * What a scan must know about its server.
  *
- * <p>A <em>scan</em> is a snapshot that a pipeline repeats at an interval, instead of following a
- * change stream.
- *
  * @param otherProduct the name of another product that implements MongoDB's protocol; empty for
  *     MongoDB
  * @param id identifies the server. It is the id of the replica set or cluster, if the user may read

@@ -4,6 +4,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -25,7 +26,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -93,7 +93,7 @@ final class CollectionList {
         continue;
       }
       if (!isCollection(info)) {
-        found.put(name, notCopyable(info));
+        found.put(name, notCopyable(info, scope.named().contains(name)));
       } else if (uuid(info).equals(copied.get(name))) {
         found.put(name, copyable(info, -1, -1));
       } else {
@@ -231,15 +231,9 @@ final class CollectionList {
     return reply;
   }
 
-  private static Entry notCopyable(BsonDocument info) {
-    BsonDocument options = info.getDocument("options", new BsonDocument());
+  private static Entry notCopyable(BsonDocument info, boolean isNamed) {
     return switch (info.getString("type").getValue()) {
-      case "view" -> {
-        String behind = options.getString("viewOn", new BsonString("another")).getValue();
-        yield new Entry.NotCopyable(
-            "a view, and MongoDB has no change streams for views: follow it with `source.views` or `--views`, or replicate the collection that it reads, %s"
-                .formatted(behind));
-      }
+      case "view" -> new Entry.NotCopyable(isNamed ? SkippedViews.MISTAKEN : SkippedViews.REASON);
       case "timeseries" ->
           new Entry.NotCopyable(
               "a time-series collection, and MongoDB has no change streams for these: to copy it, add --scan, or set `source.scan: always`");

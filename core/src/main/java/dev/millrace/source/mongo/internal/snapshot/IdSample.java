@@ -13,6 +13,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
+import dev.millrace.source.mongo.internal.protocol.Indexes;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import java.util.ArrayList;
 import java.util.List;
@@ -152,6 +153,6 @@ final class IdSample {
     }
     return collection.listIndexes(session, BsonDocument.class).into(new ArrayList<>()).stream()
         .filter(index -> index.getString("name").getValue().equals("_id_"))
-        .anyMatch(index -> !index.containsKey("collation") && !index.containsKey("clustered"));
+        .anyMatch(index -> !Indexes.hasCollation(index) && !index.containsKey("clustered"));
   }
 }

@@ -219,9 +219,10 @@ public final class ChangeDecoder {
       boolean mayMove = privateFields == null || privateFields.mayMove(from, to);
       if (mayMove && privateFields != null && !privateFields.hidesAllOf(to, from)) {
         LOG.warn(
-            "MR-PRIVATE-RENAMED: further changes and snapshots will deliver the private fields of {} readable, because it was renamed to {}, which does not have them: add that name to `private.collections`",
+            "MR-PRIVATE-RENAMED: further changes and snapshots will deliver the private fields of {} readable, because it was renamed to {}, which does not have them. {}",
             from,
-            to);
+            to,
+            PrivateFieldRewriter.ADVICE_AFTER_RENAME);
       }
       if (!mayMove || !subset.of(from).fingerprint().equals(subset.of(to).fingerprint())) {
         return new Change.Dropped(f.as(Operation.DROP).event(Operation.DROP, from));

@@ -33,9 +33,8 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Detects that the source was restored from a backup. A {@link Landmark} is a change event or oplog
- * entry at or after every write that the target reflects. This class finds a landmark, and checks
- * at a later start that MongoDB's history still has it. If not, the source was restored.
+ * Detects that the source was restored from a backup. This class finds a {@link Landmark}, and
+ * checks at a later start that MongoDB's history still has it. If not, the source was restored.
  *
  * <p>Nothing else shows a restore. The replica set keeps its id, and its election counter grows as
  * after any restart. MongoDB does not check a resume token that names only a time. If the token

@@ -4,8 +4,10 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.internal.exact.TimedSource;
+import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.model.Batch;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
@@ -41,7 +43,8 @@ import org.jspecify.annotations.Nullable;
  * ResumingCursor} does the reading. On a sharded cluster, this class holds batches back until their
  * transactions are complete.
  */
-public final class MongoSource implements TimedSource {
+public final class MongoSource
+    implements TimedSource, PollEnd.Reporting, PrivateFingerprints.Known {
 
   private static final Duration REPORTS_SILENCE_AFTER = Duration.ofSeconds(20);
 
@@ -264,6 +267,11 @@ public final class MongoSource implements TimedSource {
     return fingerprint;
   }
 
+  @Override
+  public PrivateFingerprints privateFingerprints() {
+    return options.privateFingerprints();
+  }
+
   /** Limits buffers to the supplied fraction of their full size, which is 1 if memory suffices. */
   @Override
   public void limitMemory(DoubleSupplier fraction) {
@@ -282,6 +290,12 @@ public final class MongoSource implements TimedSource {
     return transactions == null
         ? cursor.next(waitMillis)
         : nextAfterTransactionsEnd(transactions, waitMillis);
+  }
+
+  @Override
+  public PollEnd lastPollEnd() {
+    boolean releasesBatch = transactions != null && transactions.isReady();
+    return releasesBatch ? PollEnd.UNFINISHED : cursor.lastPollEnd();
   }
 
   private Batch nextAfterTransactionsEnd(ShardTransactions heldBatches, long waitMillis) {

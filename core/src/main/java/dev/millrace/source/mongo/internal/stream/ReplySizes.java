@@ -18,11 +18,7 @@ final class ReplySizes {
   private int lastEvents = 1;
 
   void wasRead(RawReply reply) {
-    int events = 0;
-    for (ReplyOffsets all = new ReplyOffsets(reply); all.hasNext(); all.next()) {
-      events++;
-    }
-    wasRead(events, reply.bytes.length);
+    wasRead(ReplyOffsets.count(reply), reply.bytes.length);
   }
 
   void wasRead(int events, long bytes) {

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.stream;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.model.Batch;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
@@ -52,6 +53,12 @@ final class ResumingCursor {
    */
   private static final List<Integer> FIRST_BATCHES = List.of(10, 1_000, 4_000);
 
+  /** A reply of this size may have met the server's limit, and is worth its request anyway. */
+  private static final int LARGE_REPLY_BYTES = 1 << 20;
+
+  /** Cluster times count whole seconds, so a difference of one is no sign of a backlog. */
+  private static final int BACKLOG_SECONDS = 2;
+
   private final MongoClient client;
   private final StreamCursors cursors;
   private final DocumentLookup lookup;
@@ -81,6 +88,7 @@ final class ResumingCursor {
 
   private From openedFrom = new From.Opening();
   private Stream stream;
+  private PollEnd lastPollEnd = PollEnd.QUIET;
   private final ReplySizes replySizes = new ReplySizes();
 
   /** The fraction of its full size that a reply may have; below 1 while memory is short. */
@@ -214,7 +222,12 @@ final class ResumingCursor {
     stream = new Stream.ToOpen(stream.at(), false);
   }
 
+  PollEnd lastPollEnd() {
+    return lastPollEnd;
+  }
+
   Batch next(long waitMillis) {
+    lastPollEnd = PollEnd.UNFINISHED;
     try {
       return switch (stream) {
         case Stream.ToOpen closed -> {
@@ -233,9 +246,11 @@ final class ResumingCursor {
   }
 
   private Batch read(Stream.Open open, long waitMillis) {
+    double fraction = memoryFraction.getAsDouble();
+    int limit = nextBatchSize(open, fraction);
     RawReply reply;
     try {
-      reply = more(open, Math.min(waitMillis, longestWaitMillis()));
+      reply = more(open, limit, fraction < 1, Math.min(waitMillis, longestWaitMillis()));
     } catch (MongoCommandException e) {
       return recoverOrThrow(open, e);
     }
@@ -256,6 +271,7 @@ final class ResumingCursor {
     } else {
       stream = new Stream.Open(reply.cursorId, at, open.slim(), open.answers() + 1);
     }
+    lastPollEnd = endOf(reply, limit);
     if (!reply.hasDocuments()) {
       watch.quiet(at, client);
       return new EmptyBatch(notBeforeDelivered(at), frontier(at, reply.cursorId != 0), sourceTime);
@@ -271,24 +287,41 @@ final class ResumingCursor {
     return events;
   }
 
-  private RawReply more(Stream.Open open, long waitMillis) {
-    double fraction = memoryFraction.getAsDouble();
-    if (fraction >= 1) {
-      return cursors.more(open.cursor(), nextBatchSize(open), waitMillis);
+  private RawReply more(Stream.Open open, int limit, boolean isMemoryShort, long waitMillis) {
+    if (!isMemoryShort) {
+      return cursors.more(open.cursor(), limit, waitMillis);
     }
-    // Memory is short: do not read ahead with a second cursor, and ask for fewer events.
     cursors.postponeSecond();
-    int eventsThatFit = replySizes.next(fraction);
-    RawReply reply =
-        cursors.more(
-            open.cursor(),
-            batchSize == 0 ? eventsThatFit : Math.min(eventsThatFit, batchSize),
-            waitMillis);
+    RawReply reply = cursors.more(open.cursor(), limit, waitMillis);
     replySizes.wasRead(reply);
     return reply;
   }
 
-  private int nextBatchSize(Stream.Open open) {
+  /** MongoDB does not report whether more events wait, so this looks for the signs of it. */
+  private PollEnd endOf(RawReply reply, int limit) {
+    long time = stream.at().clusterTime();
+    boolean isInsideTransaction =
+        !facts.isSharded() && !ClusterTime.isAfter(time, openTransactionTime);
+    if (isInsideTransaction || stream instanceof Stream.ToOpen || cursors.isReadingAhead()) {
+      return PollEnd.UNFINISHED;
+    }
+    if (!reply.hasDocuments()) {
+      return PollEnd.QUIET;
+    }
+    boolean hasBacklog =
+        reply.bytes.length >= LARGE_REPLY_BYTES
+            || (limit > 0 && ReplyOffsets.count(reply) >= limit)
+            || ClusterTime.seconds(reply.newestTime().getValue()) - ClusterTime.seconds(time)
+                >= BACKLOG_SECONDS;
+    return hasBacklog ? PollEnd.UNFINISHED : PollEnd.CAUGHT_UP;
+  }
+
+  /** The most events that the next reply may have; 0 for no limit. */
+  private int nextBatchSize(Stream.Open open, double fraction) {
+    if (fraction < 1) {
+      int eventsThatFit = replySizes.next(fraction);
+      return batchSize == 0 ? eventsThatFit : Math.min(eventsThatFit, batchSize);
+    }
     return batchSize == 0 && open.answers() < FIRST_BATCHES.size()
         ? FIRST_BATCHES.get((int) open.answers())
         : batchSize;

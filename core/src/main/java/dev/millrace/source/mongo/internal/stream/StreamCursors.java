@@ -158,6 +158,11 @@ public final class StreamCursors implements AutoCloseable {
     return reply;
   }
 
+  /** Whether a second cursor has events that {@link #more} has not returned yet. */
+  boolean isReadingAhead() {
+    return second != null || pendingReply != null;
+  }
+
   private void discardSecond() {
     SecondCursor unused = second;
     second = null;

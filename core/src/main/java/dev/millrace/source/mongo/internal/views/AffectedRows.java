@@ -16,14 +16,12 @@ import org.bson.BsonValue;
 
 /**
  * Finds out which rows of a view must be computed again after some documents have changed. It
- * follows the view's joins backwards to the <em>root</em>, the collection on which the view is
- * defined, and returns ids of root documents. For example, if a view on orders joins customers, a
- * changed customer leads to the ids of that customer's orders.
+ * follows the view's joins backwards to the {@linkplain Input root}, and returns ids of root
+ * documents. For example, if a view on orders joins customers, a changed customer leads to the ids
+ * of that customer's orders.
  *
  * <p>The search is depth first, and holds only one page of documents for each join. So its memory
  * is limited even if one change affects millions of rows.
- *
- * <p>An <em>input</em> is one place at which a view reads a collection: the root, or a join.
  */
 final class AffectedRows {
   /**
@@ -70,32 +68,38 @@ final class AffectedRows {
    *     caller must read the whole view
    */
   List<BsonValue> next(int count) {
-    List<BsonValue> ids = new ArrayList<>();
+    return nextDocuments(count).stream().map(it -> Objects.requireNonNull(it.get("_id"))).toList();
+  }
+
+  /** As {@link #next}, but returns the key fields of each root document too. */
+  List<BsonDocument> nextDocuments(int count) {
+    List<BsonDocument> roots = new ArrayList<>();
     if (returnedIds.size() >= MAX_REMEMBERED) {
       returnedIds.clear();
     }
-    while (ids.size() < count && !stack.isEmpty()) {
+    while (roots.size() < count && !stack.isEmpty()) {
       PendingDocuments pending = stack.getFirst();
       Input.Link link = pending.input().link;
       if (!pending.documents().hasNext()) {
         stack.removeFirst();
       } else if (link == null) {
         // The input has no link to a parent, so it is the root.
-        BsonValue id = Objects.requireNonNull(pending.documents().next().get("_id"));
-        if (returnedIds.add(CanonicalKey.of(id))) {
-          ids.add(id);
+        BsonDocument root = pending.documents().next();
+        if (returnedIds.add(CanonicalKey.of(Objects.requireNonNull(root.get("_id"))))) {
+          roots.add(root);
         }
       } else {
-        // Go back one join: find the parents, the documents to which $lookup adds these.
+        // Go back one join: find the parents of these documents.
         ParentQuery query = new ParentQuery(pending.input(), link, rules);
         while (!query.isFull() && pending.documents().hasNext()) {
           query.add(pending.documents().next());
         }
         stack.addFirst(
             new PendingDocuments(
-                link.parent(), reads.present(link.parent(), query.filter(), after)));
+                link.parent(),
+                reads.present(link.parent(), link.parent().narrowed(query.filter()), after)));
       }
     }
-    return ids;
+    return roots;
   }
 }

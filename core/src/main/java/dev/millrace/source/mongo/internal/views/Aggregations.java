@@ -6,7 +6,6 @@ import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
-import com.mongodb.connection.ServerDescription;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Namespace;
@@ -70,6 +69,18 @@ final class Aggregations {
     return limit;
   }
 
+  Aggregations limitedTo(Duration shorter) {
+    return shorter.compareTo(limit) < 0 ? new Aggregations(client, views, shorter) : this;
+  }
+
+  List<BsonDocument> indexesOf(Namespace collection) {
+    return client
+        .getDatabase(collection.database())
+        .getCollection(collection.collection())
+        .listIndexes(BsonDocument.class)
+        .into(new ArrayList<>());
+  }
+
   Topology topology() {
     return views.topology();
   }
@@ -84,13 +95,7 @@ final class Aggregations {
 
   /** Subtracts the network's share from the time of one request. */
   long workNanos(long elapsedNanos) {
-    long roundTrip =
-        client.getClusterDescription().getServerDescriptions().stream()
-            .filter(ServerDescription::isPrimary)
-            .mapToLong(ServerDescription::getRoundTripTimeNanos)
-            .min()
-            .orElse(0);
-    return Math.max(0, elapsedNanos - roundTrip);
+    return ServerTime.withoutRoundTrip(client, elapsedNanos);
   }
 
   /**
@@ -135,12 +140,23 @@ final class Aggregations {
 
   /** Runs stages on documents that need not be stored any more. */
   Read onDocuments(BsonArray documents, List<BsonDocument> stages, Consumer<RawValue> each) {
+    return onDocuments(documents, stages, new BsonDocument(), each);
+  }
+
+  /**
+   * @param concern applies to the collections that the stages join
+   */
+  Read onDocuments(
+      BsonArray documents,
+      List<BsonDocument> stages,
+      BsonDocument concern,
+      Consumer<RawValue> each) {
     List<BsonDocument> pipeline = new ArrayList<>(stages);
     // Without $literal, a text such as "$5" would be the path of a field.
     pipeline.addFirst(Bson.of("$documents", Bson.of("$literal", documents)));
     return read(
         new Namespace(views.database(), "$cmd.aggregate"),
-        command(Bson.ONE, pipeline, new BsonDocument()),
+        command(Bson.ONE, pipeline, concern),
         true,
         each);
   }
@@ -158,7 +174,7 @@ final class Aggregations {
   private Read read(Namespace on, BsonDocument command, boolean readsAll, Consumer<RawValue> each) {
     MongoDatabase database = client.getDatabase(on.database());
     try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION)) {
-      RawReply reply = RawReply.run(database, session, command);
+      RawReply reply = ServerTime.counting(client, () -> RawReply.run(database, session, command));
       long exactlyAt = reply.atClusterTime;
       if (reply.cursorId != 0 && !readsAll) {
         RawReply.run(database, session, ReadCommands.killCursor(on, reply.cursorId));
@@ -172,7 +188,8 @@ final class Aggregations {
         if (reply.cursorId == 0) {
           return new Read(exactlyAt, reply.readAt(), true);
         }
-        reply = RawReply.run(database, session, ReadCommands.more(on, reply.cursorId, BATCH_ROWS));
+        BsonDocument more = ReadCommands.more(on, reply.cursorId, BATCH_ROWS);
+        reply = ServerTime.counting(client, () -> RawReply.run(database, session, more));
       }
     }
   }

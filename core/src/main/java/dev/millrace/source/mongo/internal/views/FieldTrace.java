@@ -10,11 +10,8 @@ import org.bson.BsonValue;
 /**
  * Finds the stored fields from which the fields of a view's rows come, by going backwards through
  * its stages and joins. The result decides which updates can be ignored, and whether the view
- * reveals a private field, one whose value the configuration hides from all targets. Overlooking a
- * field would leave rows outdated or reveal a value, so a field is included in case of doubt.
- *
- * <p>A <em>flow</em> is a collection together with the stages that its documents pass through. An
- * <em>input</em> is one place at which a view reads a collection.
+ * reveals a private field. Overlooking a field would leave rows outdated or reveal a value, so a
+ * field is included in case of doubt.
  *
  * <p>{@code Fields} is a set of fields, and its method {@code and} forms the union. {@code
  * Fields.SHAPE} stands for whether a value exists and is a document or an array, without its

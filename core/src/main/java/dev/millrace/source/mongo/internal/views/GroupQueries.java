@@ -6,6 +6,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -54,6 +55,10 @@ final class GroupQueries {
   private static final BsonDocument DATE_LIKE_TYPES =
       BsonDocument.parse("{$type: ['objectId', 'timestamp']}");
 
+  /** Matches every document, but no index can tell that, so MongoDB reads the documents. */
+  private static final BsonDocument FETCHED =
+      BsonDocument.parse("{__millrace_absent: {$exists: false}}");
+
   private final View view;
   private final GroupKey key;
   private final Aggregations aggregations;
@@ -72,14 +77,6 @@ final class GroupQueries {
     this.key = key;
     this.aggregations = aggregations;
     this.rules = rules;
-  }
-
-  /**
-   * Returns the time that MongoDB has worked, by subtracting two network round trips: one for
-   * {@link #groupsOf}, and one for {@link #rows}.
-   */
-  long workNanos(long elapsedNanos) {
-    return aggregations.workNanos(aggregations.workNanos(elapsedNanos));
   }
 
   /**
@@ -102,7 +99,31 @@ final class GroupQueries {
           .map(it -> group(ExactBson.document(it)))
           .forEach(it -> groups.put(CanonicalKey.of(it.id()), it));
     }
+    if (groups.values().stream().anyMatch(it -> hasEmptyField(it.id())) && mayReadOnlyAnIndex()) {
+      throw new AffectedRowsUnknownException(
+          "MongoDB may compute it from an index of %s alone, which does not tell a null key from a missing one"
+              .formatted(view.root().collection()));
+    }
     return groups.values();
+  }
+
+  /**
+   * Without a filter or a sort, or if no index has all its fields, the view reads the documents.
+   */
+  private boolean mayReadOnlyAnIndex() {
+    Fields used = view.inputs().getFirst().used;
+    if (used.others()
+        || !Bson.mentions(new BsonArray(view.query().pipeline()), Bson.operators("match sort"))) {
+      return false;
+    }
+    Set<String> needed = used.without(FieldPath.ID).topLevel();
+    return orAffectedRowsUnknown(() -> aggregations.indexesOf(view.root())).stream()
+        .map(it ->
+            References.ofOrder(it.getDocument("key"))
+                .and(
+                    References.ofQuery(
+                        it.getDocument("partialFilterExpression", new BsonDocument()))))
+        .anyMatch(it -> it.topLevel().containsAll(needed));
   }
 
   /**
@@ -123,11 +144,13 @@ final class GroupQueries {
         key.dates().isEmpty()
             ? List.of()
             : samePeriodFilters(key.dates().getFirst(), found.getArray(GroupKey.DATES).getFirst());
-    if ((conditions.isEmpty() && dates.isEmpty())
-        || hasEmptyField(id, Stages.keyOfGroup(key.stages().getLast()))) {
+    if (conditions.isEmpty() && dates.isEmpty()) {
       throw new AffectedRowsUnknownException(
           "no query finds the group of a document of %s, whose key is missing or of an unusual type"
               .formatted(view.root().collection()));
+    }
+    if (hasEmptyField(id)) {
+      conditions.add(FETCHED);
     }
     BsonDocument fieldFilter =
         conditions.isEmpty() ? new BsonDocument() : Bson.of("$and", new BsonArray(conditions));
@@ -143,6 +166,10 @@ final class GroupQueries {
    * field and a null field give different groups. But an index stores both as null, so the group of
    * a document that lacks the field depends on whether MongoDB uses an index.
    */
+  private boolean hasEmptyField(BsonValue id) {
+    return hasEmptyField(id, Stages.keyOfGroup(key.stages().getLast()));
+  }
+
   private static boolean hasEmptyField(BsonValue id, BsonValue expression) {
     return Bson.isObject(expression)
         && expression.asDocument().entrySet().stream()
@@ -176,9 +203,9 @@ final class GroupQueries {
    * if the group no longer has rows.
    *
    * @param after the cluster time at or after which to read
-   * @throws AffectedRowsUnknownException if MongoDB cannot compute the rows
+   * @throws AffectedRowsUnknownException if MongoDB cannot compute the rows within the limit
    */
-  Parts.Answer rows(List<Group> groups, long after) {
+  Parts.Answer rows(List<Group> groups, long after, Duration limit) {
     Map<String, Parts.Part> parts = new LinkedHashMap<>();
     groups.forEach(
         it -> parts.put(CanonicalKey.of(it.id()), new Parts.Part(it.id(), new ArrayList<>())));
@@ -190,8 +217,9 @@ final class GroupQueries {
                     after,
                     concern -> {
                       rows.clear();
-                      return aggregations.run(
-                          view, pipeline(groups), concern, it -> rows.add(ids.of(it)));
+                      return aggregations
+                          .limitedTo(limit)
+                          .run(view, pipeline(groups), concern, it -> rows.add(ids.of(it)));
                     }))
             .readAt();
     if (!view.query().joinedViews().isEmpty()) {
@@ -216,15 +244,30 @@ final class GroupQueries {
     for (BsonDocument stage : view.query().pipeline()) {
       pipeline.add(stage);
       if (stage.containsKey("$group")) {
+
         // Drop all other groups, because the filter may have found only some of their documents.
         pipeline.addAll(rules.keepingOnly(groups.stream().map(Group::id).toList()));
         if (aggregations.topology() == Topology.REPLICA_SET
-            && Bson.mentions(stage, DEPENDS_ON_ORDER)) {
+            && Bson.mentions(stage, DEPENDS_ON_ORDER)
+            && !isSortedByKey()) {
           pipeline.addAll(1, IN_STORED_ORDER);
         }
       }
     }
     return pipeline;
+  }
+
+  /**
+   * Whether the view begins by sorting by a field of its key. The index that finds a group then
+   * also gives the view's order, and MongoDB can stop at the group's first document.
+   */
+  private boolean isSortedByKey() {
+    return view.query().pipeline().stream()
+        .dropWhile(it -> it.containsKey("$match"))
+        .limit(1)
+        .filter(it -> it.containsKey("$sort"))
+        .anyMatch(
+            it -> key.searched().contains(FieldPath.of(it.getDocument("$sort").getFirstKey())));
   }
 
   /**
@@ -235,7 +278,9 @@ final class GroupQueries {
   private static <T> T orAffectedRowsUnknown(Supplier<T> query) {
     try {
       return query.get();
-    } catch (MongoCommandException | MongoExecutionTimeoutException e) {
+    } catch (MongoExecutionTimeoutException e) {
+      throw new AffectedRowsUnknownException("MongoDB needs too long for the changed groups");
+    } catch (MongoCommandException e) {
       if (e.getCode() != Aggregations.PLAN_KILLED) {
         MongoFailures.throwIfWorthRetrying(e);
       }

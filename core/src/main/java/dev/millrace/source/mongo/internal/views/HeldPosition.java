@@ -57,6 +57,11 @@ final class HeldPosition {
     }
   }
 
+  /** The position that {@link #before} has last returned. */
+  Position last() {
+    return resumePosition;
+  }
+
   /** All events before this cluster time were read. */
   long frontier() {
     return frontier;

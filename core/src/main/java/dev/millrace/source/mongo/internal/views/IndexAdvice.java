@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.internal.Mongosh;
 import dev.millrace.model.Finding;
+import dev.millrace.source.mongo.internal.protocol.Indexes;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -31,7 +32,7 @@ final class IndexAdvice {
         ofJoin(view, input, input.joinedBy).ifPresent(findings::add);
       }
       Input.Link link = input.link;
-      if (link != null && view.way() instanceof Way.ByRow) {
+      if (link != null && new ViewRules().leadsToRows(view, input)) {
         List<FieldPath> fields =
             link.equalities().stream().map(it -> it.ofParent().field()).toList();
         missing(view, link.parent(), fields, "each change of " + input.collection, false)
@@ -58,7 +59,7 @@ final class IndexAdvice {
   }
 
   /**
-   * @param fields an index must begin with one of them
+   * @param fields an index must have one of them first, or after fields that the view filters by
    * @param isOfExpression whether the query uses {@code $expr}, which no sparse index serves
    */
   private Optional<Finding> missing(
@@ -68,11 +69,9 @@ final class IndexAdvice {
       return Optional.empty();
     }
     List<BsonDocument> candidates =
-        catalog.indexes(collection).stream()
-            .filter(it -> fields.contains(FieldPath.of(it.getDocument("key").getFirstKey())))
-            .toList();
+        catalog.indexes(collection).stream().filter(it -> serves(it, fields, input)).toList();
     Predicate<BsonDocument> hasOtherCollation =
-        it -> it.containsKey("collation") && view.query().collation() == null;
+        it -> Indexes.hasCollation(it) && view.query().collation() == null;
     Predicate<BsonDocument> isSparse = it -> isOfExpression && Catalog.isSet(it, "sparse");
     String key =
         fields.stream()
@@ -97,5 +96,19 @@ final class IndexAdvice {
             CODE,
             "MongoDB reads all of %s for %s, because %s. Run db.getCollection(%s).createIndex(%s)"
                 .formatted(collection, occasion, why, Mongosh.quoted(collection), key)));
+  }
+
+  private static boolean serves(BsonDocument index, List<FieldPath> fields, Input input) {
+    Set<String> filtered =
+        input.fieldConditions().stream().map(BsonDocument::getFirstKey).collect(Collectors.toSet());
+    for (String name : index.getDocument("key").keySet()) {
+      if (fields.contains(FieldPath.of(name))) {
+        return true;
+      }
+      if (!filtered.contains(name)) {
+        return false;
+      }
+    }
+    return false;
   }
 }

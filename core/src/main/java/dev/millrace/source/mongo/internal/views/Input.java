@@ -1,7 +1,10 @@
 package dev.millrace.source.mongo.internal.views;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +34,9 @@ final class Input {
   /** Whether Millrace has added a stage that orders the joined documents. */
   boolean isSorted;
 
+  /** The queries of the leading {@code $match} stages. A document that fails one affects no row. */
+  final List<BsonDocument> filters = new ArrayList<>();
+
   /** The fields of this input's documents that can influence the view's rows. */
   Fields used = Fields.NONE;
 
@@ -59,9 +65,38 @@ final class Input {
     this.collection = collection;
   }
 
+  /** Whether this is the root, or has a chain of links to it. */
+  boolean leadsTo(Input root) {
+    return equals(root) || (link != null && link.parent().leadsTo(root));
+  }
+
   /** Whether the keys are the {@code _id} or parts of it, and so never change. */
   boolean hasKeyInId() {
     return keys.stream().allMatch(it -> it.startsWith(FieldPath.ID));
+  }
+
+  /** The conditions of the filters on single fields. Unlike {@code $expr}, they cannot fail. */
+  List<BsonDocument> fieldConditions() {
+    return filters.stream().flatMap(Input::fieldConditions).toList();
+  }
+
+  private static Stream<BsonDocument> fieldConditions(BsonDocument query) {
+    return Stream.concat(
+        query.entrySet().stream()
+            .filter(it -> !it.getKey().startsWith("$"))
+            .map(it -> Bson.of(it.getKey(), it.getValue())),
+        Bson.stages(query.get("$and")).stream().flatMap(Input::fieldConditions));
+  }
+
+  /** Makes a query skip excluded documents, and lets it use an index on the filtered fields. */
+  BsonDocument narrowed(BsonDocument query) {
+    BsonArray all = new BsonArray(fieldConditions());
+    all.add(query);
+    return Bson.of("$and", all);
+  }
+
+  Fields filteredFields() {
+    return filters.stream().map(References::ofQuery).reduce(Fields.NONE, Fields::and);
   }
 
   Fields keyFields() {

@@ -18,16 +18,21 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Collects the keys of the documents that have changed in one input of a view, from one reply of
- * the change stream. If an event can change a document's key, both the former and the new key are
- * collected: an order that moves to another customer affects the rows of both customers.
- *
- * <p>An <em>input</em> is one place at which a view reads a collection. The <em>keys</em> of a
- * document are the fields by which the view joins or groups it. They show which rows it affects.
+ * Collects the {@linkplain Input#keys keys} of the documents that have changed in one input of a
+ * view, from consecutive events. If an event can change a document's key, both the former and the
+ * new key are collected: an order that moves to another customer affects the rows of both
+ * customers.
  */
 final class InputChanges {
   private final Input input;
   private final ViewRules rules;
+  private final KeyReads reads;
+
+  /** A write to one of these can take a document out of the rows of its former key. */
+  private final Fields moving;
+
+  /** The documents whose latest key an insert or a replacement has brought. */
+  private final Set<String> withKnownKey = new HashSet<>();
 
   /** The keys that the events themselves contain, so that no query is needed for them. */
   private final List<BsonDocument> keysFromEvents = new ArrayList<>();
@@ -54,18 +59,23 @@ final class InputChanges {
   private long time = ClusterTime.NONE;
 
   /**
-   * The cluster time of the reply's first event that sets or changes a key. That event may belong
-   * to a transaction whose earlier events were in the previous reply, so this object does not know
-   * all documents whose keys changed at this time. If a later event changes such a key again, a
-   * query as of just before this time would return a key that is too old. So events with a later
-   * time never share that query.
+   * The cluster time of the first event that sets or changes a key. That event may belong to a
+   * transaction whose earlier events were handled before, so this object does not know all
+   * documents whose keys changed at this time. If a later event changes such a key again, a query
+   * as of just before this time would return a key that is too old. So events with a later time
+   * never share that query.
    */
   private long firstTime = ClusterTime.NONE;
 
   /** A planned query for the keys that the documents {@code ids} had at cluster time {@code at}. */
   private record FormerKeyQuery(long at, List<BsonValue> ids) {}
 
-  InputChanges(Input input, ViewRules rules) {
+  InputChanges(Input input, KeyReads reads, ViewRules rules) {
+    // Once the filters exclude a document, its later changes of the key are skipped. So its present
+    // key may not be the one with which it has left.
+    this.moving =
+        rules.keyFields(input).and(reads.knowsPast() ? input.filteredFields() : Fields.NONE);
+    this.reads = reads;
     this.rules = rules;
     this.input = input;
   }
@@ -75,11 +85,9 @@ final class InputChanges {
    * Call it with the collection's events in order.
    */
   boolean add(Change.Streamed change, RawValue id) {
-    RawValue raw = change.event().raw();
-    BsonDocument event = new RawBsonDocument(raw.bytes(), raw.offset(), raw.length());
+    BsonDocument event = bodyOf(change);
     Operation operation = change.event().operation();
-    List<FieldPath> updated =
-        operation == Operation.UPDATE ? updated(event) : List.of(FieldPath.WHOLE);
+    List<FieldPath> updated = written(change);
     if (!rules.affectsRows(input, updated)) {
       return false;
     }
@@ -87,18 +95,38 @@ final class InputChanges {
       keysFromEvents.add(new BsonDocument("_id", ExactBson.value(id)));
       return true;
     }
-    Fields key = rules.keyFields(input);
-    boolean changesKey = updated.stream().anyMatch(key::isChangedAt);
-    boolean hasPreImage = addKeyOf(event.get("fullDocumentBeforeChange"));
+    boolean changesKey = updated.stream().anyMatch(moving::isChangedAt);
+    String document = CanonicalKey.of(id);
+    // Two shards can have the same id, so there an earlier event can be of another document.
+    boolean hasFormerKey =
+        addKeyOf(event.get("fullDocumentBeforeChange"))
+            || (reads.knowsPast() && withKnownKey.contains(document));
     if (changesKey) {
-      noteNewKey(id, change.event().clusterTime(), !hasPreImage && rules.hadFormerKey(operation));
+      withKnownKey.remove(document);
+      noteNewKey(
+          document,
+          id,
+          change.event().clusterTime(),
+          !hasFormerKey && rules.hadFormerKey(operation));
     }
-    if (operation == Operation.UPDATE && (changesKey || !hasPreImage)) {
+    if (operation == Operation.UPDATE && (changesKey || !hasFormerKey)) {
       presentIds.add(ExactBson.value(id));
-    } else if (operation != Operation.UPDATE) {
-      addKeyOf(event.get("fullDocument"));
+    } else if (operation != Operation.UPDATE && addKeyOf(event.get("fullDocument"))) {
+      withKnownKey.add(document);
     }
     return true;
+  }
+
+  static BsonDocument bodyOf(Change.Streamed change) {
+    RawValue raw = change.event().raw();
+    return new RawBsonDocument(raw.bytes(), raw.offset(), raw.length());
+  }
+
+  /** The paths that the event of a document has written. */
+  static List<FieldPath> written(Change.Streamed change) {
+    return change.event().operation() == Operation.UPDATE
+        ? updated(bodyOf(change))
+        : List.of(FieldPath.WHOLE);
   }
 
   /** The paths that an update has written; the whole document if they are unknown or ambiguous. */
@@ -132,14 +160,13 @@ final class InputChanges {
    * needed. Consecutive events share one query, as of the time before the first of them. A new
    * query is needed when a document's key changes a second time.
    */
-  private void noteNewKey(RawValue id, long at, boolean needsFormer) {
+  private void noteNewKey(String document, RawValue id, long at, boolean needsFormer) {
     if (at != time) {
       rekeyedSinceQuery.addAll(rekeyedNow);
       rekeyedNow.clear();
       firstTime = time == ClusterTime.NONE ? at : firstTime;
       time = at;
     }
-    String document = CanonicalKey.of(id);
     if (!rekeyedNow.add(document) || !needsFormer) {
       return;
     }
@@ -158,10 +185,10 @@ final class InputChanges {
    * Returns the former and the present keys of the changed documents, each as a document with the
    * key fields.
    *
-   * @param after the time of the reply's last event
+   * @param after the time of the last event
    * @throws AffectedRowsUnknownException if a former key can no longer be read
    */
-  List<BsonDocument> keys(KeyReads reads, long after) {
+  List<BsonDocument> keys(long after) {
     List<BsonDocument> keys = new ArrayList<>(keysFromEvents);
     for (FormerKeyQuery query : formerKeyQueries) {
       keys.addAll(reads.past(input, ViewQueries.withIds(query.ids()), query.at()));

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.views;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -50,7 +51,7 @@ final class KeyChanges {
   }
 
   /**
-   * Adds the events of one reply. It reads former keys at once, because MongoDB forgets them.
+   * Adds consecutive events, and reads the keys that they lack.
    *
    * @param needsKeys false if all rows will be read anyway
    */
@@ -59,23 +60,30 @@ final class KeyChanges {
     for (Input input : view.inputs()) {
       Namespace collection = view.collectionOf(input);
       boolean leadsToRows = needsKeys && rules.leadsToRows(view, input);
-      InputChanges changes = new InputChanges(input, rules);
+      List<Change.Streamed> ofDocuments = new ArrayList<>();
       for (Change.Streamed event : events) {
-        if (event instanceof Change.OnDocument one && one.namespace().equals(collection)) {
-          if (changes.add(event, one.id())) {
-            noteEvent(event.event().clusterTime());
-            if (!leadsToRows) {
-              affectAll("");
-            }
-          }
+        if (event instanceof Change.OnDocument && event.namespace().equals(collection)) {
+          ofDocuments.add(event);
         } else if (rules.needsSnapshot(event, collection)) {
           noteEvent(event.event().clusterTime());
           affectAll(input.collection + " was dropped, renamed or replaced");
         }
       }
+      if (affectsAllBecause == null) {
+        ofDocuments = ExcludedDocuments.removeFrom(ofDocuments, input, reads);
+      }
+      InputChanges changes = new InputChanges(input, reads, rules);
+      for (Change.Streamed event : ofDocuments) {
+        if (changes.add(event, ((Change.OnDocument) event).id())) {
+          noteEvent(event.event().clusterTime());
+          if (!leadsToRows) {
+            affectAll("");
+          }
+        }
+      }
       try {
         if (affectsAllBecause == null) {
-          changes.keys(reads, until).forEach(it -> keys.add(new Key(input, input.keysOf(it))));
+          changes.keys(until).forEach(it -> keys.add(new Key(input, input.keysOf(it))));
         }
       } catch (AffectedRowsUnknownException e) {
         affectAll(e.reason());

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -25,10 +26,6 @@ import org.bson.BsonString;
 /**
  * Reads the {@linkplain Input#keys keys} of documents, as they are now or as they were before a
  * change. Not thread-safe.
- *
- * <p>The <em>keys</em> of a document are the fields by which a view joins or groups it. They show
- * which of the view's rows the document affects. An {@code Input} names a collection that the view
- * reads, and its key fields.
  */
 final class KeyReads implements AutoCloseable {
   private static final int PAGE_SIZE = 2_000;
@@ -37,12 +34,27 @@ final class KeyReads implements AutoCloseable {
   private final MongoDatabase database;
   private final ClientSession presentSession;
   private final boolean isSharded;
+  private final Aggregations aggregations;
 
   KeyReads(MongoClient client, ResolvedViews views) {
     this.database = client.getDatabase(views.database());
     this.client = client;
     this.presentSession = client.startSession(MongoClients.PLAIN_SESSION);
     this.isSharded = views.topology() == Topology.SHARDED;
+    this.aggregations = new Aggregations(client, views, new ViewRules().queryLimit());
+  }
+
+  /** Whether {@link #past} can succeed. */
+  boolean knowsPast() {
+    return !isSharded;
+  }
+
+  /** Returns those of the documents that match, without reading a collection. */
+  List<BsonDocument> matching(BsonArray documents, BsonDocument filter) {
+    List<BsonDocument> found = new ArrayList<>();
+    aggregations.onDocuments(
+        documents, List.of(Bson.of("$match", filter)), it -> found.add(ExactBson.document(it)));
+    return found;
   }
 
   /**
@@ -63,7 +75,7 @@ final class KeyReads implements AutoCloseable {
   List<BsonDocument> past(Input input, BsonDocument filter, long at) {
     // Do not try this on a sharded cluster. A transaction can be visible there before the time of
     // its events, so a read just before an event could already return the new key.
-    if (!isSharded) {
+    if (knowsPast()) {
       // Use a new session, because the driver allows only one atClusterTime for each session.
       try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION)) {
         Cursor cursor = new Cursor(session, input, filter, ReadCommands.concern(at, true));
@@ -95,14 +107,17 @@ final class KeyReads implements AutoCloseable {
     // lack the key, and those affect a join too.
     BsonDocument projection = new BsonDocument();
     input.keys.forEach(it -> projection.put(it.first(), Bson.ONE));
-    return RawReply.run(
-        database,
+    return run(
         session,
         new BsonDocument("find", new BsonString(input.collection))
             .append("filter", filter)
             .append("projection", projection)
             .append("batchSize", new BsonInt32(PAGE_SIZE))
             .append("readConcern", concern));
+  }
+
+  private RawReply run(ClientSession session, BsonDocument command) {
+    return ServerTime.counting(client, () -> RawReply.run(database, session, command));
   }
 
   private final class Cursor implements Iterator<BsonDocument> {
@@ -121,9 +136,7 @@ final class KeyReads implements AutoCloseable {
     @Override
     public boolean hasNext() {
       while (!offsets.hasNext() && reply.cursorId != 0) {
-        reply =
-            RawReply.run(
-                database, session, ReadCommands.more(collection, reply.cursorId, PAGE_SIZE));
+        reply = run(session, ReadCommands.more(collection, reply.cursorId, PAGE_SIZE));
         offsets = new ReplyOffsets(reply);
       }
       return offsets.hasNext();

@@ -10,8 +10,8 @@ import org.bson.BsonValue;
 
 /**
  * Builds a query that follows a view's {@code $lookup} backwards, from joined documents to their
- * <em>parents</em>: the documents to which the {@code $lookup} adds them. For example, if a view on
- * orders joins customers, the query finds the orders of some changed customers.
+ * {@linkplain Input parents}. For example, if a view on orders joins customers, the query finds the
+ * orders of some changed customers.
  *
  * <p>A <em>key</em> is the value of a field that the join compares.
  */
@@ -85,7 +85,7 @@ final class ParentQuery {
       if (conditions.isEmpty()) {
         throw new AffectedRowsUnknownException(
             "no query finds the rows that join a document of %s by its kind of %s"
-                .formatted(joined.collection, joined.keys.getFirst()));
+                .formatted(joined.collection, equalities.getFirst().own().field()));
       }
       choices.add(Bson.of("$and", new BsonArray(conditions)));
     }

@@ -8,12 +8,11 @@ import org.bson.BsonValue;
 
 /**
  * Adds a hidden field to a view's pipeline, so that each row shows which part of the view it
- * belongs to. A <em>part</em> consists of the rows that come from one document of the collection on
- * which the view is defined, or from one group of a {@code $group}.
+ * belongs to.
  *
- * <p>The hidden field holds the {@code _id} of that document or group, and survives stages that
- * remove or replace {@code _id}. The view's own expressions never see the field, and {@link RowIds}
- * takes it out of the finished row.
+ * <p>The hidden field holds the {@code _id} of the part's root document or group, and survives
+ * stages that remove or replace {@code _id}. The view's own expressions never see the field, and
+ * {@link RowIds} takes it out of the finished row.
  */
 final class PartField {
   static final String NAME = "__millrace_part";

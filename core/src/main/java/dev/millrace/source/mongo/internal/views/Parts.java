@@ -44,6 +44,11 @@ interface Parts {
 
   boolean takesKeys();
 
+  /** Whether its rows would be wrong while earlier changes wait for a whole read. */
+  default boolean needsEveryChange() {
+    return false;
+  }
+
   void add(KeyChanges changes);
 
   /** Whether a {@link #step} has work whose pause is over. */

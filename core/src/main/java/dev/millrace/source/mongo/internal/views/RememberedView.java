@@ -3,6 +3,8 @@ package dev.millrace.source.mongo.internal.views;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Outcome;
@@ -12,6 +14,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
@@ -51,7 +55,15 @@ final class RememberedView implements AutoCloseable {
   /** Whether a change stream keeps these rows current. If not, they are only read on demand. */
   private final boolean isFollowed;
 
-  private final RowStore store;
+  private volatile RowStore store;
+  private final RecentRows recent = new RecentRows();
+
+  /** Whether the rows come from an earlier start, whose snapshot has swept the table. */
+  private volatile boolean isContinued;
+
+  /** Whether the rows are set aside for the next start, so that this one must not change them. */
+  private boolean isFrozen;
+
   private final ReentrantLock lock = new ReentrantLock(true);
   private volatile State state = State.UNREAD;
 
@@ -72,6 +84,8 @@ final class RememberedView implements AutoCloseable {
 
   private volatile boolean hasChanges;
   private volatile long wholeNanos;
+  private final UsualTime wholeReads = new UsualTime();
+  private volatile long pauseNanos;
   private volatile long wholeReadEndedAt;
 
   /**
@@ -117,11 +131,10 @@ final class RememberedView implements AutoCloseable {
 
   /**
    * Whether enough time has passed since the last read of the whole view to read it again. The
-   * pause lasts at least {@code minimum}, and is longer after a slow read, to limit MongoDB's load.
+   * pause lasts at least {@code minimum}, and is longer after slow reads, to limit MongoDB's load.
    */
   boolean hasPausedFor(Duration minimum) {
-    return rules.nanoTime() - wholeReadEndedAt
-        >= Math.max(minimum.toNanos(), rules.pauseNanos(wholeNanos));
+    return rules.nanoTime() - wholeReadEndedAt >= Math.max(minimum.toNanos(), pauseNanos);
   }
 
   /**
@@ -153,11 +166,12 @@ final class RememberedView implements AutoCloseable {
     }
     long began = rules.nanoTime();
     long from = ClusterTime.later(readAt, after);
+    Aggregations.Read read;
     try {
-      Aggregations.Read read = reader.into(store, from, isFollowed && state != State.UNREAD);
+      read = reader.into(store, from, isFollowed && state != State.UNREAD);
       covers = ClusterTime.later(from, read.exactlyAt());
-      // A pipeline that scans (repeats snapshots without a change stream) uses artificial cluster
-      // times. Keep such a time, instead of mixing it with the server's real ones.
+      // A pipeline that scans uses artificial cluster times. Keep such a time, instead of mixing it
+      // with the server's real ones.
       readAt = ClusterTime.isOfScan(from) ? from : ClusterTime.later(covers, read.readAt());
       state = State.CURRENT;
       wasPagedSinceRead = false;
@@ -171,6 +185,10 @@ final class RememberedView implements AutoCloseable {
     } finally {
       wholeReadEndedAt = rules.nanoTime();
       wholeNanos = wholeReadEndedAt - began;
+      pauseNanos = rules.pauseNanos(wholeReads.count(wholeNanos));
+    }
+    if (isFollowed) {
+      reader.loadRanges(read, wholeNanos);
     }
   }
 
@@ -190,11 +208,83 @@ final class RememberedView implements AutoCloseable {
   }
 
   /**
+   * For a view that is read by ranges: brings all rows to the time of the last of these changes.
+   */
+  void updateRanges(KeyChanges changes) {
+    locked(() -> {
+      if (ClusterTime.isAfter(changes.until, covers)) {
+        reader.fromRanges(store, changes);
+      }
+      return state;
+    });
+  }
+
+  /**
    * Returns the next batch of rows that have changed in the copy, and stops listing them as
    * changed.
    */
   List<ViewWork.RowChange> takeChanges() {
-    return locked(() -> store.takeChanges(ViewQueries.MAX_IDS));
+    return locked(() -> {
+      List<ViewWork.RowChange> taken = store.takeChanges(ViewQueries.MAX_IDS);
+      taken.forEach(it -> recent.taken(it.id()));
+      return taken;
+    });
+  }
+
+  RecentRows recent() {
+    return recent;
+  }
+
+  boolean isContinued() {
+    return isContinued;
+  }
+
+  /**
+   * Ends all use of the copy. Returns whether it is current, and no query has outlasted the wait.
+   */
+  boolean freeze(long waitNanos) {
+    try {
+      if (!lock.tryLock() && !lock.tryLock(waitNanos, TimeUnit.NANOSECONDS)) {
+        return false;
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return false;
+    }
+    try {
+      isFrozen = true;
+      return state == State.CURRENT;
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  /**
+   * Takes the rows of a frozen copy, if it has the same plan, and knows what the target lacks.
+   *
+   * @param stored the position from which this start resumes
+   */
+  void continueFrom(RememberedView earlier, Position stored) {
+    Optional<List<RawValue>> unconfirmed = earlier.recent.unconfirmedAt(stored);
+    if (unconfirmed.isEmpty()
+        || !view.fingerprint().equals(earlier.view.fingerprint())
+        || view.ids() != earlier.view.ids()
+        || view.way().getClass() != earlier.view.way().getClass()) {
+      return;
+    }
+    state =
+        locked(() -> {
+          RowStore empty = store;
+          store = earlier.store;
+          earlier.store = empty;
+          unconfirmed.get().forEach(store::noteChange);
+          covers = earlier.covers;
+          readAt = earlier.readAt;
+          servedAt = earlier.servedAt;
+          wholeNanos = earlier.wholeNanos;
+          isContinued = true;
+          return State.CURRENT;
+        });
   }
 
   /**
@@ -258,6 +348,9 @@ final class RememberedView implements AutoCloseable {
       throw MongoFailures.closed("reading view " + view.name(), null);
     }
     try {
+      if (isFrozen) {
+        throw MongoFailures.closed("reading view " + view.name(), null);
+      }
       T result = work.get();
       hasChanges = store.hasChanges();
       return result;

@@ -47,7 +47,7 @@ final class RememberedWork implements ViewWork {
 
   @Override
   public boolean takesChanges() {
-    return parts == null || parts.takesKeys();
+    return parts == null ? forWhole.isEmpty() || isWholeDue() : parts.takesKeys();
   }
 
   @Override
@@ -84,10 +84,14 @@ final class RememberedWork implements ViewWork {
     deliveringSince = rows.hasChanges() ? deliveringSince : KeyChanges.NONE_OPEN;
     // A page of a snapshot can still be on its way with an older state. The engine skips its row
     // only if this change has a later time.
-    return new Result(
-        changed,
-        rows.servedAt() + 1,
-        state == State.OUTDATED ? Snapshot.NEW : rules.snapshotOfRememberedView());
+    return new Result(changed, rows.servedAt() + 1, neededSnapshot(state));
+  }
+
+  private Snapshot neededSnapshot(State state) {
+    if (state == State.OUTDATED) {
+      return Snapshot.NEW;
+    }
+    return rows.isContinued() ? Snapshot.NONE : rules.snapshotOfRememberedView();
   }
 
   private void add(KeyChanges changes) {
@@ -95,7 +99,10 @@ final class RememberedWork implements ViewWork {
       return;
     }
     changes.since = ClusterTime.later(changes.since, rows.covers() + 1);
-    if (parts != null && changes.affectsAllBecause == null) {
+    boolean awaitsWhole = ClusterTime.isAfter(forWhole.until, rows.covers());
+    if (parts != null
+        && changes.affectsAllBecause == null
+        && !(awaitsWhole && parts.needsEveryChange())) {
       parts.add(changes);
     } else {
       needWhole(

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -14,6 +15,7 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.Views;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.privacy.RuleHashes;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -34,9 +36,6 @@ import org.bson.BsonInt32;
  * The MongoDB views that a pipeline replicates, with the definitions that they had when this object
  * was created. Each view is either <em>usable</em>, with a plan for keeping its rows current in the
  * target, or <em>refused</em>, with the reason.
- *
- * <p>The <em>root</em> is the collection on which a view is defined. A view is <em>remembered</em>
- * if Millrace keeps a local copy of its rows, to find the changed ones by comparison.
  */
 public final class ResolvedViews {
   private final MongoSourceOptions options;
@@ -44,8 +43,16 @@ public final class ResolvedViews {
   private final Map<Namespace, View> usable = new TreeMap<>();
   private final Map<Namespace, Failure> refused = new TreeMap<>();
 
+  /**
+   * For each view, the names whose private fields its plan depends on. A rule of a collection that
+   * the view reads can change the ids of its rows.
+   */
+  private final Map<Namespace, Set<String>> privateDependencies = new TreeMap<>();
+
   /** The collections and views that were looked up. */
   private final Set<String> names;
+
+  private volatile boolean isOutdated;
 
   /**
    * The settings with which the views are resolved.
@@ -69,18 +76,25 @@ public final class ResolvedViews {
    * @throws com.mongodb.MongoException if the definitions cannot be read
    */
   public ResolvedViews(MongoClient client, Request request) {
-    this(client, request, request.options().scope().patterns());
+    this(client, request, request.options().scope().patterns(), true);
   }
 
-  private ResolvedViews(MongoClient client, Request request, Collection<String> expected) {
+  /**
+   * @param samples false if only the definitions matter, and not which way is the cheapest
+   */
+  private ResolvedViews(
+      MongoClient client, Request request, Collection<String> expected, boolean samples) {
     this.request = request;
     this.options = request.options();
     Catalog catalog = new Catalog(client.getDatabase(database()), expected);
+    GroupSizes groups = new GroupSizes(client.getDatabase(database()), catalog);
     for (Namespace name : options.scope().named()) {
       Views.Definition defined = request.configured().defined().get(name.collection());
       try {
         View view =
-            new ViewPlanner(catalog, request.topology(), name, defined, this::privateFields).plan();
+            new ViewPlanner(
+                    catalog, request.topology(), name, defined, it -> privateFields(name, it))
+                .plan((root, key) -> samples && groups.suitRanges(root, key));
         usable.put(name, request.remembered().contains(name) ? view.remembered() : view);
       } catch (UnsupportedViewException e) {
         refused.put(name, refusal(name, e.code(), String.valueOf(e.getMessage())));
@@ -143,7 +157,13 @@ public final class ResolvedViews {
     }
   }
 
-  private static MillraceException restart(String reason) {
+  /** Whether a view needs another plan, for which the pipeline restarts. */
+  boolean isOutdated() {
+    return isOutdated;
+  }
+
+  private MillraceException restart(String reason) {
+    isOutdated = true;
     return new MillraceException(new Failure.Again("MR-VIEW-CHANGED", reason), null);
   }
 
@@ -157,7 +177,10 @@ public final class ResolvedViews {
     return stored.with(roots);
   }
 
-  private List<FieldPath> privateFields(String collection) {
+  private List<FieldPath> privateFields(Namespace view, String collection) {
+    privateDependencies
+        .computeIfAbsent(view, any -> new TreeSet<>(Set.of(view.collection())))
+        .add(collection);
     return options.privateFields().of(new Namespace(database(), collection), false).stream()
         .map(it -> FieldPath.of(it.path()))
         .toList();
@@ -195,7 +218,7 @@ public final class ResolvedViews {
 
   /** Restarts the pipeline if the definition of a view has changed in the database. */
   void requireCurrent(MongoClient client) {
-    ResolvedViews now = new ResolvedViews(client, request, names);
+    ResolvedViews now = new ResolvedViews(client, request, names, false);
     now.refuseIfServerRejects(client, refused.keySet());
     if (!now.names.equals(names) || !now.scope().equals(scope())) {
       throw restart("the definition of a view has changed");
@@ -225,6 +248,10 @@ public final class ResolvedViews {
     return new DocumentFingerprints(others.toString(), new TreeMap<>(byView)).text()
         + " "
         + settingsFingerprint.substring(documents.text().length()).strip();
+  }
+
+  PrivateFingerprints privateFingerprints() {
+    return RuleHashes.ofViews(options.privateFields(), privateDependencies);
   }
 
   /** The options for a change stream that follows everything that the views read. */

@@ -6,10 +6,9 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Computes the rows of a view again after documents have changed. The <em>root</em> is the
- * collection on which the view is defined, and a <em>part</em> consists of the rows that come from
- * one root document. A <em>key</em> has the values by which the view joins a changed document. This
- * class follows keys back to the affected root documents, and queries their parts.
+ * Computes the rows of a view again after documents have changed. This class follows the
+ * {@linkplain Input#keys keys} of those documents back to the affected root documents, and queries
+ * their parts.
  *
  * <p>Two {@link ThrottledQueue}s, queues that enforce a pause before an item is repeated, limit the
  * load on MongoDB. {@code keys} delays a key whose documents change often, because it can affect

@@ -40,14 +40,14 @@ final class RowStore implements AutoCloseable {
 
   private final View view;
   private final ViewRules rules;
-  private final ScratchFile file = new ScratchFile();
+  private ScratchFile file = new ScratchFile();
   private MVMap<String, byte[]> rows = file.newMap();
 
   /** Has the part and the key of each row whose id is not that of its part. */
   private MVMap<String, byte[]> byPart = file.newMap();
 
   /** For the shared id and the number of a changed row, a document with its {@code _id}. */
-  private final MVMap<String, byte[]> changed = file.newMap();
+  private MVMap<String, byte[]> changed = file.newMap();
 
   /** Keeps the keys of equal rows apart. */
   private long sequence;
@@ -58,7 +58,7 @@ final class RowStore implements AutoCloseable {
     }
 
     String sortKey() {
-      return id.key() + END + HEX.toHexDigits(id.number());
+      return keyOfChange(id);
     }
   }
 
@@ -69,8 +69,15 @@ final class RowStore implements AutoCloseable {
 
   /** A complete result of the view, which replaces the rows only when it is committed. */
   final class Load implements AutoCloseable {
-    private final SortedLoad newRows = new SortedLoad(file);
-    private final SortedLoad newParts = new SortedLoad(file);
+    /**
+     * Many rows get a new file. In the old one, a single live page can keep megabytes of former
+     * rows from being reused.
+     */
+    private final ScratchFile next = file.isWritten() ? new ScratchFile() : file;
+
+    private final ScratchFile previous = file;
+    private final SortedLoad newRows = new SortedLoad(next);
+    private final SortedLoad newParts = new SortedLoad(next);
 
     void add(RawValue part, Row row) {
       put(partKey(part), row, newRows::put, newParts::put);
@@ -81,19 +88,38 @@ final class RowStore implements AutoCloseable {
      */
     void commit(boolean notesChanges) {
       MVMap<String, byte[]> former = rows;
-      rows = newRows.finish();
-      file.remove(byPart);
-      byPart = newParts.finish();
+      MVMap<String, byte[]> formerParts = byPart;
+      MVMap<String, byte[]> loaded = newRows.finish();
+      MVMap<String, byte[]> loadedParts = newParts.finish();
+      if (movesToNewFile()) {
+        changed = next.copyOf(changed);
+      }
+      file = next;
+      rows = loaded;
+      byPart = loadedParts;
       if (notesChanges) {
         noteDifferences(from(former, 0).iterator(), from(rows, 0).iterator());
       }
-      file.remove(former);
+      if (!movesToNewFile()) {
+        file.remove(former);
+        file.remove(formerParts);
+      }
+    }
+
+    private boolean movesToNewFile() {
+      return !next.equals(previous);
     }
 
     @Override
     public void close() {
-      newRows.close();
-      newParts.close();
+      try {
+        newRows.close();
+        newParts.close();
+      } finally {
+        if (movesToNewFile()) {
+          (file.equals(next) ? previous : next).close();
+        }
+      }
     }
   }
 
@@ -106,7 +132,7 @@ final class RowStore implements AutoCloseable {
   private void put(
       String part, Row row, BiConsumer<String, byte[]> toRows, BiConsumer<String, byte[]> toParts) {
     String id = CanonicalKey.of(row.id());
-    boolean hasIdOfPart = id.equals(part) || view.way() instanceof Way.Whole;
+    boolean hasIdOfPart = id.equals(part) || view.way().withoutRanges() instanceof Way.Whole;
     String key = id + END + (hasIdOfPart ? "" : part) + END + place(row);
     toRows.accept(key, row.document().copy());
     if (!hasIdOfPart) {
@@ -172,6 +198,16 @@ final class RowStore implements AutoCloseable {
 
   private static byte[] bytesOf(@Nullable Stored row) {
     return Objects.requireNonNull(row).shared().document().bytes();
+  }
+
+  /** Lists a row as changed again, because the target may not have received it. */
+  void noteChange(RawValue id) {
+    BsonValue value = ExactBson.value(id);
+    changed.put(keyOfChange(NumberedId.of(value)), RawValue.of(Bson.of("_id", value)).bytes());
+  }
+
+  private static String keyOfChange(NumberedId id) {
+    return id.key() + END + HEX.toHexDigits(id.number());
   }
 
   boolean hasChanges() {
@@ -261,6 +297,10 @@ final class RowStore implements AutoCloseable {
 
   private static String idOf(String key) {
     return key.substring(0, key.indexOf(END));
+  }
+
+  ScratchFile file() {
+    return file;
   }
 
   @Override

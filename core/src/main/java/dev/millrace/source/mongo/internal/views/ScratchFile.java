@@ -3,6 +3,8 @@ package dev.millrace.source.mongo.internal.views;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.type.ByteArrayDataType;
@@ -25,7 +27,20 @@ final class ScratchFile implements AutoCloseable {
   private static final int MIN_PERCENT_IN_USE = 40;
 
   private final MVStore store = open();
+
+  /**
+   * Empty maps for reuse. The store releases a removed map only some commits later, and a few rows
+   * never cause a commit.
+   */
+  private final Deque<MVMap<String, byte[]>> spareMaps = new ArrayDeque<>();
+
   private long mapCount;
+
+  /** The most unsaved memory that a commit has written; 0 before the first. */
+  private int largestCommitBytes;
+
+  /** Whether the file was written since its space was last reclaimed. */
+  private boolean mayHaveWaste;
 
   private static MVStore open() {
     MVStore.Builder builder =
@@ -57,6 +72,9 @@ final class ScratchFile implements AutoCloseable {
   }
 
   MVMap<String, byte[]> newMap() {
+    if (!spareMaps.isEmpty()) {
+      return spareMaps.pop();
+    }
     return store.openMap(
         "map" + mapCount++,
         new MVMap.Builder<String, byte[]>()
@@ -64,24 +82,57 @@ final class ScratchFile implements AutoCloseable {
             .valueType(ByteArrayDataType.INSTANCE));
   }
 
+  /** Copies a map of another file. */
+  MVMap<String, byte[]> copyOf(MVMap<String, byte[]> other) {
+    MVMap<String, byte[]> copy = newMap();
+    other.forEach((key, value) -> {
+      copy.put(key, value);
+      limitMemory();
+    });
+    return copy;
+  }
+
+  /** The caller must not use the map afterwards. */
   void remove(MVMap<String, byte[]> map) {
-    store.removeMap(map);
+    map.clear();
+    spareMaps.push(map);
     limitMemory();
   }
 
   /** Call it after writes. A map must not change while a cursor of it is used across this call. */
   void limitMemory() {
     if (store.getUnsavedMemory() > MEMORY_BYTES) {
+      largestCommitBytes = Math.max(largestCommitBytes, store.getUnsavedMemory());
       store.commit();
+      mayHaveWaste = true;
     }
   }
 
   /** As {@link #limitMemory}, and reclaims space in the file. That invalidates all cursors. */
   void limitMemoryAndFile() {
-    if (store.getUnsavedMemory() > MEMORY_BYTES) {
-      store.compact(MIN_PERCENT_IN_USE, MEMORY_BYTES);
-      store.commit();
+    limitMemory();
+    if (mayHaveWaste) {
+      mayHaveWaste = false;
+      // The store moves the pages of a commit together, and moves nothing at all while its first
+      // choice exceeds this limit.
+      if (store.compact(MIN_PERCENT_IN_USE, largestCommitBytes)) {
+        store.commit();
+      }
     }
+  }
+
+  /** Whether the maps have outgrown the memory. */
+  boolean isWritten() {
+    return largestCommitBytes > 0;
+  }
+
+  long fileBytes() {
+    return store.isPersistent() ? store.getFileStore().size() : 0;
+  }
+
+  /** The number of maps that were ever opened. */
+  long mapCount() {
+    return mapCount;
   }
 
   @Override

@@ -71,5 +71,6 @@ final class SortedLoad implements AutoCloseable {
   @Override
   public void close() {
     runs.forEach(file::remove);
+    runs.clear();
   }
 }

@@ -9,8 +9,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * An aggregation stage of a MongoDB view, reduced to which fields it reads and writes. Millrace
  * uses this model to trace the fields of the view's rows back to stored fields.
- *
- * <p>A <em>flow</em> is a collection together with the stages that its documents pass through.
  */
 sealed interface Stage {
   /**

@@ -2,10 +2,12 @@ package dev.millrace.source.mongo.internal.views;
 
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -34,12 +36,17 @@ final class ThrottledQueue<T> {
    */
   private static final int SHORT_PAUSE_FACTOR = 4;
 
+  private static final int MAX_SLOW_ITEMS = 10_000;
+
   private final ViewRules rules;
 
   /** The items to do, each with the cluster time of the oldest change event that requires it. */
   private final Map<T, Long> waiting = new LinkedHashMap<>();
 
   private final Map<T, Long> pausedUntil = new HashMap<>();
+
+  /** The items whose last query was slow. Only a second slow one gives them a long pause. */
+  private final Set<T> slow = new HashSet<>();
 
   /** The size of {@code pausedUntil} after expired pauses were last removed. */
   private int sizeAfterCleanup;
@@ -82,9 +89,16 @@ final class ThrottledQueue<T> {
         Math.min(
             SHORT_PAUSE_FACTOR * total,
             Math.clamp(share, SHORT_PAUSE_LIMIT_NANOS, LONGEST_PAUSE_NANOS));
+    if (slow.size() > MAX_SLOW_ITEMS) {
+      slow.clear();
+    }
     for (T item : items) {
       waiting.remove(item);
-      pausedUntil.put(item, now + pause);
+      pausedUntil.put(
+          item, now + (slow.remove(item) ? pause : Math.min(pause, SHORT_PAUSE_LIMIT_NANOS)));
+      if (pause > SHORT_PAUSE_LIMIT_NANOS) {
+        slow.add(item);
+      }
     }
   }
 

@@ -38,7 +38,7 @@ record View(
       Leeway leeway,
       boolean answersByName) {}
 
-  /** Where the ids of rows come from. A <em>part</em> is the rows of one root document or group. */
+  /** Where the ids of rows come from. */
   enum Ids {
     /** Each row gets the id of its part. */
     OF_PART,
@@ -63,6 +63,10 @@ record View(
 
   boolean isTimed() {
     return way instanceof Way.Whole whole && whole.isTimed();
+  }
+
+  View readBy(Way other) {
+    return new View(name, inputs, query, other, ids, isRemembered);
   }
 
   View remembered() {

@@ -1,12 +1,15 @@
 package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Finding;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /** Tells how each view is kept current, and what keeps it from being right or fast. */
@@ -31,9 +34,10 @@ public final class ViewCheck {
     IndexAdvice indexes = new IndexAdvice(catalog);
     views.refused().values().forEach(it -> findings.add(Finding.fault(it)));
     for (View view : views.usable().values()) {
-      findings.add(Finding.ok(way(view)));
+      findings.add(Finding.ok(WAY_PREFIX + view.name() + " is read " + way(view)));
       findings.addAll(indexes.of(view));
       findings.addAll(missingPreImages(view));
+      OrderAdvice.of(view, views.topology()).ifPresent(findings::add);
     }
     if (views.refused().isEmpty()) {
       findings.addAll(unusedPrivateRules());
@@ -41,29 +45,43 @@ public final class ViewCheck {
     return List.copyOf(findings);
   }
 
+  /** Describes the usable views. After {@link #run}, it needs no further request. */
+  public List<ViewState> states() {
+    return views.usable().values().stream().map(this::state).toList();
+  }
+
+  private ViewState state(View view) {
+    List<String> missing =
+        new IndexAdvice(catalog).of(view).stream().map(Finding::message).toList();
+    return new ViewState(view.name(), view.way().title(), way(view), missing, Optional.empty());
+  }
+
   private String way(View view) {
     String root = view.root().collection();
     String how =
         switch (view.way()) {
           case Way.ByRow any ->
-              "by row: for a change, MongoDB computes the rows that depend on it. It depends on "
+              ": for a change, MongoDB computes the rows that depend on it. It depends on "
                   + view.inputs().stream()
                       .map(ViewCheck::withKeys)
                       .collect(Collectors.joining(", "));
           case Way.ByGroup any ->
-              "by group: for a change of %s, MongoDB computes its former and its present group%s"
+              ": for a change of %s, MongoDB computes its former and its present group%s"
                   .formatted(
                       root,
-                      view.inputs().size() == 1
+                      unfollowed(view).isEmpty()
                           ? ""
-                          : ", and for a change of %s the whole view".formatted(names(view, 1)));
+                          : ", and for a change of %s the whole view".formatted(unfollowed(view)));
+          case Way.ByRanges any ->
+              ": for a change of %s, MongoDB computes the affected ranges of _id in %s, and merges the results of all ranges"
+                  .formatted(names(view, it -> true), root);
           case Way.Whole it when views.topology() == Topology.SCANNED ->
-              "whole: MongoDB computes all of it for each scan";
+              ": MongoDB computes all of it for each scan";
           case Way.Whole it ->
-              "whole, because %s: MongoDB computes all of it %s, for at most a tenth of the time"
+              ", because %s: MongoDB computes all of it %s, for at most a tenth of the time"
                   .formatted(it.reason(), occasions(view));
         };
-    return WAY_PREFIX + view.name() + " is read " + how;
+    return view.way().title() + how;
   }
 
   private String occasions(View view) {
@@ -71,16 +89,20 @@ public final class ViewCheck {
     if (view.isTimed()) {
       all.add("every %d s".formatted(views.interval().toSeconds()));
     }
-    String followed = names(view, 0);
+    String followed = names(view, it -> true);
     if (!followed.isEmpty()) {
       all.add("after changes of " + followed);
     }
     return all.toString();
   }
 
-  private static String names(View view, int first) {
+  private static String unfollowed(View view) {
+    return names(view, it -> !new ViewRules().leadsToRows(view, it));
+  }
+
+  private static String names(View view, Predicate<Input> isWanted) {
     return view.inputs().stream()
-        .skip(first)
+        .filter(isWanted)
         .filter(it -> it.hasEvents)
         .map(it -> it.collection)
         .distinct()

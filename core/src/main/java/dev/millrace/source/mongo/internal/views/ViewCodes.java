@@ -36,6 +36,11 @@ public final class ViewCodes implements CodeSection {
             "No index serves a join of a view, or the search for a group. The view is right, but slow.",
             "Create the index, or change the join, as the message shows."),
         new Code(
+            "MR-VIEW-ORDER",
+            Reaction.CONTINUES,
+            "An operator such as `$first` chooses among documents whose order the view leaves open. MongoDB can choose differently for one group than for the whole view, and `verify` then reports the row.",
+            "End the view's `$sort` or `sortBy` with `_id`, and add `_id` to the index that serves it. If the documents of a group never tie, or agree in the chosen values, do nothing."),
+        new Code(
             "MR-VIEW-SNAPSHOT",
             Reaction.CONTINUES,
             "Millrace cannot find the rows that a change affects, so the view gets a new snapshot. Its rows stay readable meanwhile.",

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Position;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -16,10 +17,20 @@ final class ViewFollower {
   private static final int MAX_KEYS = 50_000;
 
   final View view;
+
+  /** Unlike the rest, any thread may read it. */
+  final CostMeter meter;
+
   private final ViewWork work;
   private final @Nullable RememberedView remembered;
+  private final ViewBudget.Account account;
+  private final ViewRules rules;
+  private final GatheredEvents gathered;
   private KeyChanges waiting = new KeyChanges();
   private boolean isRunning;
+
+  /** The time of the last transaction whose first keys had to be read before its end. */
+  private long dividedTransaction = ClusterTime.NONE;
 
   /** As {@link ViewWork#openSince}, which must not be asked during a step. */
   private long workOpenSince = KeyChanges.NONE_OPEN;
@@ -27,22 +38,46 @@ final class ViewFollower {
   /** The time of the last whole read whose rows were all passed on. */
   private long deliveredRead = ClusterTime.NONE;
 
-  /** A step that has ended. */
-  record Step(ViewFollower follower, ViewWork.Result result) {}
+  /** A step that has ended, and how long MongoDB has worked for it. */
+  record Step(ViewFollower follower, ViewWork.Result result, long workNanos) {}
 
-  ViewFollower(View view, ViewWork work, @Nullable RememberedView remembered) {
+  ViewFollower(
+      View view,
+      ViewWork work,
+      @Nullable RememberedView remembered,
+      ViewBudget budget,
+      ViewRules rules) {
     this.view = view;
+    this.meter = new CostMeter(rules::nanoTime);
     this.work = work;
     this.remembered = remembered;
+    this.account = budget.open(view.way());
+    this.rules = rules;
+    this.gathered = new GatheredEvents(view, rules);
   }
 
-  void add(List<Change.Streamed> events, KeyReads reads, ViewRules rules) {
+  void add(List<Change.Streamed> events) {
+    gathered.add(events);
+  }
+
+  private void readKeys(KeyReads reads, long frontier) {
+    List<Change.Streamed> events = gathered.take(frontier);
+    if (events.isEmpty()) {
+      return;
+    }
     long last = events.getLast().event().clusterTime();
+    dividedTransaction =
+        gathered.isUnfinished(events.getLast(), frontier) ? last : dividedTransaction;
     boolean needsKeys =
         remembered == null
+            || view.way() instanceof Way.ByRanges
             || (remembered.needsChanges() && ClusterTime.isAfter(last, remembered.covers()));
+    long before = ServerTime.nanosOfThisThread();
     waiting.add(view, events, needsKeys, reads, rules);
-    if (isFull() && view.way() instanceof Way.ByGroup) {
+    long workNanos = ServerTime.nanosOfThisThread() - before;
+    account.charge(workNanos);
+    meter.count(workNanos);
+    if (isFull() && !(view.way() instanceof Way.ByRow)) {
       waiting.affectAll("");
     }
   }
@@ -62,30 +97,59 @@ final class ViewFollower {
   }
 
   /** Returns the next step, for another thread; empty if one runs, or nothing is due. */
-  Optional<Callable<Step>> nextStep(long streamTime) {
-    if (isRunning) {
-      return Optional.empty();
+  Optional<Callable<Step>> nextStep(long streamTime, long frontier, KeyReads reads) {
+    boolean isReady =
+        !isRunning
+            && work.takesChanges()
+            && (!rules.hasBudget() || hasBacklog() || account.allowsRound());
+    if (!gathered.isEmpty() && (isReady || !gathered.canWait())) {
+      readKeys(reads, frontier);
     }
-    boolean handsOver = !waiting.isEmpty() && work.takesChanges();
-    if (!handsOver && !work.isDue()) {
+    boolean isDivided =
+        dividedTransaction != ClusterTime.NONE
+            && !ClusterTime.isAfter(frontier, dividedTransaction);
+    boolean handsOver = isReady && !waiting.isEmpty() && !isDivided;
+    if (handsOver) {
+      account.beginRound();
+    } else if (isRunning || !work.isDue()) {
       return Optional.empty();
     }
     KeyChanges changes = handsOver ? waiting : new KeyChanges();
     waiting = handsOver ? new KeyChanges() : waiting;
     workOpenSince = KeyChanges.earlier(workOpenSince, changes.since);
     isRunning = true;
-    return Optional.of(() -> new Step(this, work.step(changes, streamTime)));
+    return Optional.of(() -> {
+      long before = ServerTime.nanosOfThisThread();
+      ViewWork.Result result = work.step(changes, streamTime);
+      return new Step(this, result, ServerTime.nanosOfThisThread() - before);
+    });
   }
 
-  /** Call it when the rows of a step are in a batch. */
-  void stepEnded() {
+  /** Whether waiting would hold up the stream, or save nothing because a query is full. */
+  private boolean hasBacklog() {
+    return isFull()
+        || (view.way() instanceof Way.ByRow && waiting.keys.size() >= ViewQueries.MAX_IDS);
+  }
+
+  /**
+   * Call it when the rows of a step are in a batch.
+   *
+   * @param previous the position of the batch before that one
+   */
+  void stepEnded(Step step, Position previous) {
+    account.charge(step.workNanos());
+    meter.countStep(step.workNanos());
+    if (remembered != null) {
+      remembered.recent().sentAfter(previous);
+    }
     isRunning = false;
     workOpenSince = work.openSince();
   }
 
   /** The time of the oldest event whose rows are not all in batches. */
   long openSince() {
-    return KeyChanges.earlier(workOpenSince, waiting.since);
+    return KeyChanges.earlier(
+        workOpenSince, KeyChanges.earlier(waiting.since, gathered.openSince()));
   }
 
   /**

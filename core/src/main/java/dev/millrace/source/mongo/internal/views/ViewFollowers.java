@@ -20,6 +20,7 @@ final class ViewFollowers implements AutoCloseable {
   private final ResolvedViews views;
   private final Aggregations aggregations;
   private final ViewRules rules;
+  private final ViewBudget budget;
   private final List<KeyReads> sessions = new ArrayList<>();
 
   /** A backlog can have the same cause in each reply, which the log need not repeat. */
@@ -29,6 +30,7 @@ final class ViewFollowers implements AutoCloseable {
     this.client = client;
     this.views = views;
     this.rules = rules;
+    this.budget = new ViewBudget(rules::nanoTime);
     this.aggregations = new Aggregations(client, views, rules.queryLimit());
   }
 
@@ -40,17 +42,19 @@ final class ViewFollowers implements AutoCloseable {
               parts(view, () -> Long.MAX_VALUE),
               answer -> views.requireSingleRows(view, answer),
               warning(view, "MR-VIEW-SNAPSHOT: view {} needs a new snapshot, because {}"));
-      return new ViewFollower(view, work, null);
+      return new ViewFollower(view, work, null, budget, rules);
     }
     RememberedView rows = remembered.of(view);
     ViewWork work =
         new RememberedWork(
             rows,
-            parts(view, rows::wholeNanos),
+            view.way() instanceof Way.ByRanges
+                ? new RangeParts(rows, rules)
+                : parts(view, rows::wholeNanos),
             view.isTimed() ? views.interval() : null,
             rules,
             warning(view, "MR-VIEW-WHOLE: Millrace reads all of view {} again, because {}"));
-    return new ViewFollower(view, work, rows);
+    return new ViewFollower(view, work, rows, budget, rules);
   }
 
   /**
@@ -59,7 +63,8 @@ final class ViewFollowers implements AutoCloseable {
    */
   ViewFollower comparing(View view) {
     Parts parts = view.ids() == View.Ids.OF_PART ? parts(view, () -> Long.MAX_VALUE) : null;
-    return new ViewFollower(view, new DirectWork(parts, answer -> {}, reason -> {}), null);
+    return new ViewFollower(
+        view, new DirectWork(parts, answer -> {}, reason -> {}), null, budget, rules);
   }
 
   private @Nullable Parts parts(View view, LongSupplier wholeNanos) {
@@ -67,7 +72,9 @@ final class ViewFollowers implements AutoCloseable {
       case Way.ByRow any ->
           new RootParts(view, new ViewQueries(aggregations, false), newKeyReads(), rules);
       case Way.ByGroup(GroupKey key) ->
-          new GroupParts(new GroupQueries(view, key, aggregations, rules), rules, wholeNanos);
+          new GroupParts(
+              new GroupQueries(view, key, aggregations, rules), newKeyReads(), rules, wholeNanos);
+      case Way.ByRanges any -> null;
       case Way.Whole any -> null;
     };
   }

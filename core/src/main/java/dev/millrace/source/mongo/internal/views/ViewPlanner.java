@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BiPredicate;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -18,13 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the cheapest {@link Way} that is certain to keep a target table equal to one MongoDB
  * view. After a change, Millrace can compute the affected rows ({@code ByRow}), the affected groups
- * ({@code ByGroup}), or all rows ({@code Whole}).
- *
- * <p>The <em>root</em> is the collection on which a view is defined. The <em>inputs</em> are the
- * root and the collections in the view's joins and unions. A <em>part</em> of a view consists of
- * the rows that come from one root document, or from one group of a {@code $group}. A view is
- * <em>remembered</em> if Millrace keeps a local copy of its rows, to find the changed rows by
- * comparison.
+ * ({@code ByGroup}), the affected ranges of ids ({@code ByRanges}), or all rows ({@code Whole}).
  */
 final class ViewPlanner {
   private final Catalog catalog;
@@ -97,13 +93,68 @@ final class ViewPlanner {
     return kept;
   }
 
-  View plan() {
-    View view = choose();
+  /**
+   * @param suitRanges whether ranges are cheaper than groups, for a collection and a key
+   */
+  View plan(BiPredicate<String, GroupKey> suitRanges) {
+    View plain = choose(suitRanges);
+    View view =
+        plain.way() instanceof Way.Whole ? byRanges(plain, () -> true).orElse(plain) : plain;
     FieldTrace.noteUsedFields(flow);
+    if (view.isTimed() || !facts.reasonsForWhole.isEmpty()) {
+      // The result of a filter can then depend on the time or a collation, and an insert into a
+      // capped collection removes other documents.
+      view.inputs().forEach(it -> it.filters.clear());
+    }
     return view;
   }
 
-  private View choose() {
+  /**
+   * Ranges need a replica set. On shards, a transaction can be visible before its events, so one
+   * range could show it while another does not.
+   */
+  private Optional<View> byRanges(View view, BooleanSupplier isCheaper) {
+    if (topology != Topology.REPLICA_SET || view.isTimed() || !facts.reasonsForWhole.isEmpty()) {
+      return Optional.empty();
+    }
+    int division = RangeStages.division(written());
+    List<BsonDocument> before = written().subList(0, division);
+    ViewReader ofBefore = new ViewReader(catalog);
+    boolean keepsId =
+        ofBefore
+            .read(name.collection(), new Views.Definition(flow.input().collection, before))
+            .keepsId();
+    if (division == steps.size() || !ofBefore.reasonsAgainstRows.isEmpty()) {
+      return Optional.empty();
+    }
+    List<Input> inputs = flow.between(0, steps.get(division).from()).inputs().toList();
+    boolean hasUniqueIds = keepsId && before.stream().noneMatch(it -> it.containsKey("$unwind"));
+    Optional<RangeStages> stages = RangeStages.of(view.query().pipeline(), hasUniqueIds);
+    if (stages.isEmpty() || !isCheaper.getAsBoolean()) {
+      return Optional.empty();
+    }
+    for (Input input : view.inputs()) {
+      // ChangedRoots reads the keys of joins itself, and a join after the merge affects no range.
+      input.keys = List.of(FieldPath.ID);
+      input.link = inputs.contains(input) ? input.link : null;
+    }
+    return Optional.of(view.readBy(new Way.ByRanges(stages.get(), inputs, view.way())));
+  }
+
+  /** Names the usual reason why a top list is not read by ranges, which users can easily remove. */
+  private String obstacleToTopList(Step step) {
+    int index = steps.indexOf(step);
+    boolean followsOpenSort =
+        index > 0
+            && steps.get(index - 1).written().get("$sort") instanceof BsonDocument keys
+            && !keys.containsKey("_id");
+    boolean sortsDocuments = steps.stream().noneMatch(it -> it.name().equals("$group"));
+    return step.name().equals("$limit") && followsOpenSort && sortsDocuments
+        ? ", and its $sort lacks _id"
+        : "";
+  }
+
+  private View choose(BiPredicate<String, GroupKey> suitRanges) {
     if (topology == Topology.SCANNED) {
       // The pipeline repeats snapshots instead of following a change stream.
       return whole("the pipeline scans", true);
@@ -125,10 +176,11 @@ final class ViewPlanner {
     Optional<Step> other =
         multiDocumentSteps.stream().filter(it -> !it.name().equals("$group")).findFirst();
     if (other.isPresent()) {
-      return whole("it has the stage " + other.get().name(), false);
+      return whole(
+          "it has the stage " + other.get().name() + obstacleToTopList(other.get()), false);
     }
     return multiDocumentSteps.size() == 1
-        ? byGroup(steps.indexOf(multiDocumentSteps.getFirst()))
+        ? byGroup(steps.indexOf(multiDocumentSteps.getFirst()), suitRanges)
         : whole("it has a second $group", false);
   }
 
@@ -215,7 +267,7 @@ final class ViewPlanner {
   }
 
   /** Plans a view whose only {@code $group} is at the index {@code group} of {@code steps}. */
-  private View byGroup(int group) {
+  private View byGroup(int group, BiPredicate<String, GroupKey> suitRanges) {
     Rewritten stages = rewrite(group + 1, it -> List.of(it.written()));
     Optional<GroupKey> key = GroupKey.of(flow, steps.subList(0, group + 1));
     if (key.isEmpty() || !stages.showsPart()) {
@@ -223,8 +275,20 @@ final class ViewPlanner {
           "its $group is not by a stored field of its collection, or by the period of a date",
           false);
     }
+    View view = rememberedView(stages, new Way.ByGroup(key.get()));
+    Optional<View> byRanges =
+        byRanges(view, () -> suitRanges.test(flow.input().collection, key.get()));
+    if (byRanges.isPresent()) {
+      return byRanges.get();
+    }
     flow.input().keys = key.get().storedFields();
-    return rememberedView(stages, new Way.ByGroup(key.get()));
+    // A document that is joined before the $group can be in most groups, so only later joins are
+    // followed. The $group itself is one of the reasons against rows.
+    Flow unfollowed =
+        facts.reasonsAgainstRows.size() == 1 ? flow.between(0, steps.get(group).from()) : flow;
+    unfollowed.inputs().forEach(it -> it.link = null);
+    flow.inputs().filter(it -> !it.leadsTo(flow.input())).forEach(it -> it.link = null);
+    return view;
   }
 
   /**

@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Queries MongoDB for the rows that a view produces from given root documents. Thread-safe.
  *
- * <p>The <em>root</em> is the collection on which a view is defined. An {@code Answer} has one
- * {@code Part} for each queried root document, with the rows of that document.
+ * <p>An {@code Answer} has one {@code Part} for each queried root document, with the rows of that
+ * document.
  */
 final class ViewQueries {
   private static final Logger LOG = LoggerFactory.getLogger(ViewQueries.class);

@@ -149,6 +149,9 @@ final class ViewReader {
       if (name.equals("$unwind") && place != Place.AFTER_KEY) {
         dropSorting(flow, Stages.unwind(Bson.body(stage)), place);
       }
+      if (name.equals("$match")) {
+        noteFilter(flow, stage.getDocument(name), place);
+      }
       List<BsonDocument> resolved = resolve(flow, stage);
       flow.pipeline().addAll(resolved);
       if (place == Place.ROWS) {
@@ -165,6 +168,20 @@ final class ViewReader {
         };
     if (!isLocal && !Stages.PER_DOCUMENT.contains(name)) {
       reasonsAgainstRows.add("it has the stage " + name);
+    }
+  }
+
+  /** Notes a query that tests named fields of stored documents, whatever their parent is. */
+  private static void noteFilter(Flow flow, BsonDocument query, Place place) {
+    // A branch of $facet has the input of its flow, but does not begin at the collection.
+    boolean isLeading =
+        flow.stages().contains(new Stage.Named(flow.input().collection))
+            && flow.pipeline().stream()
+                .allMatch(it -> it.containsKey("$match") || it.containsKey("$sort"));
+    boolean mayReadParent = place != Place.ROWS && Bson.mentions(query, Set.of("$expr"));
+    Fields read = References.ofQuery(query);
+    if (isLeading && !mayReadParent && !read.others() && !read.isNone()) {
+      flow.input().filters.add(query);
     }
   }
 

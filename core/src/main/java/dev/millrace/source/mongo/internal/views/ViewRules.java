@@ -3,13 +3,16 @@ package dev.millrace.source.mongo.internal.views;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -19,10 +22,8 @@ import org.jspecify.annotations.Nullable;
  * the queries. Even a trivial rule is a method, so that a test can override it with a wrong rule
  * and show that the result is then wrong. {@code core/DESIGN.md} argues why the rules suffice.
  *
- * <p>An {@code Input} is a collection that the view reads. The <em>keys</em> of a document are the
- * fields by which the view joins or groups it. They show which rows it affects. Its <em>former</em>
- * keys are their values before a change. A view is <em>remembered</em> if Millrace keeps a local
- * copy of its rows, to find the changed rows by comparison.
+ * <p>A document's <em>former</em> {@linkplain Input#keys keys} are those that it had before a
+ * change.
  */
 class ViewRules {
   /**
@@ -45,6 +46,11 @@ class ViewRules {
     }
 
     @Override
+    boolean hasBudget() {
+      return false;
+    }
+
+    @Override
     Duration shortestPause() {
       return Duration.ZERO;
     }
@@ -57,6 +63,11 @@ class ViewRules {
   /** How long to wait before repeating a query that took {@code workNanos}. */
   long pauseNanos(long workNanos) {
     return PAUSE_PER_WORK * Math.max(0, workNanos - FREE_NANOS);
+  }
+
+  /** Whether views wait for the {@link ViewBudget}. */
+  boolean hasBudget() {
+    return true;
   }
 
   /** The least time between two reads of a whole view. */
@@ -142,7 +153,8 @@ class ViewRules {
   boolean leadsToRows(View view, Input input) {
     return switch (view.way()) {
       case Way.ByRow any -> true;
-      case Way.ByGroup any -> input == view.inputs().getFirst();
+      case Way.ByGroup any -> input.leadsTo(view.inputs().getFirst());
+      case Way.ByRanges any -> true;
       case Way.Whole any -> false;
     };
   }
@@ -187,14 +199,16 @@ class ViewRules {
    * Returns the stages that follow a {@code $group} and keep only these groups. Other groups may be
    * wrong, because the query has read only some of their documents.
    *
-   * <p>{@code $group} turns a missing key into null. But MongoDB's optimizer may move this filter
-   * before the {@code $group}, so the filter must do the same, with {@code $ifNull}.
+   * <p>The limit keeps MongoDB from moving the filter before the {@code $group}. There it would
+   * drop missing keys, and rule out the plan that reads one document for each group.
    */
   List<BsonDocument> keepingOnly(List<BsonValue> groups) {
-    BsonDocument key = Bson.of("$ifNull", Bson.array(Bson.reference("_id"), BsonNull.VALUE));
+    BsonValue key = Bson.reference("_id");
     BsonDocument isWanted =
         Bson.of("$in", Bson.array(key, Bson.of("$literal", new BsonArray(groups))));
-    return List.of(Bson.of("$match", Bson.of("$expr", isWanted)));
+    return List.of(
+        Bson.of("$limit", new BsonInt64(Long.MAX_VALUE)),
+        Bson.of("$match", Bson.of("$expr", isWanted)));
   }
 
   /**
@@ -207,10 +221,63 @@ class ViewRules {
 
   /**
    * The snapshot that a remembered view needs: one that began after the pipeline's start. The local
-   * copy does not survive a restart, so only a snapshot can remove the obsolete rows of an earlier
-   * run.
+   * copy does not survive most restarts, so only a snapshot can remove the obsolete rows of an
+   * earlier run.
    */
   ViewWork.Snapshot snapshotOfRememberedView() {
     return ViewWork.Snapshot.OF_THIS_START;
+  }
+
+  /** Small ranges make a change cheap, but each range costs memory, and a query at the start. */
+  long documentsPerRange(long documents) {
+    return Math.max(250, documents / 8_000);
+  }
+
+  /** How many small partial results one query merges. */
+  int partialsPerMerge() {
+    return 64;
+  }
+
+  /** How many ranges to compute for some changes, before one run of the view is cheaper. */
+  int affordableRanges(long wholeNanos, long rangeNanos) {
+    return Math.clamp(wholeNanos / Math.max(1, rangeNanos), 4, Integer.MAX_VALUE);
+  }
+
+  /** The range that has this id. A bound belongs to the range that begins with it. */
+  <R> R rangeOf(BsonValue id, NavigableMap<BsonValue, R> byFirstId) {
+    return byFirstId.floorEntry(id).getValue();
+  }
+
+  /** Whether all ids between these two have their type. */
+  boolean hasOneType(BsonValue from, BsonValue to) {
+    return IdBounds.rank(from) == IdBounds.rank(to);
+  }
+
+  /** What a range keeps after a query, also if that has returned no row for it. */
+  RangeQueries.Partial replacing(RangeQueries.Partial former, RangeQueries.Partial present) {
+    return present;
+  }
+
+  /** Whether the partial results give the view's rows. */
+  boolean mayMerge(int outdatedRanges) {
+    return outdatedRanges == 0;
+  }
+
+  /** The cluster times at which the keys of a changed, joined document lead to ranges. */
+  List<Long> timesOfJoinKeys(long beforeChanges, long afterChanges) {
+    return List.of(beforeChanges, afterChanges);
+  }
+
+  /**
+   * The read concern for changed ranges. A later time could show a transaction in them that the
+   * other ranges lack.
+   */
+  BsonDocument concernOfRanges(long lastEvent) {
+    return ReadCommands.concern(lastEvent, true);
+  }
+
+  /** Whether the view's work must get all events of a transaction together. */
+  boolean needsWholeTransactions(View view) {
+    return view.way() instanceof Way.ByRanges;
   }
 }

@@ -38,14 +38,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads MongoDB views for snapshots, and for comparisons with the target. A view has no index, so
- * this class pages through the ids of the <em>root</em>, the collection on which the view is
- * defined, and lets MongoDB compute the rows of those documents. If the id of a row does not
- * identify its root document, the pages come from a {@link RememberedView} instead.
+ * this class pages through the ids of the root, and lets MongoDB compute the rows of those
+ * documents. If the id of a row does not identify its root document, the pages come from a {@link
+ * RememberedView} instead.
  *
- * <p>A view is <em>remembered</em> if Millrace keeps a local copy of its rows, to find the changed
- * rows by comparison. A {@code Listing} has the collections that the source had at one time. A
- * {@code Chunk} is a request for one page. A request that is {@code exact} must be read exactly as
- * of its cluster time; if that is impossible, the outcome is {@code NotAtThatTime}.
+ * <p>A {@code Chunk} that is {@code exact} must be read exactly as of its cluster time; if that is
+ * impossible, the outcome is {@code NotAtThatTime}.
  */
 public final class ViewSnapshots implements CopySource, Leeway.InSource {
   /** A read sends no further query once its rows have this many bytes. */
@@ -304,9 +302,9 @@ public final class ViewSnapshots implements CopySource, Leeway.InSource {
   }
 
   /**
-   * Queries the view's rows for the root documents with these ids. The result has one <em>part</em>
-   * for each id that was queried, with that document's rows. It covers only the first ids if their
-   * rows reach {@code ENOUGH_BYTES}.
+   * Queries the view's rows for the root documents with these ids. The result has one part for each
+   * id that was queried, with that document's rows. It covers only the first ids if their rows
+   * reach {@code ENOUGH_BYTES}.
    */
   private Answer rows(View view, List<BsonValue> ids, long at, boolean exact) {
     List<Parts.Part> parts = new ArrayList<>();

@@ -1,7 +1,10 @@
 package dev.millrace.source.mongo.internal.views;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.internal.views.ViewProgress;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
@@ -18,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -123,6 +127,11 @@ public final class ViewSource extends ViewStream {
         && (copy.isPending() || !View.uuid(view.name(), true).equals(copy.uuid()));
   }
 
+  /** Takes over the copies that are still right. Call it before the first poll. */
+  public void continueFrom(RememberedViews earlier) {
+    earlier.passTo(remembered, stored, opened());
+  }
+
   /** The snapshots of the same start must read these. */
   public RememberedViews remembered() {
     return remembered;
@@ -131,6 +140,14 @@ public final class ViewSource extends ViewStream {
   @Override
   public Batch poll(long waitMillis) {
     return aggregations.translated("reading the rows of views", () -> batch(next(waitMillis)));
+  }
+
+  /** Views take their steps only during polls, so a pause would delay their open work. */
+  @Override
+  public PollEnd lastPollEnd() {
+    boolean hasOpenWork =
+        openSince() != KeyChanges.NONE_OPEN || followers.stream().anyMatch(ViewFollower::isRunning);
+    return hasOpenWork ? PollEnd.UNFINISHED : super.lastPollEnd();
   }
 
   private @Nullable Step next(long waitMillis) {
@@ -161,7 +178,7 @@ public final class ViewSource extends ViewStream {
 
   private void beginSteps() {
     for (ViewFollower each : followers) {
-      each.nextStep(position.streamTime())
+      each.nextStep(position.streamTime(), position.frontier(), keys)
           .ifPresent(step -> {
             stepBeganAt = System.nanoTime();
             try {
@@ -211,16 +228,40 @@ public final class ViewSource extends ViewStream {
     if (System.nanoTime() - checkedAt > CHECK_DEFINITIONS_EVERY
         || !events.stream().allMatch(Change.OnDocument.class::isInstance)) {
       views.requireCurrent(client);
+      checkMissingIndexes();
       checkedAt = System.nanoTime();
     }
     streamReadAt = System.nanoTime();
     nothingOpenAt = openSince() == KeyChanges.NONE_OPEN ? streamReadAt : nothingOpenAt;
     if (!events.isEmpty()) {
       lastEvent = Landmark.of(events.getLast().event());
-      followers.forEach(it -> it.add(events, keys, rules));
+      followers.forEach(it -> it.add(events));
     }
     position.read(reply, lastEvent == null ? ClusterTime.NONE : lastEvent.time());
     sourceTime = reply.sourceTime();
+  }
+
+  /** Ends the advice for an index once the user has created it. */
+  private void checkMissingIndexes() {
+    if (super.viewStates().stream().anyMatch(it -> !it.missingIndexes().isEmpty())) {
+      try {
+        checked(new ViewCheck(client, views).states());
+      } catch (MongoCommandException e) {
+        // A refused listing must not end the stream. The advice stays until the next check.
+      }
+    }
+  }
+
+  @Override
+  public List<ViewState> viewStates() {
+    return super.viewStates().stream().map(it -> it.with(costOf(it.name()))).toList();
+  }
+
+  private Optional<ViewState.Cost> costOf(Namespace view) {
+    return followers.stream()
+        .filter(it -> it.view.name().equals(view))
+        .findAny()
+        .map(it -> it.meter.cost());
   }
 
   private long openSince() {
@@ -231,7 +272,7 @@ public final class ViewSource extends ViewStream {
 
   private Batch batch(@Nullable Step ended) {
     if (ended != null) {
-      ended.follower().stepEnded();
+      ended.follower().stepEnded(ended, position.last());
     }
     long openSince = rules.holdsPositionAt(openSince());
     return new ViewBatch(
@@ -281,6 +322,10 @@ public final class ViewSource extends ViewStream {
 
   @Override
   public void close() {
+    if (views.isOutdated()) {
+      // An interrupt would close the files of the copies, so take them first.
+      remembered.keepForRestart(stored, opened(), position.last());
+    }
     threads.shutdownNow();
     super.close();
     MongoClients.closePromptly(this::disconnect);

@@ -45,6 +45,11 @@ public record ViewTypes(DeclaredTypes settings, Supplier<ViewSnapshots> reader)
   }
 
   @Override
+  public boolean readsViews() {
+    return true;
+  }
+
+  @Override
   public boolean readsDatabase(String name) {
     return settings.readsDatabase(name);
   }

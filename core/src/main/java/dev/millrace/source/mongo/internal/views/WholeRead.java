@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.views;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
@@ -10,10 +11,13 @@ import java.time.Duration;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.SequencedSet;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /** Reads all rows of one view into its {@link RowStore}. */
 final class WholeRead {
@@ -22,6 +26,7 @@ final class WholeRead {
   private final MongoClient client;
   private final Aggregations aggregations;
   private final ViewQueries ofRoots;
+  private final @Nullable RangeTotals totals;
 
   /**
    * @param client must wait longer for a reply than {@code limit}
@@ -32,6 +37,10 @@ final class WholeRead {
     this.client = client;
     this.aggregations = new Aggregations(client, views, limit);
     this.ofRoots = new ViewQueries(new Aggregations(client, views, rules.queryLimit()), false);
+    this.totals =
+        view.way() instanceof Way.ByRanges way
+            ? new RangeTotals(view, way, aggregations, rules)
+            : null;
   }
 
   /**
@@ -65,16 +74,38 @@ final class WholeRead {
     }
   }
 
+  /**
+   * Computes the view's ranges, if it has any, at the time of a read that took {@code readNanos}.
+   */
+  void loadRanges(Aggregations.Read read, long readNanos) {
+    if (totals != null) {
+      MongoCollection<?> root =
+          client.getDatabase(views.database()).getCollection(view.root().collection());
+      totals.load(read.exactlyAt(), readNanos, root::estimatedDocumentCount);
+    }
+  }
+
+  /** Replaces all rows with {@link RangeTotals#results}, or leaves them if that fails. */
+  void fromRanges(RowStore store, KeyChanges changes) {
+    try (RowStore.Load load = store.new Load()) {
+      Objects.requireNonNull(totals).results(changes, adding(load));
+      if (!view.query().joinedViews().isEmpty()) {
+        aggregations.requireSameDefinitions();
+      }
+      load.commit(true);
+    }
+  }
+
   private Aggregations.Read atOnce(RowStore.Load load, BsonDocument concern) {
+    return aggregations.run(view, view.query().pipeline(), concern, adding(load));
+  }
+
+  private Consumer<RawValue> adding(RowStore.Load load) {
     RowIds ids = aggregations.rowIds(view);
-    return aggregations.run(
-        view,
-        view.query().pipeline(),
-        concern,
-        result -> {
-          RowIds.Identified it = ids.of(result);
-          load.add(it.part(), it.row());
-        });
+    return result -> {
+      RowIds.Identified it = ids.of(result);
+      load.add(it.part(), it.row());
+    };
   }
 
   /** Short queries, so that a document that fails costs only its own rows. */

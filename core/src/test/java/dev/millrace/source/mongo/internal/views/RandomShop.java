@@ -15,6 +15,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 
 /**
  * Draws views and writes over three small collections. Keys are few, so that joins find much, and
@@ -93,6 +94,11 @@ final class RandomShop {
     return oneOf("abc", "abc", "ABC", "aBc", "ABc") + hex.substring(3);
   }
 
+  /** One id is a text, so that ranges of ids span several types. */
+  private static BsonValue idOf(int number) {
+    return number == IDS - 3 ? new BsonString("text") : new BsonInt32(number);
+  }
+
   private BsonDocument document(int id) {
     BsonDocument document =
         BsonDocument.parse(
@@ -102,6 +108,7 @@ final class RandomShop {
         BsonDocument.parse(
             "{t: %s, o: {$oid: '%s'}, s: '%s', d: '%d'}"
                 .formatted(date(), hex(), spelled(hex()), random.nextInt(IDS))));
+    document.put("_id", idOf(id));
     document.remove(random.nextInt(10) == 0 ? "t" : "");
     document.remove(oneOf("k", "j", "n", "w", "", "", ""));
     return document;
@@ -116,6 +123,10 @@ final class RandomShop {
 
   String drawReshapingView() {
     return create(oneOf(COLLECTIONS), new ReshapingStages(random).draw(definitions.size()));
+  }
+
+  String drawTotal() {
+    return create(oneOf(COLLECTIONS), new TotalStages(random).draw(definitions.size()));
   }
 
   private String create(String on, String stages) {
@@ -201,7 +212,7 @@ final class RandomShop {
   private void write(ClientSession session, String name, int id) {
     lastWritten = name;
     lastId = id;
-    BsonDocument filter = new BsonDocument("_id", new BsonInt32(id));
+    BsonDocument filter = new BsonDocument("_id", idOf(id));
     switch (random.nextInt(6)) {
       case 0 -> collection(name).deleteOne(session, filter);
       case 1, 2 ->

@@ -48,6 +48,24 @@ class RandomViewsTest {
         .isEmpty();
   }
 
+  @ParameterizedTest(name = "-Dseed={0}")
+  @MethodSource("seeds")
+  void theRowsEqualAViewThatIsReadByRanges(long seed) {
+    assertThat(firstDifference(seed, new SmallRanges(), RandomShop::drawTotal)).isEmpty();
+  }
+
+  /**
+   * {@link RangeTotalsTest} breaks the rules for transactions, which leave no lasting difference.
+   */
+  @ParameterizedTest
+  @MethodSource("dev.millrace.source.mongo.internal.views.SmallRanges#broken")
+  void noticesABrokenRuleOfRanges(ViewRules broken) {
+    assertThat(
+            LongStream.range(0, 100)
+                .anyMatch(seed -> firstDifference(seed, broken, RandomShop::drawTotal).isPresent()))
+        .isTrue();
+  }
+
   /** {@link ViewRulesTest} has them all in each build. */
   static Stream<Named<ViewRules>> brokenRules() {
     return BrokenRule.all()

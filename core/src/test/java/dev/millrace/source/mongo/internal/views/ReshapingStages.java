@@ -120,7 +120,7 @@ final class ReshapingStages {
         ", {$match: {n: {$gt: 1}}}, {$sort: {n: -1}}",
         ", {$project: {_id: 0, key: '$_id', v: 1}}",
         ", {$set: {_id: '$n'}}",
-        ", " + lookup("n", "_id", "m") + ", {$unwind: '$m'}");
+        ", " + lookup(oneOf("n", "_id"), "_id", "m") + ", {$unwind: '$m'}");
   }
 
   private String whole() {

@@ -8,17 +8,20 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.mongo.internal.protocol.ReplyRows;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -69,6 +72,64 @@ class RowStoreTest {
       load(store);
       assertThat(store.hasChanges()).isFalse();
     }
+  }
+
+  @Test
+  void repeatedReadsOfFewRowsOpenNoFurtherMaps() {
+    try (RowStore store = new RowStore(VIEW, new ViewRules())) {
+      readAgainAndAgain(store, 10, 0, 2);
+      long maps = store.file().mapCount();
+      readAgainAndAgain(store, 10, 0, 100);
+      assertThat(store.file().mapCount()).isEqualTo(maps);
+    }
+  }
+
+  @Test
+  @SystemTest
+  void repeatedReadsKeepTheFileNearTheSizeOfItsRows() {
+    try (RowStore store = new RowStore(VIEW, new ViewRules())) {
+      assertThat(readAgainAndAgain(store, 7_000, 2_000, 4)).isBetween(14_000_000L, 42_000_000L);
+
+      // Changes that nothing has taken yet survive the move to another file.
+      parts.remove(0);
+      load(store);
+      load(store);
+      applyChanges(store);
+      assertThat(table).isEqualTo(rowByRow(store));
+    }
+  }
+
+  /** Each round leaves a row that never changes again, and so keeps a part of the file in use. */
+  @Test
+  @SystemTest
+  void updatesKeepTheFileFromGrowingWithoutEnd() {
+    try (RowStore store = new RowStore(VIEW, new ViewRules())) {
+      for (int round = 0; round < 25; round++) {
+        store.replace(
+            IntStream.concat(IntStream.range(0, 90), IntStream.of(100 + round))
+                .mapToObj(it -> new Parts.Part(new BsonInt32(it), List.of(row(1_000_000, 100_000))))
+                .toList());
+        applyChanges(store);
+      }
+      assertThat(store.file().fileBytes()).isBetween(11_000_000L, 100_000_000L);
+      assertThat(table).isEqualTo(rowByRow(store));
+    }
+  }
+
+  /** Changes a row before each read, and returns the largest size of the file. */
+  private long readAgainAndAgain(RowStore store, int rows, int padding, int reads) {
+    for (int part = 0; part < rows; part++) {
+      parts.put(part, List.of(row(rows, padding)));
+    }
+    long largest = 0;
+    for (int read = 0; read < reads; read++) {
+      parts.put(random.nextInt(rows), List.of(row(rows, padding)));
+      load(store);
+      applyChanges(store);
+      largest = Math.max(largest, store.file().fileBytes());
+    }
+    assertThat(table).hasSize(rows).isEqualTo(rowByRow(store));
+    return largest;
   }
 
   /** Ids repeat within parts and between them, and some look like those that Millrace makes. */

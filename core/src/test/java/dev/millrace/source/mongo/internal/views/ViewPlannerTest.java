@@ -82,6 +82,7 @@ class ViewPlannerTest {
           """
           {$group: {_id: '$customer'}} | by group
           {$limit: 5} | the stage $limit
+          {$sort: {a: -1}}, {$limit: 5} | its $sort lacks _id
           {$unionWith: 'lines'} | the stage $unionWith
           {$replaceRoot: {newRoot: '$a'}} | by row, remembered
           {$project: {_id: 0, a: 1}} | by row, directly
@@ -134,11 +135,21 @@ class ViewPlannerTest {
           {$project: {day: {$dateTrunc: {date: '$at', unit: 'day'}}}}, {$group: {_id: '$day'}} | by group
           {$group: {_id: {y: {$year: '$at'}, m: {$month: '$at'}}}}, {$project: {_id: 0, y: '$_id.y'}} | by group
           {$unwind: '$items'}, {$group: {_id: '$items.sku'}}, BUYER | by group
-          {$group: {_id: {$month: '$at'}}} | whole: its $group
-          {$group: {_id: {$year: {date: '$at', timezone: '$zone'}}}} | whole: its $group
-          {$group: {_id: null}} | whole: its $group
-          BUYER, {$group: {_id: {c: '$customer', n: '$buyer.name'}}} | whole: its $group
-          {$group: {_id: '$a'}}, {$group: {_id: '$b'}} | a second $group
+          {$group: {_id: {$month: '$at'}}} | by ranges
+          {$group: {_id: {$year: {date: '$at', timezone: '$zone'}}}} | by ranges
+          {$group: {_id: null}} | by ranges
+          BUYER, {$group: {_id: {c: '$customer', n: '$buyer.name'}}} | by ranges
+          {$group: {_id: '$a', b: {$last: '$b'}}}, {$group: {_id: '$b'}} | a second $group
+          {$group: {_id: null, a: {$first: '$a'}}} | whole: its $group
+          {$group: {_id: '$a'}}, {$group: {_id: '$b'}} | by ranges
+          {$unwind: '$a'}, {$sortByCount: '$a'}, {$limit: 3}, BUYER | by ranges
+          LINES, {$count: 'n'} | by ranges
+          {$lookup: {from: 'totals', localField: '_id', foreignField: '_id', as: 't'}}, {$count: 'n'} | whole
+          {$lookup: {from: 'french', localField: 'a', foreignField: '_id', as: 't'}}, {$count: 'n'} | has a collation
+          {$sort: {a: -1, _id: 1}}, {$unset: '_id'}, {$skip: 5}, {$limit: 5} | by ranges
+          {$sort: {a: -1}}, {$limit: 5} | whole
+          {$sort: {a: -1, _id: 1}}, {$match: {b: 1}}, {$limit: 5} | whole
+          {$unwind: '$a'}, {$sort: {b: -1, _id: 1}}, {$limit: 5} | whole
           {$sample: {size: 1}} | timed: it uses $sample
           """)
   void choosesTheCheapestWayThatIsRight(String stages, String expected) {
@@ -152,6 +163,7 @@ class ViewPlannerTest {
     return switch (only(views).way()) {
       case Way.ByRow any -> only(views).isRemembered() ? "by row, remembered" : "by row, directly";
       case Way.ByGroup any -> "by group";
+      case Way.ByRanges any -> "by ranges";
       case Way.Whole it -> (it.isTimed() ? "timed: " : "whole: ") + it.reason();
     };
   }
@@ -166,6 +178,22 @@ class ViewPlannerTest {
     assertThat(way(resolve("LINES", true))).isEqualTo("by row, remembered");
     assertThat(new ViewCheck(Lab.mongo().client(), resolve("LINES", true)).run())
         .anyMatch(it -> it.message().contains("collMod: \"lines\""));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"v, true", "orders, true", "customers, false"})
+  void dependsOnThePrivateFieldsOfItselfAndOfWhatItReads(String collection, boolean depends) {
+    ResolvedViews views =
+        resolve(
+            "{$group: {_id: '$email'}}, {$unset: '_id'}",
+            false,
+            new Field(collection, "email", Treatment.MASK));
+    assertThat(views.privateFingerprints().sumFor(only(views).name()) != 0).isEqualTo(depends);
+  }
+
+  @Test
+  void onShardsATotalIsReadWhole() {
+    assertThat(way(resolve("{$count: 'n'}", true))).startsWith("whole");
   }
 
   @Test

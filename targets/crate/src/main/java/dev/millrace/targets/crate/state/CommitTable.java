@@ -13,10 +13,7 @@ import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.writer.batch.CommitPoints;
 import java.util.Optional;
 
-/**
- * Writes a pipeline's newest commit point to {@code millrace_commits}. A commit point tells readers
- * up to which cluster time the target has every change, or why the target is not consistent.
- */
+/** Writes a pipeline's newest {@linkplain CommitPoint commit point} to {@code millrace_commits}. */
 final class CommitTable {
   private static final String NAME = "millrace_commits";
 
@@ -60,8 +57,24 @@ final class CommitTable {
     }
   }
 
-  /** Writes the commit point, or throws if another instance has taken over. */
+  /** Writes the commit point, or throws if another instance has taken over, or a table is lost. */
   public void write(CommitPoint point, long deadLetters, Term term) {
+    while (!tryWrite(point, deadLetters, term)) {
+      long revision = state.checkedRevision();
+      state.check(term);
+      if (state.checkedRevision() == revision) {
+        throw CrateFailures.notStored(NAME);
+      }
+    }
+    if (deadLetters != refreshedDeadLetters
+        || refreshed.filter(it -> staysTrue(it, point)).isEmpty()) {
+      client.run("refreshing", NAME, "REFRESH TABLE " + table);
+      refreshed = Optional.of(point);
+      refreshedDeadLetters = deadLetters;
+    }
+  }
+
+  private boolean tryWrite(CommitPoint point, long deadLetters, Term term) {
     boolean hasTime = point.time() != ClusterTime.NONE;
     Reply reply =
         client.run(
@@ -84,17 +97,9 @@ final class CommitTable {
             new Request.Json(CommitPoints.excluded(point).toByteArray()),
             deadLetters,
             pipeline,
-            term.number());
-    if (reply.rowCount() != 1) {
-      state.check(term);
-      throw CrateFailures.notStored(NAME);
-    }
-    if (deadLetters != refreshedDeadLetters
-        || refreshed.filter(it -> staysTrue(it, point)).isEmpty()) {
-      client.run("refreshing", NAME, "REFRESH TABLE " + table);
-      refreshed = Optional.of(point);
-      refreshedDeadLetters = deadLetters;
-    }
+            term.number(),
+            state.checkedRevision());
+    return reply.rowCount() == 1;
   }
 
   /**
@@ -108,11 +113,11 @@ final class CommitTable {
         && earlier.excluded().equals(later.excluded());
   }
 
-  /** Marks the commit point as no longer consistent. */
-  public void withdraw(String reason) {
+  /** Marks a pipeline's commit point as no longer consistent. */
+  public void withdraw(String name, String reason) {
     refreshed = Optional.empty();
     String sql = "UPDATE %s SET consistent = false, reason = ? WHERE pipeline = ?".formatted(table);
-    client.run("writing to", NAME, sql, reason, pipeline);
+    client.run("writing to", NAME, sql, reason, name);
     client.run("refreshing", NAME, "REFRESH TABLE " + table);
   }
 }

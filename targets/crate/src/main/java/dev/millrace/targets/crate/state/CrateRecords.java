@@ -15,6 +15,7 @@ import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.writer.storage.DeadLetterRecords;
 import dev.millrace.writer.storage.Records;
 import dev.millrace.writer.storage.TableEntry;
+import dev.millrace.writer.storage.internal.OwnerRecords;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,7 @@ public final class CrateRecords implements Records {
   private final StateTable state;
   private final CommitTable commits;
   private final CrateDeadLetterStore deadLetters;
+  private final OwnerTable owners;
   private Term term = Term.NONE;
 
   /** Until then, the tables may be missing, or lack the columns that older versions had not. */
@@ -47,6 +49,7 @@ public final class CrateRecords implements Records {
     this.pipeline = pipeline;
     this.state = new StateTable(client, schema, pipeline);
     this.commits = new CommitTable(client, schema, pipeline, state);
+    this.owners = new OwnerTable(client, schema, state, commits);
     this.deadLetters = new CrateDeadLetterStore(client, schema, pipeline);
   }
 
@@ -113,8 +116,11 @@ public final class CrateRecords implements Records {
   @Override
   public Map<Namespace, TableEntry> readTables() {
     Map<Namespace, TableEntry> entries = new HashMap<>();
-    if (isPrepared || TableColumns.of(client, schema, COLLECTIONS).isPresent()) {
-      read(COLLECTIONS, "table_name, arrived, pending, " + (isPrepared ? "pipeline" : "NULL"), "")
+    Optional<TableColumns> columns =
+        isPrepared ? Optional.empty() : TableColumns.of(client, schema, COLLECTIONS);
+    if (isPrepared || columns.isPresent()) {
+      boolean hasPipeline = columns.map(it -> it.has("pipeline")).orElse(true);
+      read(COLLECTIONS, "table_name, arrived, pending, " + (hasPipeline ? "pipeline" : "NULL"), "")
           .forEach((collection, row) ->
               entries.put(
                   collection,
@@ -205,11 +211,16 @@ public final class CrateRecords implements Records {
 
   @Override
   public void withdrawCommitPoint(String reason) {
-    commits.withdraw(reason);
+    commits.withdraw(pipeline, reason);
   }
 
   @Override
   public DeadLetterRecords deadLetters() {
     return deadLetters;
+  }
+
+  @Override
+  public OwnerRecords owners() {
+    return owners;
   }
 }

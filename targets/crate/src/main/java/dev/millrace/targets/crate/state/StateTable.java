@@ -11,12 +11,13 @@ import dev.millrace.targets.crate.tables.StoredRow;
 import dev.millrace.writer.storage.Records;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.LongConsumer;
 import tools.jackson.databind.JsonNode;
 
 /**
- * A pipeline's row in {@code millrace_state}. It has the newest term (a counter that each start and
- * each new leader increments) and a random id that is chosen when the row is created. Each
- * checkpoint stores this id too, so Millrace notices if the target was replaced.
+ * A pipeline's row in {@code millrace_state}. It has the newest term and a random id that is chosen
+ * when the row is created. Each checkpoint stores this id too, so Millrace notices if the target
+ * was replaced.
  *
  * <p>The term is raised by compare-and-set. Writes of documents do not check it, so a former leader
  * notices a takeover only at the start of its next batch.
@@ -29,6 +30,12 @@ final class StateTable {
   private final String table;
   private final String pipeline;
 
+  /** The SQL expression for the revision of the tables' owners. */
+  private String revisionSql = "0";
+
+  private LongConsumer watcher = any -> {};
+  private long checkedRevision;
+
   public StateTable(CrateClient client, String schema, String pipeline) {
     this.client = client;
     this.table = CrateTable.quoted(schema, NAME);
@@ -39,8 +46,20 @@ final class StateTable {
    * The stored row.
    *
    * @param dataId the random id that identifies the target's data
+   * @param revision see {@link #watch}
    */
-  public record State(Term term, String dataId, StoredRow row) {}
+  public record State(Term term, String dataId, StoredRow row, long revision) {}
+
+  /** Makes each {@link #check} read the revision of the tables' owners, and pass it on. */
+  void watch(String expression, LongConsumer next) {
+    revisionSql = expression;
+    watcher = next;
+  }
+
+  /** The last revision that the watcher has accepted. */
+  long checkedRevision() {
+    return checkedRevision;
+  }
 
   public void create() {
     client.run(
@@ -60,8 +79,8 @@ final class StateTable {
         client.run(
             "reading from",
             NAME,
-            "SELECT term, place, format, _seq_no, _primary_term FROM %s WHERE pipeline = ?"
-                .formatted(table),
+            "SELECT term, place, format, _seq_no, _primary_term, %s FROM %s WHERE pipeline = ?"
+                .formatted(revisionSql, table),
             pipeline);
     if (reply.rows().isEmpty()) {
       return Optional.empty();
@@ -76,7 +95,8 @@ final class StateTable {
         new State(
             new Term(row.get(0).asLong()),
             row.get(1).asString(),
-            new StoredRow("", row.get(3).asLong(), row.get(4).asLong())));
+            new StoredRow("", row.get(3).asLong(), row.get(4).asLong()),
+            row.path(5).asLong(0)));
   }
 
   /**
@@ -132,12 +152,12 @@ final class StateTable {
 
   /**
    * Returns the FROM and WHERE clauses of a query that has a row only if the term is still the
-   * newest. Parameters: pipeline and term. LIMIT 1 keeps the inner query a lookup by primary key,
-   * which sees unrefreshed rows.
+   * newest, and the owners are unchanged. Parameters: pipeline, term and {@link #checkedRevision}.
+   * LIMIT 1 keeps the inner query a lookup by primary key, which sees unrefreshed rows.
    */
   String ifNewest() {
-    return "FROM (SELECT term FROM %s WHERE pipeline = ? LIMIT 1) newest WHERE term = ?"
-        .formatted(table);
+    return "FROM (SELECT term FROM %s WHERE pipeline = ? LIMIT 1) newest WHERE term = ? AND %s = ?"
+        .formatted(table, revisionSql);
   }
 
   /**
@@ -146,6 +166,10 @@ final class StateTable {
    * @throws MillraceException {@code Fenced} if it is not
    */
   public void check(Term term) {
-    Records.requireTerm(read().map(State::term), term, pipeline, "MR-CRATE-TABLE-GONE");
+    Optional<State> stored = read();
+    Records.requireTerm(stored.map(State::term), term, pipeline, "MR-CRATE-TABLE-GONE");
+    long revision = stored.orElseThrow().revision();
+    watcher.accept(revision);
+    checkedRevision = revision;
   }
 }

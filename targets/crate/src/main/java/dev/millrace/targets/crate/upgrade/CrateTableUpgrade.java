@@ -1,9 +1,13 @@
 package dev.millrace.targets.crate.upgrade;
 
+import dev.millrace.internal.owner.OwnerMessages;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableUpgrade;
@@ -15,7 +19,9 @@ import dev.millrace.targets.crate.tables.TableDefinition;
 import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.catalog.TableEntries;
+import dev.millrace.writer.internal.StorageOwners;
 import dev.millrace.writer.storage.Records;
+import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableEntry;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -37,6 +43,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
   private final Records records;
   private Term taken = Term.NONE;
   private final TableEntries entries;
+  private final OwnerStore ownerStore;
   private final Map<Namespace, ColumnUpgrade> columns = new HashMap<>();
   private final Map<Namespace, TableEntry> moves = new HashMap<>();
   private final Map<Namespace, Map<String, ColumnType>> retypes;
@@ -54,6 +61,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
     this.client = storage.client();
     this.records = storage.records().orElseThrow();
     this.entries = new TableEntries(records, storage, config.tables().name(), pipeline);
+    this.ownerStore = new StorageOwners(new StorageCalls(storage, new Escalation()), entries, null);
   }
 
   @Override
@@ -66,9 +74,11 @@ public final class CrateTableUpgrade implements TableUpgrade {
     columns.clear();
     moves.clear();
     entries.read();
+    Owners owners = Owners.read(ownerStore);
     List<Part> parts = new ArrayList<>();
     entries.all().entrySet().stream()
         .filter(it -> isOwn.test(it.getKey()) && !it.getValue().isDropping())
+        .filter(it -> !owners.isForeign(it.getKey()))
         .sorted(Comparator.comparing(it -> it.getKey().toString()))
         .forEach(it -> plan(it.getKey(), it.getValue()).ifPresent(parts::add));
     return parts;
@@ -169,6 +179,10 @@ public final class CrateTableUpgrade implements TableUpgrade {
   @Override
   public long step(Term term, Part part) {
     requireTerm(term);
+    // The pipeline is stopped, so a successor can take the table at any time.
+    if (Owners.read(ownerStore).isForeign(part.namespace())) {
+      throw OwnerMessages.lost(ownerStore.pipeline());
+    }
     ColumnUpgrade upgrade = columns.get(part.namespace());
     long rows = upgrade == null ? 0 : upgrade.step();
     if (rows == 0) {

@@ -21,6 +21,7 @@ import dev.millrace.writer.storage.RowBatch;
 import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
+import dev.millrace.writer.storage.internal.SeparableStorage;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * A <em>refresh</em> is CrateDB's {@code REFRESH TABLE}, which makes written rows visible to
  * queries.
  */
-public final class CrateStorage implements TableStorage, RecoveringSink {
+public final class CrateStorage implements TableStorage, RecoveringSink, SeparableStorage {
   /**
    * The type of the column {@code data_misfit}, which has the whole document as JSON if the column
    * {@code data} cannot store it.
@@ -102,6 +103,11 @@ public final class CrateStorage implements TableStorage, RecoveringSink {
   @Override
   public String renamingAdvice() {
     return NameWarnings.UPGRADE;
+  }
+
+  @Override
+  public String otherPlace() {
+    return "another `sink.schema`";
   }
 
   /**

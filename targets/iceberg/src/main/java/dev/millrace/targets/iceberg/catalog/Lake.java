@@ -250,6 +250,20 @@ public final class Lake implements AutoCloseable {
     return TableLabel.PIPELINE.of(table).equals(pipeline) && TableLabel.NAME.of(table).equals(name);
   }
 
+  /** Returns the table if its properties show that it is another pipeline's. */
+  public Optional<Table> findOfOtherPipeline(String name) {
+    try {
+      return find(name).filter(it -> TableLabel.otherOwner(name, it, pipeline).isPresent());
+    } catch (RuntimeException e) {
+      if (TableErrors.concernsAllTables(e)) {
+        throw e;
+      }
+      // A collection that needs the table meets this error again, and is suspended alone.
+      LOG.debug("cannot read table {}: {}", name, failures.reason(e));
+      return Optional.empty();
+    }
+  }
+
   public Table create(String name, String tableId, Schema schema, int formatVersion) {
     Map<String, String> required =
         Map.ofEntries(

@@ -32,19 +32,18 @@ public final class CommitProtocol {
   private final TableCommitter committer;
   private String writerId = "";
 
-  /** This writer's term: a number that grows each time an instance takes over the pipeline. */
+  /** This writer's term. */
   private Term term = Term.NONE;
 
   /**
-   * The mark of the last completed commit. A mark is a text in the checkpoint, with an id of the
-   * target's data and a number that grows with each commit. If the state table later has an older
-   * mark, the catalog has lost commits.
+   * The {@linkplain dev.millrace.table.DataMark mark} of the last completed commit. If the state
+   * table later has an older mark, the catalog has lost commits.
    */
   private String mark = "";
 
   /**
-   * The dead letters (records of rejected documents) as of the last commit. If one of them is later
-   * missing from the state table, a user has discarded it, and a commit must not add it again.
+   * The dead letters as of the last commit. If one of them is later missing from the state table, a
+   * user has discarded it, and a commit must not add it again.
    */
   private List<Contents.Rejected> knownDeadLetters = List.of();
 
@@ -89,8 +88,7 @@ public final class CommitProtocol {
 
   /**
    * Runs the three steps, and returns the pipeline's new list of tables and dead letters. If a
-   * table has rejected its part, the result lists that table's collection as suspended: the
-   * pipeline skips the collection's changes until the table is repaired.
+   * table has rejected its part, the result lists that table's collection as suspended.
    */
   public Contents commit(PendingCommit commit) {
     LakeState decided =

@@ -20,8 +20,7 @@ import org.jspecify.annotations.Nullable;
  * position, and so stays valid if another program compacts a table.
  *
  * @param checkpoint the checkpoint from which the pipeline resumes after this commit, as JSON
- * @param contents the pipeline's tables and dead letters (records of rejected documents) as they
- *     will be after the commit
+ * @param contents the pipeline's tables and dead letters as they will be after the commit
  * @param drops the tables to drop
  */
 public record PendingCommit(
@@ -37,8 +36,8 @@ public record PendingCommit(
 
   /**
    * The changes of one table, applied in this order: {@code files}, {@code deletes}, {@code sweep}.
-   * Each row has a <em>version</em>, which is higher for later changes. A <em>snapshot</em> here is
-   * a copy of all documents of the MongoDB collection, not an Iceberg snapshot.
+   * A <em>snapshot</em> here is a copy of all documents of the MongoDB collection, not an Iceberg
+   * snapshot.
    *
    * @param previousCommit the id of the last commit to this table, which the table must still have
    *     in its property {@code TableLabel.COMMIT}
@@ -48,8 +47,8 @@ public record PendingCommit(
    * @param files the metadata of the new data files, as JSON. Each of their rows replaces all
    *     earlier rows with the same id
    * @param deletes maps the id of each row to delete to the version of that delete
-   * @param sweep the limit for a <em>sweep</em>, which deletes all rows whose version is lower than
-   *     this value. Empty if there is no sweep
+   * @param sweep the limit for a sweep, which deletes all rows whose version is lower than this
+   *     value. Empty if there is no sweep
    * @param sweepEndsSnapshot true if the sweep deletes the rows whose documents a snapshot did not
    *     find. Millrace checks such a sweep against MongoDB before it deletes. Null if the sweep
    *     follows a drop of the collection, or there is no sweep

@@ -20,6 +20,7 @@ import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.targets.iceberg.table.Warnings;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.TextIds;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -116,6 +117,7 @@ final class Refill {
     private final FieldRules rules;
     private final DataFileSequence files;
     private final GenericRecord empty;
+    private final boolean idColumnTakesAllIds;
 
     /** For each destination column, its index in the source's rows; -1 if it is not copied. */
     private final int[] sourceIndexes;
@@ -141,6 +143,9 @@ final class Refill {
       this.rules = rules;
       this.files = files;
       this.empty = GenericRecord.create(format.schema());
+      this.idColumnTakesAllIds =
+          TextIds.belongInFirstColumn(
+              format.columns().stream().filter(format::exists).map(format::describe).toList());
       List<Integer> ids = source.columns().stream().map(Types.NestedField::fieldId).toList();
       this.sourceIndexes =
           format.schema().columns().stream()
@@ -204,13 +209,13 @@ final class Refill {
 
     /**
      * Whether other columns store this value, so that it does not count as a mismatch if this
-     * column stays null. An {@code _id} that is text or an ObjectId is in the column {@code id}. A
-     * flattened object has a column for each of its fields.
+     * column stays null. {@link TextIds} decides for an id that is text or an ObjectId. A flattened
+     * object has a column for each of its fields.
      */
     private boolean isStoredInOtherColumns(RowFormat.Column column, Cell cell) {
       if (column.field().equals(FieldRules.ID)
           && (cell.type() == ColumnType.TEXT || cell.type() == ColumnType.OBJECT_ID)) {
-        return true;
+        return !idColumnTakesAllIds || !TextIds.isTextOfSource(cell);
       }
       return cell.type() == ColumnType.JSON
           && cell.value() instanceof byte[] json

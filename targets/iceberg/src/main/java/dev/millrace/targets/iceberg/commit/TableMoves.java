@@ -138,7 +138,7 @@ final class TableMoves {
     Optional<Table> existing = lake.find(to);
     requireWriter.run();
     if (existing.isPresent() && !mayReplace(to, existing.get())) {
-      throw TableException.foreign(to);
+      throw TableException.foreign(to, existing.get(), lake.pipeline());
     }
     // Copy the rows if the new name is taken, or the catalog refuses the rename. Always copy
     // retired rows: their old table then keeps its name and grants for the replacing collection.

@@ -67,6 +67,19 @@ public final class VacantTables {
     }
   }
 
+  /** Makes a table vacant if it is another pipeline's. That pipeline notices the new id. */
+  public void seize(String name) {
+    lake.findOfOtherPipeline(name)
+        .ifPresent(table -> {
+          LOG.info(
+              "pipeline {} takes over table {} from pipeline {}",
+              lake.pipeline(),
+              name,
+              TableLabel.PIPELINE.of(table));
+          vacate(lake, name, table);
+        });
+  }
+
   public synchronized void committed() {
     claimed.clear();
   }
@@ -110,6 +123,7 @@ public final class VacantTables {
             .updateProperties()
             .set(TableLabel.FIRST_ID.key(), TableLabel.firstId(table))
             .set(TableLabel.ID.key(), IcebergNames.randomId())
+            .set(TableLabel.PIPELINE.key(), lake.pipeline())
             .set(TableLabel.NAME.key(), name);
     Stream.of(
             TableLabel.COLLECTION,

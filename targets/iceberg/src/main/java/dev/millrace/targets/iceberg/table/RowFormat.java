@@ -12,6 +12,7 @@ import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
 import java.nio.ByteBuffer;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -85,6 +86,8 @@ public final class RowFormat {
 
   /** Where a row has each column that still exists. */
   private final int[] places;
+
+  private final Map<String, Long> missingValues = new HashMap<>();
 
   public RowFormat(Table table) {
     this(table, (field, number) -> {});
@@ -179,11 +182,22 @@ public final class RowFormat {
     return values;
   }
 
+  /**
+   * Counts the values that {@link #record} has left out, by {@link FieldValues.Fitted#missingFields
+   * marked} field.
+   */
+  public Map<String, Long> missingValues() {
+    return missingValues;
+  }
+
   public Record record(String id, Row.Put put, long changedAtMicros) {
     Record row = emptyRow.copy();
     FieldValues.Fitted fitted = values.of(put.fields().cells());
     for (int i = 0; i < places.length; i++) {
       row.set(places[i], fitted.stored()[i]);
+    }
+    for (String field : fitted.missingFields()) {
+      missingValues.merge(field, 1L, Long::sum);
     }
     row.setField(ID, id);
     row.setField(DOCUMENT, new Utf8(put.json()));

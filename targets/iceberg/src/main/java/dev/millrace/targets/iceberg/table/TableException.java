@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.table;
 
+import org.apache.iceberg.Table;
+
 /** One table cannot be written, or needs a new snapshot. The message has the remedy. */
 public final class TableException extends RuntimeException {
   public static final String CODE = "MR-ICEBERG-TABLE";
@@ -24,5 +26,17 @@ public final class TableException extends RuntimeException {
     return new TableException(
         "table %s exists, and this pipeline did not create it. Rename or drop it, or set another `sink.table` or `sink.namespace`"
             .formatted(table));
+  }
+
+  /**
+   * As {@link #foreign(String)}, and names the pipeline that owns the table, if there is another.
+   */
+  public static TableException foreign(String name, Table table, String ownPipeline) {
+    return TableLabel.otherOwner(name, table, ownPipeline)
+        .map(owner ->
+            new TableException(
+                "table %s belongs to pipeline %s. To keep both, set another `sink.table` or `sink.namespace`, or exclude the collection. To take the table over, DELETE its rows and history, and fill it again, add --overwrite to `run` or `copy` once"
+                    .formatted(name, owner)))
+        .orElseGet(() -> foreign(name));
   }
 }

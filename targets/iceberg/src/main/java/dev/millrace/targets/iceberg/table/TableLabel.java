@@ -1,6 +1,7 @@
 package dev.millrace.targets.iceberg.table;
 
 import java.util.Locale;
+import java.util.Optional;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
@@ -48,6 +49,12 @@ public enum TableLabel {
   /** The {@link #ID} at the table's creation. It is in the names of its folder and its files. */
   public static String firstId(Table table) {
     return table.properties().getOrDefault(FIRST_ID.key(), ID.of(table));
+  }
+
+  /** The table's owner, unless it is this pipeline. A user's copy of a table has none. */
+  public static Optional<String> otherOwner(String name, Table table, String ownPipeline) {
+    return Optional.of(PIPELINE.of(table))
+        .filter(it -> !it.isEmpty() && !it.equals(ownPipeline) && NAME.of(table).equals(name));
   }
 
   public String key() {

@@ -353,7 +353,7 @@ final class CollectionTable {
   }
 
   private void reportEmptyColumns(RowFormat format) {
-    gaps.addWritten(format.values().mismatches());
+    gaps.addWritten(format);
     for (RowFormat.Column column : format.columns()) {
       if (!format.exists(column)) {
         context
@@ -409,7 +409,7 @@ final class CollectionTable {
               .formatted(tableName));
     }
     if (!VacantTables.isVacant(context.lake(), tableName, table)) {
-      throw TableException.foreign(tableName);
+      throw TableException.foreign(tableName, table, context.lake().pipeline());
     }
     id = TableLabel.ID.of(table);
     context.schemas().dropOutdatedColumns(table, collection, false);

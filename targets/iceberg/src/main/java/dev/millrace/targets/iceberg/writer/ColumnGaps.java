@@ -26,6 +26,9 @@ final class ColumnGaps {
   /** The numbers since the last count that did not fit their number columns, by field. */
   private final Map<String, NumberSurvey> mismatchedNumbers = new TreeMap<>();
 
+  /** The values that this process has left out, as {@link RowFormat#missingValues} counts them. */
+  private final Map<String, Long> seen = new TreeMap<>();
+
   /** All values since the last count that did not fit. */
   private long written;
 
@@ -40,8 +43,9 @@ final class ColumnGaps {
     mismatchedNumbers.computeIfAbsent(field, any -> new NumberSurvey()).add(number);
   }
 
-  void addWritten(long mismatches) {
-    written += mismatches;
+  void addWritten(RowFormat format) {
+    written += format.values().mismatches();
+    format.missingValues().forEach((field, count) -> seen.merge(field, count, Long::sum));
   }
 
   /** See {@code PendingCommit.TableChange.widerTypes}. */
@@ -64,11 +68,14 @@ final class ColumnGaps {
 
   /** Counts the values that the committed rows lack, and logs what a person can do. */
   void count(Namespace collection, Table table) {
-    counts = stored.count(table);
+    Map<String, Long> found = stored.count(table);
     countedCommit = TableLabel.COMMIT.of(table);
     RowFormat format = new RowFormat(table);
     for (RowFormat.Column column : format.columns()) {
-      if (format.exists(column) && counts.containsKey(column.field())) {
+      if (format.exists(column) && found.containsKey(column.field())) {
+        long count = found.remove(column.field());
+        String field = markedField(column, count);
+        found.put(field, count);
         context
             .warnings()
             .warn(
@@ -78,9 +85,24 @@ final class ColumnGaps {
                         MissingValues.inSentence(column.field()),
                         TableLabel.NAME.of(table),
                         table.schema().findType(column.id()),
-                        advice(collection, table, column)));
+                        advice(collection, table, column, field)));
       }
     }
+    counts = found;
+  }
+
+  /**
+   * Marks whether another type would help. The table does not store why a value is missing, so that
+   * is unknown for the rows of an earlier process. Numbers have advice of their own.
+   */
+  private String markedField(RowFormat.Column column, long count) {
+    String field = column.field();
+    if (column.type() == ColumnType.NUMBER || seen.containsKey(field)) {
+      return field;
+    }
+    String right = MissingValues.ofRightType(field);
+    String unknown = MissingValues.ofUnknownType(field);
+    return counts.containsKey(unknown) || seen.getOrDefault(right, 0L) < count ? unknown : right;
   }
 
   /** As {@link #count}, when all written rows are committed. */
@@ -98,8 +120,9 @@ final class ColumnGaps {
     mismatchedNumbers.clear();
   }
 
-  private String advice(Namespace collection, Table table, RowFormat.Column column) {
-    String retyping = ColumnAdvice.retyping(collection, column.field());
+  private String advice(
+      Namespace collection, Table table, RowFormat.Column column, String markedField) {
+    String retyping = ColumnAdvice.retyping(collection, markedField);
     if (column.type() != ColumnType.NUMBER) {
       return retyping;
     }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.writer;
 
+import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
@@ -7,6 +8,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
@@ -160,6 +162,14 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
     return resumed;
   }
 
+  /**
+   * Empties the tables of other pipelines that these collections need, and makes them this
+   * pipeline's.
+   */
+  public void seize(Set<Namespace> collections) {
+    collections.forEach(tables::seize);
+  }
+
   private void continueFrom(Contents contents) {
     tables.restore(contents.tables());
     contents.nameWarnings(settings).forEach(warnings::warn);
@@ -220,7 +230,8 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
     }
     times.include(steps, through);
     var batch =
-        new BatchSteps<>(settings.tables(), next.books(), deadLetters.open(), this, through);
+        new BatchSteps<>(
+            settings.tables(), next.books(), deadLetters.open(), this, through, TableGuard.NONE);
     batch.apply(steps);
     // A review can request a snapshot, so it follows the move of the suspensions.
     renamed.forEach(it -> tables.find(it).ifPresent(CollectionTable::reviewSettings));
@@ -264,8 +275,15 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
 
   @Override
   public void rename(TableStep.Rename step, DropAction replaced) {
-    tables.rename(step, replaced);
-    renamed.add(step.to());
+    boolean isFollowed =
+        settings.tables().columns().declared().replicates(step.to(), checkpoint().copy().edits());
+    if (isFollowed || !tables.isForeign(step.to())) {
+      tables.rename(step, replaced);
+      renamed.add(step.to());
+    } else if (!step.keepsRows() || PrivateFields.isTemporary(step.from())) {
+      // The rows cannot follow their collection, and no snapshot would end a suspension.
+      drop(step.from(), DropAction.of(settings.tables(), step.from()), step.version());
+    }
   }
 
   @Override

@@ -171,6 +171,19 @@ final class TableSet {
         collection, it -> CollectionTable.planned(context, it, freeName(it)));
   }
 
+  /** Takes the table that the collection needs from another pipeline. */
+  void seize(Namespace collection) {
+    context.vacant().seize(nameFor(collection));
+  }
+
+  boolean isForeign(Namespace collection) {
+    return context.lake().findOfOtherPipeline(nameFor(collection)).isPresent();
+  }
+
+  private String nameFor(Namespace collection) {
+    return find(collection).map(CollectionTable::name).orElseGet(() -> freeName(collection));
+  }
+
   private String freeName(Namespace collection) {
     return context
         .settings()

@@ -14,7 +14,7 @@ public record OffsetRange(TopicPartition partition, long from, long end) {
   }
 
   /** Returns the tail of this range: its last {@code offsets} offsets, or all if it has fewer. */
-  OffsetRange last(long offsets) {
+  public OffsetRange last(long offsets) {
     return new OffsetRange(partition, Math.max(from, end - offsets), end);
   }
 }

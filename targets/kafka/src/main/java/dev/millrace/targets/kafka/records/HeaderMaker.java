@@ -19,6 +19,7 @@ public final class HeaderMaker {
 
   private static final Pattern VERSION_FORMAT = Pattern.compile("[0-9A-F]{24}");
 
+  private static final String WRITER = "writer";
   private static final String NAMESPACE = "namespace";
   private static final String SUBJECT = "ce_subject";
   private static final Header SPECIFICATION = header("ce_specversion", "1.0");
@@ -27,7 +28,13 @@ public final class HeaderMaker {
   private final HeaderForm form;
   private final Header source;
 
-  HeaderMaker(HeaderForm form, String pipeline) {
+  private final List<Header> signature;
+
+  /**
+   * @param writer see {@link #writer}; empty for no such header
+   */
+  HeaderMaker(HeaderForm form, String pipeline, String writer) {
+    this.signature = writer.isEmpty() ? List.of() : List.of(header(WRITER, writer));
     this.form = form;
     this.source = header("ce_source", "/millrace/" + TopicNames.legal(pipeline));
   }
@@ -39,6 +46,13 @@ public final class HeaderMaker {
    * @param version the change's version, which begins with its cluster time
    */
   List<Header> of(String operation, Namespace namespace, String id, String version) {
+    List<Header> all = new ArrayList<>(describing(operation, namespace, id, version));
+    all.addAll(signature);
+    return all;
+  }
+
+  private List<Header> describing(
+      String operation, Namespace namespace, String id, String version) {
     Header order = header(VERSION, version);
     String name = RecordMaker.name(namespace);
     return switch (form) {
@@ -79,6 +93,14 @@ public final class HeaderMaker {
   public static String version(Headers headers) {
     String version = text(headers, VERSION);
     return VERSION_FORMAT.matcher(version).matches() ? version : "";
+  }
+
+  /**
+   * Returns the state topic of the pipeline that wrote a document; empty if the record is unsigned.
+   * Unlike a pipeline's name, that topic is unique in the cluster.
+   */
+  public static String writer(Headers headers) {
+    return text(headers, WRITER);
   }
 
   private static String text(Headers headers, String name) {

@@ -108,10 +108,7 @@ public sealed interface Outgoing {
     /** No collection changes as a whole. */
     enum None implements CollectionChange {
       NONE,
-      /**
-       * The pipeline reached a commit point: a cluster time at which the whole target is consistent
-       * with the source.
-       */
+      /** The pipeline reached a commit point. */
       COMMITTED,
       /**
        * The pipeline withdrew its last commit point: the target is not consistent until the next

@@ -13,6 +13,7 @@ import dev.millrace.targets.kafka.records.Outgoing.CollectionChange;
 import dev.millrace.targets.kafka.records.Outgoing.DocumentChange;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import dev.millrace.targets.kafka.settings.TopicNames;
+import dev.millrace.targets.kafka.settings.ValueForm;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
@@ -51,7 +52,11 @@ public abstract class RecordMaker {
     this.mode = config.json();
     this.topics = config.topics();
     this.pipelineTopic = pipelineTopic;
-    this.headers = new HeaderMaker(config.headers(), pipeline);
+    this.headers =
+        new HeaderMaker(
+            config.headers(),
+            pipeline,
+            config.value() == ValueForm.DOCUMENT ? config.stateTopic() : "");
   }
 
   /** Returns the converter for the configured value format. */

@@ -4,9 +4,13 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.targets.kafka.client.KafkaErrors;
+import dev.millrace.targets.kafka.client.OffsetRange;
+import dev.millrace.targets.kafka.client.TopicReader;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 
@@ -20,8 +24,18 @@ public final class OpenTopics {
   /** The description of each topic, by its name in Kafka. */
   private final Map<String, TopicFacts> found;
 
+  private final AdoptedRecords adoptedAtFirstUse;
+
+  /**
+   * @param isStateLost whether the pipeline may have written to topics that its catalog lacks
+   */
   public OpenTopics(
-      KafkaSettings config, TopicAdmin admin, TopicWarnings warnings, TopicRecovery.Result start) {
+      KafkaSettings config,
+      TopicAdmin admin,
+      TopicWarnings warnings,
+      TopicRecovery.Result start,
+      boolean isStateLost) {
+    this.adoptedAtFirstUse = isStateLost ? AdoptedRecords.UNSIGNED : AdoptedRecords.NONE;
     this.config = config;
     this.admin = admin;
     this.warnings = warnings;
@@ -66,7 +80,7 @@ public final class OpenTopics {
     }
     found.put(facts.name(), facts);
     if (known == null) {
-      TopicCatalog.Topic topic = TopicCatalog.Topic.of(facts);
+      TopicCatalog.Topic topic = TopicCatalog.Topic.of(facts).with(adoptedAtFirstUse);
       topics.put(configuredName, topic);
       warnings.log(configuredName, topic, facts);
     }
@@ -99,5 +113,21 @@ public final class OpenTopics {
         }
       }
     }
+  }
+
+  /** Adopts the records that a collection's topic has. Returns false if it is empty or unusable. */
+  public boolean seize(Namespace collection, TopicReader reader)
+      throws ExecutionException, InterruptedException {
+    String configuredName = config.topics().of(collection);
+    if (tryToOpen(collection, configuredName, true).isPresent()) {
+      return false;
+    }
+    TopicCatalog.Topic topic = Objects.requireNonNull(topics.get(configuredName));
+    List<OffsetRange> partitions = reader.all(topic.name());
+    if (partitions.stream().allMatch(OffsetRange::isEmpty)) {
+      return false;
+    }
+    topics.put(configuredName, topic.with(topic.adopted().seizing(collection, partitions)));
+    return true;
   }
 }

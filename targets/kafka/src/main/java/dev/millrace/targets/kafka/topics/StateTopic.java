@@ -49,10 +49,6 @@ import org.jspecify.annotations.Nullable;
  *       checkpoint is large and only its position has advanced.
  *   <li>{@code released}: the leader of the term named in the record has stopped.
  * </ul>
- *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. A
- * <em>checkpoint</em> has the resume position and the progress of the snapshots (the initial copies
- * of the collections), which {@code Checkpoint.copy()} returns.
  */
 public final class StateTopic {
   private static final String FULL_STATE = "state";

@@ -46,9 +46,18 @@ public record TopicCatalog(
    * @param removed how many offsets Kafka had deleted from the start of the partitions, summed over
    *     the partitions
    */
-  public record Topic(String name, String id, int partitions, long removed) {
+  public record Topic(
+      String name, String id, int partitions, long removed, AdoptedRecords adopted) {
+    public Topic(String name, String id, int partitions, long removed) {
+      this(name, id, partitions, removed, AdoptedRecords.NONE);
+    }
+
     public static Topic of(TopicFacts facts) {
       return new Topic(facts.name(), facts.id(), facts.partitions(), facts.removed());
+    }
+
+    Topic with(AdoptedRecords next) {
+      return new Topic(name, id, partitions, removed, next);
     }
 
     /** Returns the partition that Kafka's default producer would choose for this key. */
@@ -90,6 +99,7 @@ public record TopicCatalog(
       if (it.removed() > 0) {
         topic.append("removed", new BsonInt64(it.removed()));
       }
+      it.adopted().appendTo(topic);
       allTopics.append(configuredName, topic);
     });
     BsonDocument allSuspended = new BsonDocument();
@@ -131,7 +141,8 @@ public record TopicCatalog(
         topic.getString("name", new BsonString(configuredName)).getValue(),
         topic.getString("id").getValue(),
         topic.getNumber("partitions").intValue(),
-        topic.getNumber("removed", new BsonInt64(0)).longValue());
+        topic.getNumber("removed", new BsonInt64(0)).longValue(),
+        AdoptedRecords.in(topic));
   }
 
   /**

@@ -93,7 +93,8 @@ public final class TopicRecovery {
       // Earlier versions of Millrace stored no catalog, so build it from the topics that exist.
       admin
           .existing(collectionsByTopic.keySet())
-          .forEach(it -> topics.put(it.name(), TopicCatalog.Topic.of(it)));
+          .forEach(
+              it -> topics.put(it.name(), TopicCatalog.Topic.of(it).with(AdoptedRecords.UNSIGNED)));
     }
     Set<Namespace> mayHaveDeadLetters = new HashSet<>(withDeadLetters);
     TopicFacts deadLetterTopic = survey.found().get(config.deadLetterTopic());
@@ -121,7 +122,9 @@ public final class TopicRecovery {
     } else if (change.isPresent() && change.get() != TopicChange.TRUNCATED) {
       // Enable compaction if the topic needs it, unless the user has set its cleanup.policy.
       admin.compactUnlessChosen(now);
-      topics.put(configuredName, TopicCatalog.Topic.of(now));
+      AdoptedRecords adopted =
+          change.get() == TopicChange.GROWN ? recorded.adopted() : AdoptedRecords.NONE;
+      topics.put(configuredName, TopicCatalog.Topic.of(now).with(adopted));
     } else {
       warnings.log(configuredName, recorded, now);
       // `removed` counts the offsets that Kafka has deleted from the start of the topic. If the
@@ -134,7 +137,8 @@ public final class TopicRecovery {
               : recorded.removed();
       topics.put(
           configuredName,
-          new TopicCatalog.Topic(recorded.name(), now.id(), recorded.partitions(), removed));
+          new TopicCatalog.Topic(
+              recorded.name(), now.id(), recorded.partitions(), removed, recorded.adopted()));
     }
   }
 

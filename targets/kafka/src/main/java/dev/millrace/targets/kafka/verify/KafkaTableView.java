@@ -10,9 +10,12 @@ import dev.millrace.model.RawValue;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.client.TopicReader;
+import dev.millrace.targets.kafka.client.TopicReaders;
 import dev.millrace.targets.kafka.records.DeadLetterRecords;
 import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
+import dev.millrace.targets.kafka.topics.OtherPipelines;
+import dev.millrace.targets.kafka.topics.RecordOwners;
 import dev.millrace.targets.kafka.topics.StateTopic;
 import dev.millrace.targets.kafka.topics.TopicAdmin;
 import dev.millrace.targets.kafka.topics.TopicCatalog;
@@ -41,12 +44,14 @@ public final class KafkaTableView implements TableView {
   private final Admin admin;
   private final TopicAdmin topics;
   private final TopicReader reader;
+  private final OtherPipelines others;
   private final JsonBuffer value = new JsonBuffer();
 
   /** The content of each topic, by its configured name. */
   private final Map<String, TopicImage> images = new HashMap<>();
 
   private TopicCatalog catalog = TopicCatalog.EMPTY;
+  private RecordOwners owners;
 
   public KafkaTableView(KafkaSettings config, String pipeline) {
     this.config = config;
@@ -59,6 +64,8 @@ public final class KafkaTableView implements TableView {
     }
     this.topics = new TopicAdmin(config, admin);
     this.reader = new TopicReader(clients, admin);
+    this.others = new OtherPipelines(config, clients, topics, new TopicReaders(clients, admin));
+    this.owners = new RecordOwners(others, catalog, List.of());
   }
 
   @Override
@@ -140,13 +147,15 @@ public final class KafkaTableView implements TableView {
       image = new TopicImage(config.topics(), configuredName, topic, hashes);
       images.put(configuredName, image);
     }
-    image.catchUp(reader);
+    image.catchUp(reader, owners);
     return Optional.of(image);
   }
 
   private void readCatalog() throws ExecutionException, InterruptedException {
     if (topics.exists(config.stateTopic())) {
-      catalog = new StateTopic(config.stateTopic()).readAfterShortWait(reader).catalog();
+      StateTopic.State state = new StateTopic(config.stateTopic()).readAfterShortWait(reader);
+      catalog = state.catalog();
+      owners = new RecordOwners(others, catalog, state.checkpoint().stream().toList());
     }
   }
 

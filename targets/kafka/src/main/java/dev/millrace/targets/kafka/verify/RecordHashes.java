@@ -36,6 +36,9 @@ final class RecordHashes implements AutoCloseable {
    */
   private final MVMap<String, String> hashes;
 
+  /** The keys whose last record is another pipeline's. */
+  private final MVMap<String, Boolean> foreign;
+
   private int sections;
 
   RecordHashes() {
@@ -51,6 +54,7 @@ final class RecordHashes implements AutoCloseable {
     }
     // Nothing has to survive a crash, so the space of old pages can be used again at once.
     store.setRetentionTime(0);
+    foreign = store.openMap("foreign");
     hashes =
         store.openMap(
             "hashes",
@@ -82,7 +86,7 @@ final class RecordHashes implements AutoCloseable {
    *
    * @param value null for a tombstone
    */
-  void apply(String key, int partition, byte @Nullable [] value) {
+  void apply(String key, int partition, byte @Nullable [] value, boolean isForeign) {
     String partitionPrefix = partition + "=";
     List<String> entries = new ArrayList<>(entries(key));
     entries.removeIf(entry -> entry.startsWith(partitionPrefix));
@@ -90,6 +94,11 @@ final class RecordHashes implements AutoCloseable {
       entries.add(partitionPrefix + hash(value, value.length));
     }
     try {
+      if (isForeign) {
+        foreign.put(key, true);
+      } else {
+        foreign.remove(key);
+      }
       if (entries.isEmpty()) {
         hashes.remove(key);
       } else {
@@ -123,7 +132,8 @@ final class RecordHashes implements AutoCloseable {
   }
 
   /**
-   * Lists the keys that have this prefix, with the prefix removed.
+   * Lists the keys that have this prefix, with the prefix removed. It leaves out those of other
+   * pipelines, which a repair would delete as extra.
    *
    * @param after null to begin with the first key
    */
@@ -136,7 +146,9 @@ final class RecordHashes implements AutoCloseable {
         if (!key.startsWith(prefix)) {
           break;
         }
-        keys.add(key.substring(prefix.length()));
+        if (!foreign.containsKey(key)) {
+          keys.add(key.substring(prefix.length()));
+        }
       }
     } catch (MVStoreException e) {
       throw fileError(e);

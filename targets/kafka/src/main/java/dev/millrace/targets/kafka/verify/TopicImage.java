@@ -6,6 +6,7 @@ import dev.millrace.targets.kafka.client.TopicReader;
 import dev.millrace.targets.kafka.records.HeaderMaker;
 import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.settings.TopicNames;
+import dev.millrace.targets.kafka.topics.RecordOwners;
 import dev.millrace.targets.kafka.topics.TopicFacts;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -58,7 +59,8 @@ final class TopicImage {
   }
 
   /** Reads all records that were committed before this call. */
-  void catchUp(TopicReader reader) throws ExecutionException, InterruptedException {
+  void catchUp(TopicReader reader, RecordOwners owners)
+      throws ExecutionException, InterruptedException {
     List<OffsetRange> unread =
         reader.all(topic.name()).stream()
             .map(it ->
@@ -67,20 +69,27 @@ final class TopicImage {
                     Math.max(it.from(), positions.getOrDefault(it.partition(), 0L)),
                     it.end()))
             .toList();
-    reader.read(unread, this::apply);
+    reader.read(unread, it -> apply(it, owners));
     unread.forEach(it -> positions.put(it.partition(), it.end()));
   }
 
-  private void apply(ConsumerRecord<byte[], byte[]> record) {
+  private void apply(ConsumerRecord<byte[], byte[]> record, RecordOwners owners) {
     if (record.key() == null) {
       return;
     }
     String key = new String(record.key(), StandardCharsets.UTF_8);
-    hashes.apply(section + key, record.partition(), record.value());
-    HeaderMaker.namespaces(record.headers()).stream()
-        .filter(it -> !collections.contains(it))
-        .filter(it -> names.of(it).equals(configuredName) && key.startsWith(prefix(it)))
-        .forEach(collections::add);
+    List<Namespace> named =
+        HeaderMaker.namespaces(record.headers()).stream()
+            .filter(it -> names.of(it).equals(configuredName) && key.startsWith(prefix(it)))
+            .toList();
+    // A pipeline with another `sink.topic` can write collections that this one maps elsewhere.
+    boolean isForeign =
+        (named.isEmpty() ? List.of(Namespace.NONE) : named)
+            .stream().allMatch(it -> owners.otherOwnerOf(it, record).isPresent());
+    hashes.apply(section + key, record.partition(), record.value(), isForeign);
+    if (!isForeign) {
+      collections.addAll(named);
+    }
   }
 
   private String prefix(Namespace namespace) {

@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka.write;
 
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
@@ -29,6 +30,7 @@ import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import dev.millrace.targets.kafka.settings.ValueForm;
 import dev.millrace.targets.kafka.topics.OpenTopics;
+import dev.millrace.targets.kafka.topics.OtherPipelines;
 import dev.millrace.targets.kafka.topics.StateTopic;
 import dev.millrace.targets.kafka.topics.TopicAdmin;
 import dev.millrace.targets.kafka.topics.TopicCatalog;
@@ -58,16 +60,15 @@ import org.slf4j.LoggerFactory;
 /**
  * Writes each batch and the pipeline's state in one Kafka transaction.
  *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. Two
- * rules <em>fence</em> an old leader, that is, keep it from writing. When a new producer takes the
- * transactional id, the broker rejects the old one and ends its open transaction. And an instance
- * that finds a higher term in the state does not take the id back.
+ * <p>Two rules fence an old leader. When a new producer takes the transactional id, the broker
+ * rejects the old one and ends its open transaction. And an instance that finds a higher term in
+ * the state does not take the id back.
  *
  * <p>If the outcome of a write is unknown, the engine closes the sink. The next start reads the
  * state, which shows whether the last transaction was committed.
  */
 public final class KafkaSink
-    implements DeadLetterSink, SuspendingSink, RecoveringSink, SweepingSink {
+    implements DeadLetterSink, SuspendingSink, RecoveringSink, SweepingSink, SeizingSink {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   private final KafkaSettings config;
@@ -79,6 +80,7 @@ public final class KafkaSink
   private final Admin admin;
   private final TopicReaders readers;
   private final TopicAdmin topics;
+  private final OtherPipelines others;
   private final TopicWarnings warnings;
   private volatile Optional<Future<?>> inFlight = Optional.empty();
   private volatile boolean closed;
@@ -132,6 +134,8 @@ public final class KafkaSink
     this.admin = clients.admin();
     this.readers = new TopicReaders(clients, admin);
     this.topics = new TopicAdmin(config, admin);
+    // Their states are read while `readers` is in the middle of a topic.
+    this.others = new OtherPipelines(config, clients, topics, new TopicReaders(clients, admin));
     this.warnings = new TopicWarnings(config);
     // One background thread writes the batches.
     this.writer = WrittenBeside.thread("millrace-" + pipeline + "-kafka");
@@ -148,10 +152,7 @@ public final class KafkaSink
     timeouts = new WriteTimeouts(escalation);
   }
 
-  /**
-   * Receives the check that must pass before a <em>sweep</em>: the removal of the documents that a
-   * topic still has, but that a new snapshot did not find in the source.
-   */
+  /** Receives the check that must pass before a sweep. */
   @Override
   public void checkSweepsWith(SweepCheck check) {
     sweepCheck = check;
@@ -159,7 +160,7 @@ public final class KafkaSink
 
   @Override
   public boolean isMakingProgress() {
-    return readers.takeProgress();
+    return readers.takeProgress() || others.readers().takeProgress();
   }
 
   /**
@@ -212,9 +213,10 @@ public final class KafkaSink
         new TransactionWriter(
             config,
             next,
-            new OpenTopics(config, topics, warnings, recovered),
+            new OpenTopics(config, topics, warnings, recovered, found.isLost()),
             new LargeRecords(config, topics),
             readers,
+            others,
             deadLetters,
             sweepCheck,
             stateToStore);
@@ -244,6 +246,16 @@ public final class KafkaSink
           null);
     }
     return resumeCheckpoint;
+  }
+
+  @Override
+  public Set<Namespace> seize(Set<Namespace> collections) {
+    TransactionWriter transactions = Objects.requireNonNull(writerState).writer;
+    return config.value() == ValueForm.DOCUMENT
+        ? clients.translatingErrors(
+            "taking over the topics in",
+            () -> readers.with(it -> transactions.seize(collections, it)))
+        : Set.of();
   }
 
   private synchronized void start(TopicWatch next) {
@@ -392,8 +404,7 @@ public final class KafkaSink
 
   /**
    * Returns the change stream positions from which suspended collections can catch up without a
-   * snapshot. A collection is <em>suspended</em> while the sink skips its changes, because its
-   * topic is unusable.
+   * snapshot.
    */
   @Override
   public Map<Namespace, String> bookmarks() {
@@ -492,6 +503,7 @@ public final class KafkaSink
     inFlight.ifPresent(it -> it.cancel(true));
     writer.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
     readers.shutDown();
+    others.readers().shutDown();
     clients.shutDown();
     stopWriting();
     admin.close(Duration.ZERO);

@@ -17,6 +17,7 @@ import dev.millrace.targets.kafka.records.Outgoing;
 import dev.millrace.targets.kafka.records.Outgoing.CollectionChange;
 import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.settings.TopicNames;
+import dev.millrace.targets.kafka.topics.RecordOwners;
 import dev.millrace.targets.kafka.topics.TopicCatalog;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -25,11 +26,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Function;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
 import org.slf4j.Logger;
@@ -49,6 +55,7 @@ final class StaleKeys {
   private final TopicNames topics;
   private final TopicCatalog catalog;
   private final TopicReader reader;
+  private final RecordOwners owners;
   private final List<Outgoing> records;
 
   /** The offset ranges of each topic before the transaction. */
@@ -59,6 +66,12 @@ final class StaleKeys {
    * so it happens before the transaction.
    */
   private final Map<Integer, Collection<PartitionKey>> swept = new HashMap<>();
+
+  /** The keys that other pipelines have written, for each dropped or renamed collection. */
+  private final Map<Namespace, KeyHashes> foreignKeys = new HashMap<>();
+
+  /** The other pipelines whose records were read, by topic. */
+  private final Map<String, Set<String>> otherOwners = new TreeMap<>();
 
   /** The source has contradicted a sweep, so the batch must be written without it. */
   static final class RefusedSweepException extends RuntimeException {
@@ -89,12 +102,18 @@ final class StaleKeys {
 
   private record PartitionKey(int partition, ByteBuffer key) {}
 
+  private enum Content {
+    OWN_DOCUMENT,
+    FOREIGN_DOCUMENT,
+    TOMBSTONE
+  }
+
   /**
    * Receives each record of a collection. Another producer's record has an empty version, and so
    * counts as the oldest.
    */
   private interface RecordVisitor {
-    void visit(int partition, byte[] key, boolean hasDocument, String version);
+    void visit(int partition, byte[] key, Content content, String version);
   }
 
   /**
@@ -107,12 +126,14 @@ final class StaleKeys {
       TopicNames topics,
       TopicCatalog catalog,
       TopicReader reader,
+      RecordOwners owners,
       List<Outgoing> records,
       SweepRules rules)
       throws ExecutionException, InterruptedException {
     this.topics = topics;
     this.catalog = catalog;
     this.reader = reader;
+    this.owners = owners;
     this.records = records;
     for (int i = 0; i < records.size(); i++) {
       if (records.get(i) instanceof Outgoing.Tombstones it) {
@@ -124,9 +145,27 @@ final class StaleKeys {
         }
         if (it.collection() instanceof CollectionChange.Swept sweep) {
           swept.put(i, confirmed(sweep.namespace(), i, notWrittenSince(sweep, i), rules));
+        } else {
+          namespaces(it.collection())
+              .forEach(name -> foreignKeys.computeIfAbsent(name, this::findForeignKeys));
         }
       }
     }
+    otherOwners.forEach(
+        (topic, all) -> LOG.warn("{}: {}", RecordOwners.CODE, RecordOwners.warning(topic, all)));
+  }
+
+  private KeyHashes findForeignKeys(Namespace namespace) {
+    KeyHashes foreign = new KeyHashes();
+    forEachRecord(
+        namespace,
+        0,
+        (partition, key, content, version) -> {
+          if (content == Content.FOREIGN_DOCUMENT) {
+            foreign.add(foreign.hash(key));
+          }
+        });
+    return foreign;
   }
 
   private Collection<PartitionKey> confirmed(
@@ -182,21 +221,37 @@ final class StaleKeys {
   void find(int index, CollectionChange change, BiConsumer<TopicPartition, byte[]> stale) {
     for (Namespace namespace : namespaces(change)) {
       String topic = topicOf(namespace).name();
+      Consumer<PartitionKey> report =
+          it -> stale.accept(new TopicPartition(topic, it.partition()), it.key().array());
       Collection<PartitionKey> found = swept.get(index);
       if (found != null) {
-        found.forEach(
-            it -> stale.accept(new TopicPartition(topic, it.partition()), it.key().array()));
+        found.forEach(report);
       } else {
-        forEachRecord(
-            namespace,
-            index,
-            (partition, key, hasDocument, version) -> {
-              if (hasDocument) {
-                stale.accept(new TopicPartition(topic, partition), key);
-              }
-            });
+        forEachOwnKey(namespace, index, report);
       }
     }
+  }
+
+  /**
+   * Keeps in memory only the keys that another pipeline has written too. Their last record decides.
+   */
+  private void forEachOwnKey(Namespace namespace, int index, Consumer<PartitionKey> each) {
+    KeyHashes foreign = Objects.requireNonNull(foreignKeys.get(namespace));
+    Set<PartitionKey> contested = new HashSet<>();
+    forEachRecord(
+        namespace,
+        index,
+        (partition, key, content, version) -> {
+          PartitionKey it = new PartitionKey(partition, ByteBuffer.wrap(key));
+          if (content != Content.OWN_DOCUMENT) {
+            contested.remove(it);
+          } else if (foreign.has(foreign.hash(key))) {
+            contested.add(it);
+          } else {
+            each.accept(it);
+          }
+        });
+    contested.forEach(each);
   }
 
   /**
@@ -217,7 +272,7 @@ final class StaleKeys {
       forEachRecord(
           sweep.namespace(),
           index,
-          (partition, key, hasDocument, version) -> {
+          (partition, key, content, version) -> {
             long hash = fresh.hash(key);
             if (version.compareTo(since) >= 0 && Math.floorMod(hash, passes) == pass) {
               fresh.add(hash);
@@ -226,11 +281,14 @@ final class StaleKeys {
       forEachRecord(
           sweep.namespace(),
           index,
-          (partition, key, hasDocument, version) -> {
+          (partition, key, content, version) -> {
             long hash = fresh.hash(key);
-            if (hasDocument
-                && version.compareTo(since) < 0
-                && Math.floorMod(hash, passes) == pass) {
+            if (Math.floorMod(hash, passes) != pass) {
+              return;
+            }
+            if (content == Content.FOREIGN_DOCUMENT) {
+              stale.remove(new PartitionKey(partition, ByteBuffer.wrap(key)));
+            } else if (content == Content.OWN_DOCUMENT && version.compareTo(since) < 0) {
               if (!fresh.has(hash)) {
                 stale.add(new PartitionKey(partition, ByteBuffer.wrap(key)));
               } else if (partition != topic.partition(key)) {
@@ -264,19 +322,34 @@ final class StaleKeys {
         record -> {
           byte[] key = record.key();
           if (key != null && startsWith(key, prefix)) {
-            visitor.visit(
-                record.partition(),
-                key,
-                record.value() != null,
-                HeaderMaker.version(record.headers()));
+            visit(namespace, record, visitor);
           }
         });
     TopicCatalog.Topic topic = topicOf(namespace);
     for (Outgoing record : records.subList(0, index)) {
       if (record instanceof Outgoing.OfDocument it && it.document().namespace().equals(namespace)) {
         String version = HeaderMaker.version(new RecordHeaders(it.headers()));
-        visitor.visit(topic.partition(it.key()), it.key(), it.value() != null, version);
+        visitor.visit(
+            topic.partition(it.key()),
+            it.key(),
+            it.value() == null ? Content.TOMBSTONE : Content.OWN_DOCUMENT,
+            version);
       }
+    }
+  }
+
+  private void visit(
+      Namespace namespace, ConsumerRecord<byte[], byte[]> record, RecordVisitor visitor) {
+    Optional<String> owner = owners.otherOwnerOf(namespace, record);
+    if (owner.isPresent()) {
+      otherOwners.computeIfAbsent(record.topic(), any -> new TreeSet<>()).add(owner.get());
+      visitor.visit(record.partition(), record.key(), Content.FOREIGN_DOCUMENT, "");
+    } else {
+      visitor.visit(
+          record.partition(),
+          record.key(),
+          record.value() == null ? Content.TOMBSTONE : Content.OWN_DOCUMENT,
+          owners.isSeized(namespace, record) ? "" : HeaderMaker.version(record.headers()));
     }
   }
 

@@ -1,17 +1,20 @@
 package dev.millrace.targets.kafka.write;
 
 import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.targets.kafka.client.KafkaErrors;
+import dev.millrace.targets.kafka.client.TopicReader;
 import dev.millrace.targets.kafka.client.TopicReaders;
 import dev.millrace.targets.kafka.records.Outgoing;
 import dev.millrace.targets.kafka.records.Outgoing.CollectionChange;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import dev.millrace.targets.kafka.topics.OpenTopics;
+import dev.millrace.targets.kafka.topics.OtherPipelines;
+import dev.millrace.targets.kafka.topics.RecordOwners;
 import dev.millrace.targets.kafka.topics.StateTopic;
 import dev.millrace.targets.kafka.topics.TopicCatalog;
 import java.util.ArrayList;
@@ -24,6 +27,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
@@ -48,6 +52,7 @@ final class TransactionWriter {
   private final Suspensions suspensions = new Suspensions();
   private final LargeRecords largeRecords;
   private final TopicReaders readers;
+  private final OtherPipelines others;
   private final StateTopic state;
   private final StateOffsets offsets;
   private final DeadLetters deadLetters;
@@ -81,6 +86,7 @@ final class TransactionWriter {
       OpenTopics topics,
       LargeRecords largeRecords,
       TopicReaders readers,
+      OtherPipelines others,
       DeadLetters deadLetters,
       SweepCheck sweepCheck,
       StateTopic.State start) {
@@ -89,6 +95,7 @@ final class TransactionWriter {
     this.topics = topics;
     this.largeRecords = largeRecords;
     this.readers = readers;
+    this.others = others;
     this.state = new StateTopic(config.stateTopic());
     this.offsets = new StateOffsets(producer, config.where());
     this.deadLetters = deadLetters;
@@ -119,6 +126,22 @@ final class TransactionWriter {
     commit(new ArrayList<>(), current, catalog().suspended());
   }
 
+  /** Adopts the present records of these collections, and returns those whose topics have any. */
+  Set<Namespace> seize(Set<Namespace> collections, TopicReader reader)
+      throws ExecutionException, InterruptedException {
+    Set<Namespace> seized = new HashSet<>();
+    for (Namespace name : collections) {
+      if (topics.seize(name, reader)) {
+        seized.add(name);
+      }
+    }
+    current =
+        current.with(
+            new TopicCatalog(topics.all(), catalog().suspended(), catalog().withDeadLetters()));
+    writeState();
+    return seized;
+  }
+
   /**
    * Called before each batch, with the last stored checkpoint and the collections whose suspensions
    * the batch ends.
@@ -145,7 +168,8 @@ final class TransactionWriter {
     writable
         .suspended()
         .forEach((name, it) -> {
-          if (!it.equals(before.get(name)) && !Verdict.Refused.isCauseOf(it.reason())) {
+          if (!it.equals(before.get(name))
+              && SuspensionCause.rootOf(it.reason()) != SuspensionCause.REFUSED_SWEEP) {
             LOG.warn(
                 "MR-KAFKA-SUSPENDED: Millrace writes no changes of {} until it can use its topic, and then brings it up to date. {}",
                 name,
@@ -232,8 +256,14 @@ final class TransactionWriter {
     var rules =
         new StaleKeys.SweepRules(
             sweepCheck, through.checkpoint().orElseThrow(), changes::idsAfterCommit);
+    var owners =
+        new RecordOwners(
+            others,
+            next.catalog(),
+            Stream.of(through, current).flatMap(it -> it.checkpoint().stream()).toList());
     return readers.with(reader -> {
-      StaleKeys stale = new StaleKeys(config.topics(), next.catalog(), reader, records, rules);
+      StaleKeys stale =
+          new StaleKeys(config.topics(), next.catalog(), reader, owners, records, rules);
       return attempt(records, Optional.of(stale), changes, next);
     });
   }

@@ -52,8 +52,8 @@ final class HistoryMarker {
 
   /**
    * Returns the definitions of those collections that exist. A single collection is looked up by
-   * name instead of by listing its database: the audit (the background comparison of source and
-   * target) asks for one collection at a time, and a database can have thousands.
+   * name instead of by listing its database: the audit asks for one collection at a time, and a
+   * database can have thousands.
    */
   private Stream<Definition> listed(Set<Namespace> names) {
     return names.size() == 1

@@ -6,6 +6,8 @@ import com.mongodb.client.FindIterable;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoCursor;
 import com.mongodb.client.model.Projections;
+import dev.millrace.internal.owner.OwnedTables;
+import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.JsonBuffer;
@@ -22,6 +24,7 @@ import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetNames;
 import dev.millrace.targets.mongodb.definitions.DocumentCopy;
 import dev.millrace.targets.mongodb.state.DeadLetters;
+import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.SuspendedCollections;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
@@ -46,7 +49,7 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the target's documents as {@link UnambiguousJson}, for {@code millrace verify}. */
-public final class MongoTableView implements TableView {
+public final class MongoTableView implements OwnedTables {
   private static final BsonValue MAX_KEY = new BsonMaxKey();
 
   private final MongoSettings config;
@@ -274,6 +277,11 @@ public final class MongoTableView implements TableView {
           suspended.load();
           return suspended.contains(namespace);
         });
+  }
+
+  @Override
+  public Optional<OwnerStore> owners() {
+    return Optional.of(new MongoOwnerStore(target, config, pipeline));
   }
 
   @Override

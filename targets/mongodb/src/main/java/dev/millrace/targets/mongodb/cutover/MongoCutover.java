@@ -1,6 +1,9 @@
 package dev.millrace.targets.mongodb.cutover;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.owner.OwnerMessages;
+import dev.millrace.internal.owner.Owners;
+import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
@@ -19,6 +22,7 @@ import dev.millrace.targets.mongodb.definitions.DefinitionWriter;
 import dev.millrace.targets.mongodb.definitions.SourceDefinitions;
 import dev.millrace.targets.mongodb.definitions.Translation;
 import dev.millrace.targets.mongodb.state.DeadLetters;
+import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.SuspendedCollections;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
@@ -53,6 +57,7 @@ public final class MongoCutover implements Cutover {
   private final TargetNames names;
   private final CutoverRecord stages;
   private final MovedNames moved;
+  private final MongoOwnerStore ownerStore;
   private final OpenTransactions transactions;
   private final Map<Namespace, Optional<Definition>> expiryDefinitions = new HashMap<>();
   private final Map<Namespace, TimeSeriesCopy.Count> counts = new HashMap<>();
@@ -78,6 +83,7 @@ public final class MongoCutover implements Cutover {
     this.names = new TargetNames(config.namespaces());
     this.stages = new CutoverRecord(target, config, pipeline);
     this.moved = new MovedNames(target.client(), config.database());
+    this.ownerStore = new MongoOwnerStore(target, config, pipeline);
     this.transactions = new OpenTransactions(source.client(), followed.includes());
   }
 
@@ -249,6 +255,7 @@ public final class MongoCutover implements Cutover {
     DefinitionWriter writer = writer(line -> {});
     Set<Namespace> written =
         new WrittenCollections(target, config.database(), pipeline).read().keySet();
+    review.problems().addAll(ownedByOthers(moves));
     Map<Namespace, Namespace> sources = new HashMap<>();
     for (Move move : moves) {
       review.problems().addAll(move.translated().problems());
@@ -293,6 +300,21 @@ public final class MongoCutover implements Cutover {
         .forEach(it -> review.notes().add(LEFT_BEHIND + it));
     transactions.warning().ifPresent(review.notes()::add);
     return review;
+  }
+
+  private List<String> ownedByOthers(List<Move> moves) {
+    Owners owners = Owners.read(ownerStore);
+    Map<Namespace, String> problems = new TreeMap<>();
+    for (Move move : moves) {
+      List<Writer> others = owners.othersOf(move.name());
+      if (!others.isEmpty()) {
+        problems.put(
+            move.name(),
+            "the target collection belongs to %s. Exclude it, or map it to another name with `sink.namespaces`"
+                .formatted(OwnerMessages.described(others)));
+      }
+    }
+    return OwnerMessages.grouped(problems);
   }
 
   private static void compare(
@@ -403,6 +425,10 @@ public final class MongoCutover implements Cutover {
 
   private List<String> align(
       List<Move> moves, DefinitionPlan.Phase phase, Consumer<String> progress) {
+    List<String> problems = new ArrayList<>(ownedByOthers(moves));
+    if (!problems.isEmpty()) {
+      return problems;
+    }
     DefinitionWriter writer = writer(progress);
     Set<Namespace> obsolete = writer.own().sources();
     moves.stream()
@@ -410,7 +436,6 @@ public final class MongoCutover implements Cutover {
         .map(Move::name)
         .forEach(obsolete::remove);
     obsolete.stream().filter(followed.includes()).forEach(name -> writer.dropIfOwn(names.of(name)));
-    List<String> problems = new ArrayList<>();
     for (Move move : moves) {
       move.translated()
           .definition()
@@ -489,6 +514,7 @@ public final class MongoCutover implements Cutover {
                   ? Optional.of(wayBack(moves))
                   : Optional.empty());
       moved.store(pipeline, moves.stream().map(it -> movedRecord(it.source())).toList());
+      ownerStore.giveUpAll();
       stages.complete(stage);
       return stage;
     });

@@ -1,6 +1,8 @@
 package dev.millrace.targets.mongodb.cutover;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -18,6 +20,7 @@ import dev.millrace.targets.mongodb.definitions.Definition;
 import dev.millrace.targets.mongodb.definitions.DefinitionFollower;
 import dev.millrace.targets.mongodb.definitions.DefinitionWriter;
 import dev.millrace.targets.mongodb.definitions.SourceDefinitions;
+import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
 import java.util.ArrayList;
@@ -44,6 +47,7 @@ public final class WayBackStart {
   private final MongoSettings config;
   private final StateDocument state;
   private final WrittenCollections written;
+  private final OwnerStore ownerStore;
   private final DefinitionWriter writer;
 
   public WayBackStart(
@@ -52,6 +56,7 @@ public final class WayBackStart {
     this.config = config;
     this.state = state;
     this.written = new WrittenCollections(target, config.database(), pipeline);
+    this.ownerStore = new MongoOwnerStore(target, config, pipeline);
     this.writer =
         new DefinitionWriter(
             target,
@@ -77,10 +82,15 @@ public final class WayBackStart {
           target.name());
       Generation generation = new Generation(start.data(), start.clusterTime());
       Map<Namespace, CollectionCopy> copies = new HashMap<>();
+      Owners owners = Owners.read(ownerStore);
       for (MovedNames.Moved moved :
           SourceDefinitions.readSource(
               "what the cut-over has moved",
               () -> new MovedNames(source.client(), config.database()).read(ended))) {
+        if (owners.isForeign(moved.name())) {
+          // Its snapshot wins the collection or suspends it.
+          continue;
+        }
         original(moved)
             .ifPresentOrElse(
                 original -> {

@@ -1,6 +1,9 @@
 package dev.millrace.targets.mongodb.definitions;
 
 import com.mongodb.MongoCommandException;
+import dev.millrace.internal.owner.OwnerMessages;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
@@ -9,6 +12,7 @@ import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetNames;
+import dev.millrace.targets.mongodb.state.MongoOwnerStore;
 import dev.millrace.targets.mongodb.state.StateDocument;
 import dev.millrace.targets.mongodb.state.WrittenCollections;
 import java.time.Duration;
@@ -55,6 +59,7 @@ public final class DefinitionFollower implements AutoCloseable {
   private final SourceDefinitions source;
   private final DefinitionWriter writer;
   private final WrittenCollections written;
+  private final OwnerStore owners;
   private final TargetNames names;
   private final boolean followsAllDefinitions;
   private final Runnable guard;
@@ -63,7 +68,7 @@ public final class DefinitionFollower implements AutoCloseable {
   private final Map<Namespace, Compared> compared = new HashMap<>();
   private volatile CopyState copy = CopyState.NONE;
   private volatile boolean closed;
-  private volatile boolean cutOver;
+  private volatile boolean lockedOut;
   private String lastError = "";
 
   /**
@@ -91,6 +96,7 @@ public final class DefinitionFollower implements AutoCloseable {
             guard,
             line -> LOG.info("pipeline {}: target {}", pipeline, line));
     this.written = new WrittenCollections(target, config.database(), pipeline);
+    this.owners = new MongoOwnerStore(target, config, pipeline);
     this.names = new TargetNames(config.namespaces());
     this.followsAllDefinitions = config.definitions();
     this.guard = guard;
@@ -120,14 +126,14 @@ public final class DefinitionFollower implements AutoCloseable {
     wakeUps.release();
   }
 
-  /** Whether a cut-over has ended the pipeline. */
-  public boolean isCutOver() {
-    return cutOver;
+  /** Whether a cut-over has ended the pipeline, or another pipeline has taken a collection. */
+  public boolean isLockedOut() {
+    return lockedOut;
   }
 
   private void run() {
     try {
-      while (!closed && !cutOver) {
+      while (!closed && !lockedOut) {
         long begun = System.nanoTime();
         compareAllOrReport();
         long pause =
@@ -149,11 +155,12 @@ public final class DefinitionFollower implements AutoCloseable {
       target.translatingErrors("following definitions in", this::compareAll);
       lastError = "";
     } catch (RuntimeException e) {
-      cutOver =
+      lockedOut =
           e instanceof MillraceException known
-              && known.failure().code().equals(StateDocument.CUT_OVER);
+              && Set.of(StateDocument.CUT_OVER, OwnerMessages.LOST)
+                  .contains(known.failure().code());
       String error = String.valueOf(e.getMessage());
-      if (!closed && !cutOver && !error.equals(lastError)) {
+      if (!closed && !lockedOut && !error.equals(lastError)) {
         report(error);
       }
       lastError = error;
@@ -206,6 +213,7 @@ public final class DefinitionFollower implements AutoCloseable {
             followed.add(name);
           }
         });
+    followed.removeIf(Owners.read(owners)::isForeign);
     return followed;
   }
 

@@ -15,8 +15,7 @@ import org.bson.BsonValue;
 
 /**
  * Compares a target collection with its wanted definition (indexes, shard key and options), and
- * plans the changes. It sends no requests. The <em>cut-over</em> is the switch of the applications
- * from the source to the target.
+ * plans the changes. It sends no requests.
  */
 public final class DefinitionPlan {
   /**

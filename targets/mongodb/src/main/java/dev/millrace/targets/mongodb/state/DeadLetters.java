@@ -176,9 +176,8 @@ public final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeExc
   }
 
   /**
-   * Updates the dead letters of documents that received a partial update: sets their version (which
-   * orders the changes of a document) to that of the update, and removes the stored JSON, which is
-   * outdated.
+   * Updates the dead letters of documents that received a partial update: sets their version to
+   * that of the update, and removes the stored JSON, which is outdated.
    */
   public void outdate(
       ClientSession session, Namespace collection, Map<String, DocumentEdit> updated) {

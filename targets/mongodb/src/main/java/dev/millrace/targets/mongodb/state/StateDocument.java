@@ -4,13 +4,17 @@ import com.mongodb.ErrorCategory;
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.ReturnDocument;
+import com.mongodb.client.model.Updates;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.checkpoint.internal.CheckpointUpdate;
 import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.checkpoint.mongo.WritingSession;
 import dev.millrace.internal.advice.Messages;
+import dev.millrace.internal.owner.EarlierPipeline;
+import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Format;
@@ -27,19 +31,22 @@ import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The pipeline's state in the target: its term, its checkpoint, the session that may write, and the
- * drops, renames and sweeps to run after the last transaction. A sweep deletes the documents that a
- * new snapshot did not write. With {@code checkpoint: sink}, it is also the document of the {@link
- * dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
+ * drops, renames and sweeps to run after the last transaction. With {@code checkpoint: sink}, it is
+ * also the document of the {@link dev.millrace.checkpoint.mongo.MongoCheckpointStore}.
  */
 public final class StateDocument {
   public static final String CUT_OVER = "MR-MONGODB-CUT-OVER";
 
   public static final String CUTOVER_FIELD = "cutover";
   private static final String STEPS = "endings";
+
+  /** Present from the loss of a collection to another pipeline until the next start. */
+  private static final String LOST = "lost";
 
   private final TargetClient target;
   private final MongoCollection<BsonDocument> states;
@@ -82,10 +89,10 @@ public final class StateDocument {
           states.findOneAndUpdate(
               id().append("term", new BsonDocument("$lte", new BsonInt64(next.number())))
                   .append(CUTOVER_FIELD, new BsonDocument("$exists", BsonBoolean.FALSE)),
-              set(
-                  new BsonDocument("term", new BsonInt64(next.number()))
+              set(new BsonDocument("term", new BsonInt64(next.number()))
                       .append("format", new BsonInt32(Checkpoint.FORMAT))
-                      .append(WritingSession.FIELD, target.session())),
+                      .append(WritingSession.FIELD, target.session()))
+                  .append("$unset", new BsonDocument(LOST, BsonBoolean.TRUE)),
               new FindOneAndUpdateOptions().upsert(true).returnDocument(ReturnDocument.AFTER));
     } catch (MongoCommandException e) {
       if (ErrorCategory.fromErrorCode(e.getErrorCode()) != ErrorCategory.DUPLICATE_KEY) {
@@ -100,6 +107,50 @@ public final class StateDocument {
     Optional<Checkpoint> own = checkpointIn(found);
     batches.startAfter(own);
     return new Stored(own, found.getArray(STEPS, new BsonArray()));
+  }
+
+  String pipeline() {
+    return pipeline.getValue();
+  }
+
+  /** Describes the pipeline by source names. Empty without a checkpoint, and after a cut-over. */
+  Optional<EarlierPipeline> asEarlierPipeline() {
+    BsonDocument found = states.find(id()).first();
+    if (found == null || found.containsKey(CUTOVER_FIELD)) {
+      return Optional.empty();
+    }
+    return checkpointIn(found)
+        .map(it ->
+            EarlierPipeline.of(pipeline(), it, !found.isDocument("owner"), Namespace::toString));
+  }
+
+  /**
+   * Stops the pipeline's writes before {@link #lose}. A transaction does not wait for a locked
+   * document, so it would fail again and again beside a busy or killed pipeline.
+   */
+  void interrupt() {
+    WritingSession.end(target.client(), states.find(id()).first());
+    states.updateOne(id(), Updates.set(LOST, new BsonObjectId()));
+  }
+
+  /**
+   * Rejects the pipeline's writes until it starts again, and cancels its recorded steps on these
+   * target collections.
+   */
+  void lose(ClientSession session, List<Namespace> collections) {
+    List<BsonDocument> names = collections.stream().map(StateDocument::nameInStep).toList();
+    Bson onThem = Filters.or(Filters.in("at", names), Filters.in("to", names));
+    states.updateOne(
+        session,
+        id(),
+        Updates.combine(
+            Updates.set(LOST, new BsonObjectId()), Updates.pull(STEPS, onThem.toBsonDocument())));
+  }
+
+  /** Returns a target name as the fields {@code at} and {@code to} of a step store it. */
+  public static BsonDocument nameInStep(Namespace name) {
+    return new BsonDocument("db", new BsonString(name.database()))
+        .append("coll", new BsonString(name.collection()));
   }
 
   /**
@@ -158,7 +209,7 @@ public final class StateDocument {
     write(session, fields);
   }
 
-  /** Fails the transaction if another session has taken over. */
+  /** Fails the transaction if another session has taken over the pipeline or a collection. */
   public void requireWriter(ClientSession session) {
     write(session, new BsonDocument());
   }
@@ -174,6 +225,7 @@ public final class StateDocument {
 
   private BsonDocument writerFilter() {
     return id().append("term", new BsonInt64(term.number()))
+        .append(LOST, new BsonDocument("$exists", BsonBoolean.FALSE))
         .append(WritingSession.FIELD, target.session());
   }
 
@@ -214,6 +266,9 @@ public final class StateDocument {
     BsonDocument found = states.find(id()).first();
     refuseIfCutOver(found);
     Term by = found == null ? Term.NONE : new Term(found.getNumber("term").longValue());
+    if (found != null && found.containsKey(LOST) && by.equals(ownTerm)) {
+      return OwnerMessages.lost(pipeline());
+    }
     return by.compareTo(ownTerm) > 0
         ? Failure.fenced(
             "another instance has taken over pipeline %s, so MongoDB rejects the writes of this one (term %s)"

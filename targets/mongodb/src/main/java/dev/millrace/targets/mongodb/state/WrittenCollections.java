@@ -2,16 +2,23 @@ package dev.millrace.targets.mongodb.state;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.DeleteOneModel;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.ReplaceOneModel;
 import com.mongodb.client.model.ReplaceOptions;
+import com.mongodb.client.model.WriteModel;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.mongodb.client.TargetClient;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.conversions.Bson;
 
 /**
  * Records the target collections that the pipeline has written to, in the same transactions as the
@@ -21,6 +28,8 @@ public final class WrittenCollections {
   private final MongoCollection<BsonDocument> records;
   private final BsonString pipeline;
   private final Map<Namespace, BsonBinary> written = new HashMap<>();
+
+  record Entry(String pipeline, Namespace source, BsonBinary uuid) {}
 
   public WrittenCollections(TargetClient target, String ownDatabase, String pipeline) {
     this.records = target.collection(new Namespace(ownDatabase, "collections"));
@@ -37,28 +46,33 @@ public final class WrittenCollections {
     return records.find(new BsonDocument("uuid", uuid)).first() != null;
   }
 
-  /**
-   * Maps each pipeline that has written to the target collection with this UUID to the source
-   * collection that it wrote there.
-   */
-  public Map<String, Namespace> writersOf(BsonBinary uuid) {
-    Map<String, Namespace> writers = new HashMap<>();
-    for (BsonDocument record : records.find(new BsonDocument("uuid", uuid))) {
-      BsonDocument id = record.getDocument("_id");
-      writers.put(
-          id.getString("pipeline").getValue(), Namespace.parse(id.getString("source").getValue()));
-    }
-    return writers;
+  List<Entry> ofPipelinesExcept(List<String> pipelines) {
+    return records
+        .find(Filters.nin("_id.pipeline", pipelines))
+        .map(WrittenCollections::entry)
+        .into(new ArrayList<>());
+  }
+
+  private static Entry entry(BsonDocument record) {
+    BsonDocument id = record.getDocument("_id");
+    return new Entry(
+        id.getString("pipeline").getValue(),
+        Namespace.parse(id.getString("source").getValue()),
+        record.getBinary("uuid"));
+  }
+
+  private static BsonDocument id(String pipeline, Namespace source) {
+    return new BsonDocument("pipeline", new BsonString(pipeline))
+        .append("source", new BsonString(source.toString()));
   }
 
   /** Returns the source name of each target collection that any pipeline has written, by UUID. */
   public Map<BsonBinary, Namespace> ofAllPipelines() {
     Map<BsonBinary, Namespace> sources = new HashMap<>();
-    for (BsonDocument record : records.find()) {
-      sources.put(
-          record.getBinary("uuid"),
-          Namespace.parse(record.getDocument("_id").getString("source").getValue()));
-    }
+    records
+        .find()
+        .map(WrittenCollections::entry)
+        .forEach(it -> sources.put(it.uuid(), it.source()));
     return sources;
   }
 
@@ -67,10 +81,8 @@ public final class WrittenCollections {
     written.clear();
     records
         .find(new BsonDocument("_id.pipeline", pipeline))
-        .forEach(record ->
-            written.put(
-                Namespace.parse(record.getDocument("_id").getString("source").getValue()),
-                record.getBinary("uuid")));
+        .map(WrittenCollections::entry)
+        .forEach(it -> written.put(it.source(), it.uuid()));
     return Map.copyOf(written);
   }
 
@@ -103,18 +115,27 @@ public final class WrittenCollections {
 
   /** Stores the changed records in the open transaction. */
   public void save(ClientSession session, Map<Namespace, Optional<BsonBinary>> changed) {
+    List<WriteModel<BsonDocument>> writes = new ArrayList<>();
     changed.forEach((source, uuid) -> {
-      BsonDocument id =
-          new BsonDocument(
-              "_id",
-              new BsonDocument("pipeline", pipeline)
-                  .append("source", new BsonString(source.toString())));
-      uuid.ifPresentOrElse(
-          it ->
-              records.replaceOne(
-                  session, id, new BsonDocument("uuid", it), new ReplaceOptions().upsert(true)),
-          () -> records.deleteOne(session, id));
+      Bson id = Filters.eq(id(pipeline.getValue(), source));
+      writes.add(
+          uuid.isPresent()
+              ? new ReplaceOneModel<>(
+                  id, new BsonDocument("uuid", uuid.get()), new ReplaceOptions().upsert(true))
+              : new DeleteOneModel<>(id));
     });
+    if (!writes.isEmpty()) {
+      records.bulkWrite(session, writes);
+    }
+  }
+
+  /** Deletes records of other pipelines in the open transaction. */
+  void delete(ClientSession session, List<Entry> entries) {
+    if (!entries.isEmpty()) {
+      records.deleteMany(
+          session,
+          Filters.in("_id", entries.stream().map(it -> id(it.pipeline(), it.source())).toList()));
+    }
   }
 
   /** Updates the records in memory. Call it after the commit. */

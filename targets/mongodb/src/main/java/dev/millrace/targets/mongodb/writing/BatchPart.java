@@ -1,8 +1,11 @@
 package dev.millrace.targets.mongodb.writing;
 
+import dev.millrace.internal.owner.TableGuard;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
 import dev.millrace.targets.mongodb.client.DocumentEdit;
 import java.util.HashMap;
@@ -18,9 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The part of a batch that one transaction writes: the last state of each changed document, and
- * optionally a commit point (a cluster time at which all target collections are consistent with
- * each other). The part can end with a {@code TableStep}, such as a drop or rename, which runs
- * after the transaction.
+ * optionally a commit point. The part can end with a {@code TableStep}, such as a drop or rename,
+ * which runs after the transaction.
  */
 public final class BatchPart {
   private final Map<Namespace, Map<String, DocumentEdit>> edits = new LinkedHashMap<>();
@@ -64,6 +66,26 @@ public final class BatchPart {
   void endsWith(TableStep last, @Nullable Position position) {
     step = last;
     through = position;
+  }
+
+  /** Claims the part's collections, and removes all that would change those of other pipelines. */
+  void restrictTo(TableGuard guard, Checkpoint checkpoint) {
+    Map<Namespace, Map<String, Row>> edited = new HashMap<>();
+    edits.keySet().forEach(it -> edited.put(it, Map.of()));
+    List<TableStep> wanted =
+        Stream.of(new TableStep.Rows(edited, Map.of(), false), step)
+            .filter(Objects::nonNull)
+            .toList();
+    step = null;
+    for (TableStep admitted : guard.admit(wanted, checkpoint)) {
+      if (admitted instanceof TableStep.Rows rows) {
+        edits.keySet().retainAll(rows.byNamespace().keySet());
+      } else {
+        // Only the last step counts. The guard drops a seized table before its snapshot because of
+        // row versions. Documents have none, so the collection keeps its indexes and shard key.
+        step = admitted;
+      }
+    }
   }
 
   boolean isEmpty() {

@@ -14,11 +14,11 @@ import java.util.Optional;
 import org.bson.BsonBinary;
 
 /**
- * Decides which target collections the pipeline may change. It must not change a <em>foreign</em>
- * collection: one that has documents, that the pipeline has never written to, and that it has no
- * permission to replace. The user gives that permission by starting the pipeline for the first
- * time, or with {@code --overwrite}. Documents do not show who wrote them, so the check must
- * precede the first write.
+ * Protects the collections of users, for which no owner is recorded. The pipeline must not change a
+ * <em>foreign</em> collection: one that has documents, that the pipeline has never written to, and
+ * that it has no permission to replace. The user gives that permission by starting the pipeline for
+ * the first time, or with {@code --overwrite}. Documents do not show who wrote them, so the check
+ * must precede the first write.
  *
  * @param written the stored list of the collections that the pipeline has written to
  * @param state the pipeline's state in the target, which shows whether this instance may write

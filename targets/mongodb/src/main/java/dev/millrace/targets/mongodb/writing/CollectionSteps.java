@@ -35,10 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Drops, renames and sweeps collections outside the batch's transaction. A sweep deletes the
- * documents that a new snapshot did not write. The preceding transaction records each step, and a
- * start repeats the recorded steps. Repeating is safe, because each step names its collection by
- * UUID.
+ * Drops, renames and sweeps collections outside the batch's transaction. The preceding transaction
+ * records each step, and a start repeats the recorded steps. Repeating is safe, because each step
+ * names its collection by UUID.
  */
 public final class CollectionSteps {
   private static final Logger LOG = LoggerFactory.getLogger(CollectionSteps.class);
@@ -152,7 +151,7 @@ public final class CollectionSteps {
         plan.steps()
             .add(
                 step("rename", from.get(), rename.from(), rename.to())
-                    .append("to", document(to))
+                    .append("to", StateDocument.nameInStep(to))
                     .append(DROP_TARGET, BsonBoolean.valueOf(kept.isEmpty())));
       }
       plan.uuidsAfter().put(rename.from(), Optional.empty());
@@ -185,7 +184,8 @@ public final class CollectionSteps {
         "MR-ROWS-KEPT: {}: another collection has this name now. The documents of the former collection are kept in collection {}",
         rename.to(),
         aside);
-    plan.steps().add(step("rename", kept, rename.to()).append("to", document(aside)));
+    plan.steps()
+        .add(step("rename", kept, rename.to()).append("to", StateDocument.nameInStep(aside)));
   }
 
   /**
@@ -197,14 +197,9 @@ public final class CollectionSteps {
       names.add(new BsonString(source.toString()));
     }
     return new BsonDocument("do", new BsonString(what))
-        .append("at", document(collection.name()))
+        .append("at", StateDocument.nameInStep(collection.name()))
         .append("uuid", collection.uuid())
         .append(SOURCES, names);
-  }
-
-  private static BsonDocument document(Namespace namespace) {
-    return new BsonDocument("db", new BsonString(namespace.database()))
-        .append("coll", new BsonString(namespace.collection()));
   }
 
   private static Namespace namespace(BsonDocument document) {
@@ -293,7 +288,13 @@ public final class CollectionSteps {
     if (existing.isEmpty()) {
       return;
     }
-    switch (step.getString("do").getValue()) {
+    String action = step.getString("do").getValue();
+    if (isUnfinished(action, existing.get())) {
+      // Another pipeline may have taken the collection since the transaction, and that keeps its
+      // UUID.
+      state.requireWriterNow();
+    }
+    switch (action) {
       case "drop" -> collections.drop(existing.get());
       case "rename" -> rename(existing.get(), step);
       case "reset" -> collections.startRecordingIds(existing.get());

@@ -126,10 +126,9 @@ public final class MongoBatch extends CountingParcel {
             ? DocumentEdit.deleted(change.id(), version)
             : DocumentEdit.whole(change.id(), document, version);
     boolean isRetry = retries.arrived(change);
-    // An edit that only retries a dead letter is flagged, so that the dead letter keeps its version
-    // (its place in the order of the document's changes). If this part has another edit of the
-    // document, do not flag it: the version must advance, or the end of a snapshot would delete the
-    // dead letter as outdated.
+    // An edit that only retries a dead letter is flagged, so that the dead letter keeps its
+    // version. If this part has another edit of the document, do not flag it: the version must
+    // advance, or the end of a snapshot would delete the dead letter as outdated.
     return parts
         .getLast()
         .edit(

@@ -4,6 +4,7 @@ import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.MillraceException;
@@ -34,16 +35,16 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Writes one part of a batch in a transaction, and plans the drop, rename or sweep that follows it.
- * A sweep deletes the documents that a new snapshot did not write. MongoDB has no savepoints, and
- * aborts a transaction at the first error. So the transaction is repeated without each rejected
- * document, which becomes a dead letter, and without each collection that rejects all writes, which
- * is suspended.
+ * MongoDB has no savepoints, and aborts a transaction at the first error. So the transaction is
+ * repeated without each rejected document, which becomes a dead letter, and without each collection
+ * that rejects all writes, which is suspended.
  */
 public final class PartTransaction implements Tables<RuntimeException> {
   private final Components components;
   private final BatchPart part;
   private final Optional<BatchChain.Link> through;
   private final Checkpoint last;
+  private final TableGuard guard;
   private final DocumentWriter documents;
 
   /** The collections to suspend, each with the reason. */
@@ -84,19 +85,36 @@ public final class PartTransaction implements Tables<RuntimeException> {
     }
   }
 
-  /**
-   * @param through the checkpoint that this transaction stores; empty keeps the stored one
-   * @param last the checkpoint of the whole batch
-   */
-  public PartTransaction(
-      Components components, BatchPart part, Optional<BatchChain.Link> through, Checkpoint last) {
+  private PartTransaction(
+      Components components,
+      BatchPart part,
+      Optional<BatchChain.Link> through,
+      Checkpoint last,
+      TableGuard guard) {
     this.components = components;
     this.part = part;
     this.through = through;
     this.last = last;
+    this.guard = guard;
     this.documents =
         new DocumentWriter(
             components, part.edits(), this::isLeftOut, (name, e) -> handleError(Set.of(name), e));
+  }
+
+  /**
+   * Returns the transaction that writes what the guard admits of the part.
+   *
+   * @param through the checkpoint that this transaction stores; empty keeps the stored one
+   * @param last the checkpoint of the whole batch
+   */
+  public static PartTransaction admitted(
+      Components components,
+      BatchPart part,
+      Optional<BatchChain.Link> through,
+      Checkpoint last,
+      TableGuard guard) {
+    part.restrictTo(guard, last);
+    return new PartTransaction(components, part, through, last, guard);
   }
 
   public void write() {
@@ -189,7 +207,7 @@ public final class PartTransaction implements Tables<RuntimeException> {
       components.state().save(session, through, plan.steps());
     }
     BatchSteps<ClientSession, RuntimeException> batch =
-        new BatchSteps<>(components.options(), components.books(), session, this, last);
+        new BatchSteps<>(components.options(), components.books(), session, this, last, guard);
     batch.apply(part.steps());
     batch.finish();
     if (part.hasStep()) {

@@ -5,7 +5,7 @@ import com.mongodb.MongoException;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.mongo.internal.connection.MongoRefusals;
+import dev.millrace.targets.mongodb.client.CollectionUuids;
 import dev.millrace.targets.mongodb.client.DroppedCollections;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.client.TargetCollection;
@@ -40,9 +40,6 @@ public final class TargetCollections {
   private static final String WRITTEN_IDS_PREFIX = "touched_";
   private static final Pattern WRITTEN_IDS_NAME =
       Pattern.compile(WRITTEN_IDS_PREFIX + "([0-9a-f]{8}(?:-[0-9a-f]{4}){3}-[0-9a-f]{12})");
-
-  private static final BsonDocument COLLECTIONS =
-      new BsonDocument("type", new BsonString("collection"));
 
   private final TargetClient target;
   private final TargetNames names;
@@ -257,7 +254,8 @@ public final class TargetCollections {
    * @param isInUse whether any pipeline writes to the collection with this UUID
    */
   public void dropUnusedIdCollections(Predicate<BsonBinary> isInUse) {
-    listed(ownDatabase)
+    new CollectionUuids(target)
+        .in(ownDatabase)
         .forEach((name, uuid) -> {
           Matcher helper = WRITTEN_IDS_NAME.matcher(name.collection());
           if (helper.matches() && !isInUse.test(new BsonBinary(UUID.fromString(helper.group(1))))) {
@@ -338,16 +336,10 @@ public final class TargetCollections {
   /** Returns all source names that map to an existing target collection. */
   public Set<Namespace> sources() {
     Set<Namespace> sources = new HashSet<>();
-    for (String database : target.client().listDatabaseNames()) {
-      if (!Set.of("admin", "config", "local", ownDatabase).contains(database)) {
-        // Skip a database whose collections the user may not list. With `clusterMonitor`, a user
-        // sees the names of all databases, including those.
-        listedIfAllowed(database)
-            .orElse(Map.of())
-            .keySet()
-            .forEach(targetName -> sources.addAll(names.sourcesOf(targetName)));
-      }
-    }
+    new CollectionUuids(target)
+        .outside(ownDatabase)
+        .keySet()
+        .forEach(targetName -> sources.addAll(names.sourcesOf(targetName)));
     return sources;
   }
 
@@ -371,21 +363,6 @@ public final class TargetCollections {
   }
 
   Optional<Map<Namespace, BsonBinary>> listedIfAllowed(String database) {
-    return MongoRefusals.unlessRefused(
-        "listCollections in " + database,
-        "it notices a dropped collection only when it writes to it",
-        () -> listed(database));
-  }
-
-  private Map<Namespace, BsonBinary> listed(String database) {
-    Map<Namespace, BsonBinary> listed = new HashMap<>();
-    for (BsonDocument each :
-        target.database(database).listCollections(BsonDocument.class).filter(COLLECTIONS)) {
-      String name = each.getString("name").getValue();
-      if (!name.startsWith("system.")) {
-        listed.put(new Namespace(database, name), each.getDocument("info").getBinary("uuid"));
-      }
-    }
-    return listed;
+    return new CollectionUuids(target).ifAllowedIn(database);
   }
 }

@@ -33,12 +33,11 @@ import org.slf4j.LoggerFactory;
  * {@link Leftover}s. If the pipeline produces one of them again, this class handles it as follows:
  *
  * <ul>
- *   <li>A snapshot row (a document from the initial copy of a collection) is skipped. The stored
- *       row was correct at its position in the stream, and all later changes of its document follow
- *       it.
+ *   <li>A snapshot row is skipped. The stored row was correct at its position in the stream, and
+ *       all later changes of its document follow it.
  *   <li>A drop or rename is skipped if the server left out no earlier message of its batch.
- *   <li>An event after a gap (a message that the server left out) is published again, because it
- *       must follow the missing event. Then its earlier copy is deleted.
+ *   <li>An event after a gap is published again, because it must follow the missing event. Then its
+ *       earlier copy is deleted.
  * </ul>
  *
  * <p>This can take several batches and restarts, so each checkpoint's {@code StreamMark} (its

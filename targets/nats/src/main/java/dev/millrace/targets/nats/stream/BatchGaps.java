@@ -22,8 +22,8 @@ final class BatchGaps {
    * Divides the messages of partial batches into ranges that follow a gap, and ranges that do not.
    *
    * @param leftovers in stream order
-   * @param checkpointSequence the sequence of the newest message that carries a checkpoint (the
-   *     pipeline's resume position). Messages up to this sequence are left out of the result
+   * @param checkpointSequence the sequence of the newest message that carries a checkpoint.
+   *     Messages up to this sequence are left out of the result
    */
   static List<LeftoverRange> rangesAfter(long checkpointSequence, List<Leftover> leftovers) {
     Map<String, Long> starts = batchStarts(checkpointSequence, leftovers);

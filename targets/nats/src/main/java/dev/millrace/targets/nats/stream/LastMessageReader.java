@@ -9,8 +9,7 @@ import java.util.Optional;
 
 /**
  * Reads the end of a stream to find the resume position. If the last message has no complete
- * checkpoint, it reads earlier messages too. A partial batch is one that the server stored only in
- * part, and a gap is a message that the server left out of such a batch.
+ * checkpoint, it reads earlier messages too.
  */
 public final class LastMessageReader {
   /**

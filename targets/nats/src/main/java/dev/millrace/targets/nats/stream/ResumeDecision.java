@@ -18,9 +18,6 @@ import org.slf4j.LoggerFactory;
  * <p>A position in a message proves that the changes up to it were published. The stored checkpoint
  * is later only if an operator set it, the source advanced with nothing to deliver, or the stream
  * lost messages.
- *
- * <p>A <em>term</em> is a number that grows each time a leader takes over the pipeline. A
- * <em>mark</em> ({@code StreamMark}) is a stream's identity and its last sequence at some moment.
  */
 public final class ResumeDecision {
   private static final Logger LOG = LoggerFactory.getLogger(ResumeDecision.class);

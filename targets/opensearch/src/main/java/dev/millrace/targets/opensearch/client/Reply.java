@@ -2,6 +2,7 @@ package dev.millrace.targets.opensearch.client;
 
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
@@ -21,7 +22,20 @@ public record Reply(int status, byte[] body) {
   public Optional<ServerError> error() {
     return status < 300 && body.length > 0 && body[0] == '{'
         ? Optional.empty()
-        : Optional.of(new ServerError(isThrottledByAmazon() ? 429 : status, json().path("error")));
+        : Optional.of(errorWith(isThrottledByAmazon() ? 429 : status));
+  }
+
+  /** Gateways give only a text, and so do the servers for a path that they do not know. */
+  private ServerError errorWith(int meantStatus) {
+    JsonNode json = json();
+    return json.path("error").isObject()
+        ? new ServerError(meantStatus, json.path("error"))
+        : ServerError.ofText(
+            meantStatus,
+            Stream.of("error", "message", "Message")
+                .flatMap(it -> json.path(it).stringValueOpt().stream())
+                .findFirst()
+                .orElse(""));
   }
 
   /**

@@ -63,7 +63,7 @@ public final class SearchClient implements AutoCloseable {
     private final String activity;
     private final String index;
     private final Escalation.Attempts attempts = escalation.attempts();
-    private boolean hasSentDocuments;
+    private Quoting quoting = Quoting.SENT_DOCUMENTS;
 
     private Call(String activity, String index) {
       this.activity = activity;
@@ -95,6 +95,12 @@ public final class SearchClient implements AutoCloseable {
      * @param parameters the query string, without a question mark; may be empty
      */
     public JsonNode search(String path, String parameters, ObjectNode body) {
+      return searchUnless(error -> false, path, parameters, body).orElseThrow();
+    }
+
+    /** As {@link #search}, but empty after an expected error of the request or of a shard. */
+    public Optional<JsonNode> searchUnless(
+        Predicate<ServerError> isExpected, String path, String parameters, ObjectNode body) {
       while (true) {
         boolean ofPrimaries = !refusesPrimaries && !isElasticsearch();
         String query =
@@ -104,17 +110,20 @@ public final class SearchClient implements AutoCloseable {
         Reply reply =
             send(
                 Request.of("POST", query.isEmpty() ? path : path + "?" + query, body),
-                error -> ofPrimaries && error.isAboutPreference());
+                isExpected.or(error -> ofPrimaries && error.isAboutPreference()));
+        JsonNode answer = reply.json();
+        if (reply.error().or(() -> errorOfShard(answer)).filter(isExpected).isPresent()) {
+          return Optional.empty();
+        }
         if (reply.error().isPresent()) {
           refusesPrimaries = true;
           continue;
         }
-        JsonNode answer = reply.json();
         // A shard without an available copy need not count as failed.
         boolean hasAllShards =
             answer.at("/_shards/successful").asInt(0) >= answer.at("/_shards/total").asInt(0);
         if (hasAllShards && hasNoFailedShard(answer)) {
-          return answer;
+          return Optional.of(answer);
         }
         pauseAfterFailedShard(answer);
       }
@@ -125,13 +134,24 @@ public final class SearchClient implements AutoCloseable {
           && !answer.path("timed_out").asBoolean(false);
     }
 
+    private static Optional<ServerError> errorOfShard(JsonNode answer) {
+      return answer
+          .at("/_shards/failures/0/reason")
+          .asOptional()
+          .map(it -> new ServerError(503, it));
+    }
+
     private void pauseAfterFailedShard(JsonNode answer) {
-      pauseOrThrow(new ServerError(503, answer.at("/_shards/failures/0/reason")));
+      String reason =
+          answer.path("timed_out").asBoolean(false)
+              ? ErrorText.SLOW_SEARCH
+              : ErrorText.MISSING_SHARD;
+      pauseOrThrow(errorOfShard(answer).orElseGet(() -> ServerError.ofText(503, reason)));
     }
 
     /** Returns the reply if it has no error, or an expected one. */
     public Reply send(Request request, Predicate<ServerError> isExpected) {
-      hasSentDocuments |= request.hasDocuments();
+      quoting = request.quoting();
       while (true) {
         Reply reply = turns.waitFor(() -> http.send(request, limit));
         Optional<ServerError> error = reply.error().filter(isExpected.negate());
@@ -145,8 +165,7 @@ public final class SearchClient implements AutoCloseable {
 
     /** Returns, after a pause, if the request should be sent again. */
     public void pauseOrThrow(ServerError error) {
-      MillraceException failure =
-          SearchFailures.of(error, activity, hasSentDocuments, http.cluster());
+      MillraceException failure = SearchFailures.of(error, activity, quoting, http.cluster());
       Diagnosis diagnosis = diagnose(error, failure.failure().code());
       switch (turns.waitFor(() -> attempts.after(diagnosis))) {
         case REPEAT -> {}

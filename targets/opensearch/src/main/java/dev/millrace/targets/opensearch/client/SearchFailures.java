@@ -29,17 +29,16 @@ public final class SearchFailures {
 
   /**
    * @param activity what failed, such as "writing to index orders"
-   * @param hadDocuments whether the request had documents, which the error may quote
    */
   static MillraceException of(
-      ServerError error, String activity, boolean hadDocuments, Cluster cluster) {
+      ServerError error, String activity, Quoting quoting, Cluster cluster) {
     String failed =
-        "%s in %s failed (%s)".formatted(activity, cluster.name(), error.describe(hadDocuments));
+        "%s in %s failed (%s)".formatted(activity, cluster.name(), error.describe(quoting));
     if (error.status() == 401 || (error.status() == 403 && error.type().isEmpty())) {
       return Failure.fatal(
           LOGIN,
-          "%s refuses the login (HTTP status %d): %s"
-              .formatted(cluster.name(), error.status(), loginAdvice(cluster.login())));
+          "%s refuses the login (%s): %s"
+              .formatted(cluster.name(), error.withStatus(), loginAdvice(cluster.login())));
     }
     if (error.isBusy()) {
       return Failure.transientFailure(

@@ -25,6 +25,10 @@ public record ServerError(int status, JsonNode error) {
   private static final Pattern SIZE_AND_LIMIT =
       Pattern.compile("_operation_bytes=(\\d+), max_\\w+_bytes=(\\d+)");
 
+  static ServerError ofText(int status, String reason) {
+    return new ServerError(status, Json.of("{'reason': %s}", reason));
+  }
+
   /** Empty in the answer of a gateway or another server. */
   public String type() {
     return error.path("type").asString("");
@@ -41,6 +45,10 @@ public record ServerError(int status, JsonNode error) {
   /** Whether the server does not know the shards that a search has asked for. */
   boolean isAboutPreference() {
     return status == 400 && error.toString().toLowerCase(Locale.ROOT).contains("preference");
+  }
+
+  public boolean forbidsExpensiveQuery() {
+    return error.toString().contains("search.allow_expensive_queries");
   }
 
   /** Whether a queue, the memory or the disk is full, or the cluster has no leader. */
@@ -71,14 +79,21 @@ public record ServerError(int status, JsonNode error) {
   }
 
   /** The error and its root cause, without any value of a document. */
-  String describe(boolean requestHadDocuments) {
-    return type().isEmpty()
-        ? "HTTP status " + status
-        : new ErrorText(requestHadDocuments).of(error);
+  String describe(Quoting quoting) {
+    return type().isEmpty() ? withStatus() : new ErrorText(quoting).of(error);
+  }
+
+  /**
+   * The status, and only known phrases of the reason. A gateway can repeat the request's headers,
+   * which hold the login.
+   */
+  String withStatus() {
+    String shown = ErrorText.withoutValues(reason(), Quoting.SENT_DOCUMENTS);
+    return "HTTP status " + status + (shown.isEmpty() ? "" : ": " + shown);
   }
 
   @Override
   public String toString() {
-    return describe(true);
+    return describe(Quoting.SENT_DOCUMENTS);
   }
 }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -25,6 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
 /** Reads the documents of one index or alias. Only {@link #get} sees writes before a refresh. */
 public record Documents(SearchClient client, String index, DocumentIds ids) {
   private static final int PAGE = 1_000;
+  private static final String SCROLL = "scroll=10m";
 
   /** Up to this many documents are read without asking for their sizes. */
   private static final int FEW = 2;
@@ -142,9 +144,11 @@ public record Documents(SearchClient client, String index, DocumentIds ids) {
   }
 
   private JsonNode search(ObjectNode body, String parameters) {
-    return client
-        .call("searching", index)
-        .search(Request.step(index) + "/_search", parameters, body);
+    return client.call("searching", index).search(searchPath(), parameters, body);
+  }
+
+  private String searchPath() {
+    return Request.step(index) + "/_search";
   }
 
   private JsonNode sorted(ObjectNode query, String field, String order, int limit) {
@@ -224,32 +228,61 @@ public record Documents(SearchClient client, String index, DocumentIds ids) {
     return Json.of("{'match_all': {}}");
   }
 
-  /** Selects the documents without a version or with a lower one. */
-  public static ObjectNode olderThan(String version, boolean orEqual) {
-    return Json.of(
-        "{'bool': {'must_not': {'range': {%s: {%s: %s}}}}}",
-        StoredDocument.path(StoredDocument.VERSION), orEqual ? "gt" : "gte", version);
+  /** As {@link #scroll}, for the documents without a version or with a lower one. */
+  public void scrollOlderThan(String version, boolean orEqual, Consumer<List<Hit>> pages) {
+    String field = StoredDocument.path(StoredDocument.VERSION);
+    ObjectNode older =
+        Json.of(
+            "{'bool': {'must_not': {'range': {%s: {%s: %s}}}}}",
+            field, orEqual ? "gt" : "gte", version);
+    Optional<JsonNode> first =
+        client
+            .call("searching", index)
+            .searchUnless(
+                ServerError::forbidsExpensiveQuery, searchPath(), SCROLL, scrollRequest(older));
+    if (first.isPresent()) {
+      scrollFrom(first.get(), any -> true, pages);
+      return;
+    }
+    // The cluster forbids ranges of keywords, so list all versions and compare them here.
+    ObjectNode request = scrollRequest(all());
+    request.withArrayProperty("docvalue_fields").add(field);
+    scrollFrom(
+        search(request, SCROLL),
+        hit -> {
+          int order = hit.at("/fields/" + field + "/0").asString("").compareTo(version);
+          return order < 0 || (orEqual && order == 0);
+        },
+        pages);
   }
 
   /** Passes on all matches in pages. The index may change meanwhile. */
   public void scroll(ObjectNode query, Consumer<List<Hit>> pages) {
+    scrollFrom(search(scrollRequest(query), SCROLL), any -> true, pages);
+  }
+
+  private static ObjectNode scrollRequest(ObjectNode query) {
+    return Json.of(
+        "{'query': %s, 'sort': '_doc', 'size': %s, '_source': false, 'docvalue_fields': [%s]}",
+        query, PAGE, StoredDocument.path(StoredDocument.KEY));
+  }
+
+  private void scrollFrom(JsonNode first, Predicate<JsonNode> isWanted, Consumer<List<Hit>> pages) {
     String key = StoredDocument.path(StoredDocument.KEY);
-    JsonNode page =
-        search(
-            Json.of(
-                "{'query': %s, 'sort': '_doc', 'size': %s, '_source': false, 'docvalue_fields': [%s]}",
-                query, PAGE, key),
-            "scroll=10m");
+    JsonNode page = first;
     long left = page.at("/hits/total/value").asLong();
     while (left > 0) {
-      List<Hit> hits =
-          page.at("/hits/hits").valueStream().map(it -> hit(it, "/fields/" + key + "/0")).toList();
+      JsonNode hits = page.at("/hits/hits");
       if (hits.isEmpty()) {
         // A repeated request has skipped the page whose answer was an error.
         throw Failure.transientFailure(
             SearchFailures.AWAY, "a search of index %s has ended early".formatted(index), null);
       }
-      pages.accept(hits);
+      List<Hit> wanted =
+          hits.valueStream().filter(isWanted).map(it -> hit(it, "/fields/" + key + "/0")).toList();
+      if (!wanted.isEmpty()) {
+        pages.accept(wanted);
+      }
       left -= hits.size();
       if (left > 0) {
         page =

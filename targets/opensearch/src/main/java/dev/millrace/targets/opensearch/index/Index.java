@@ -20,7 +20,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 public record Index(String name, ObjectNode aliases, ObjectNode mappings, ObjectNode settings) {
   /** No index can have a capital letter, so a request to a removed alias cannot create one. */
-  private static final String WRITER = "-Writer-";
+  static final String WRITER = "-Writer-";
 
   private static final Pattern WRITER_ALIAS = Pattern.compile(".*" + WRITER + "(\\d{1,10})");
 
@@ -31,6 +31,9 @@ public record Index(String name, ObjectNode aliases, ObjectNode mappings, Object
   private static final Pattern SERVERS_SETTING =
       Pattern.compile(
           "index\\.(uuid|creation_date|provided_name|verified_.*|(version|history|blocks|resize|shrink|remote_store|replication|routing\\.allocation\\.initial_recovery)\\..*|routing\\.allocation\\.include\\._tier_preference)");
+
+  /** The setting with which OpenSearch can search an index's vectors. */
+  public static final String KNN = "index.knn";
 
   /** The note that makes an index native. */
   static final String NATIVE = "native";
@@ -81,7 +84,7 @@ public record Index(String name, ObjectNode aliases, ObjectNode mappings, Object
   }
 
   public Mapping mapping() {
-    return new Mapping(mappings, mapsOwnFields(), settings);
+    return new Mapping(mappings, mapsOwnFields(), isNative(), settings);
   }
 
   boolean mapsOwnFields() {
@@ -175,11 +178,16 @@ public record Index(String name, ObjectNode aliases, ObjectNode mappings, Object
                 "derived_source.enabled")
             .anyMatch(it ->
                 !settings.path("index." + it).asString("false").matches("(?i)false|_none|stored"))
-        || hasVectors(mappings);
+        || vectorFields().findAny().isPresent();
   }
 
-  private static boolean hasVectors(JsonNode field) {
+  Stream<JsonNode> vectorFields() {
+    return vectorsIn(mappings);
+  }
+
+  private static Stream<JsonNode> vectorsIn(JsonNode field) {
     return field.path("type").asString("").matches(".*_vectors?|semantic(_text)?")
-        || field.path("properties").valueStream().anyMatch(Index::hasVectors);
+        ? Stream.of(field)
+        : field.path("properties").valueStream().flatMap(Index::vectorsIn);
   }
 }

@@ -58,6 +58,10 @@ final class IndexDefinition {
     merge(mappings, layer.path("mappings"));
   }
 
+  void unset(String setting) {
+    settings.remove(setting);
+  }
+
   private void set(String name, JsonNode value) {
     if (value.isObject()) {
       value.forEachEntry((inner, it) -> set(name + "." + inner, it));

@@ -28,6 +28,10 @@ public record IndexNames(String prefix, Map<String, String> chosen) {
     return index("millrace_state");
   }
 
+  public PrefixMark mark() {
+    return new PrefixMark(prefix);
+  }
+
   public String table(String wanted) {
     return chosen.getOrDefault(valid(wanted), valid(wanted));
   }

@@ -64,6 +64,11 @@ public record IndexRebuild(Indexes indexes, String name, boolean isNative)
       definition.add(Json.of("{'settings': %s, 'mappings': %s}", live.userSettings(), kept));
     }
     definition.add(template());
+    boolean becomesNative = live.isNative() || (isFresh && isNative);
+    if (becomesNative) {
+      // The server lists its default as if a user had set it, so only the file can ask for it.
+      definition.unset(DerivedVectors.SETTING);
+    }
     given.map(IndexDefinition::parse).ifPresent(definition::add);
     ObjectNode body = Indexes.marked(definition.toJson());
     // No template would give this definition to a new index, so a drop must keep it.
@@ -72,15 +77,18 @@ public record IndexRebuild(Indexes indexes, String name, boolean isNative)
       // Names with dots must stay searchable. See Mapping.readsDotsAsSteps.
       body.withObject("/mappings/_meta/millrace").put("maps_fields", false);
     }
-    boolean becomesNative = live.isNative() || (isFresh && isNative);
     if (becomesNative) {
       body.withObject("/mappings/_meta/millrace").setAll(Indexes.nativeNotes());
     }
     String created = name + "-" + UUID.randomUUID().toString().substring(0, 8);
-    Optional<String> refusal =
-        isFresh && becomesNative
-            ? indexes.createForVectors(created, body)
-            : indexes.create(created, body);
+    Optional<String> refusal;
+    if (!becomesNative) {
+      refusal = indexes.create(created, body);
+    } else if (isFresh) {
+      refusal = indexes.createForVectors(created, body);
+    } else {
+      refusal = indexes.createKeepingVectors(created, body);
+    }
     refusal.ifPresent(reason -> {
       throw Failure.fatal(
           FAILED,
@@ -229,6 +237,9 @@ public record IndexRebuild(Indexes indexes, String name, boolean isNative)
         new ArrayList<>(MappingChanges.between(live.mapping(), filled.mapping()));
     if (!filled.nativeIds().equals(live.nativeIds())) {
       changes.add("the _id of each hit to the application's own, because of `sink.native`");
+    }
+    if (DerivedVectors.areIn(live) && !DerivedVectors.areIn(filled)) {
+      changes.add("setting %s from true to false".formatted(DerivedVectors.SETTING));
     }
     ObjectNode notes = Json.of("{%s: %s}", CHANGES, changes);
     indexes.note(filled, notes);

@@ -110,14 +110,32 @@ public record Indexes(SearchClient client) {
    * its start, and refuses that setting if it lacks the plugin.
    */
   public Optional<String> createForVectors(String name, ObjectNode definition) {
-    if (!client.isElasticsearch() && !definition.path("settings").has("index.knn")) {
-      ObjectNode withVectors = definition.deepCopy();
-      withVectors.withObjectProperty("settings").put("index.knn", true);
-      if (create(name, withVectors).isEmpty()) {
-        return Optional.empty();
-      }
+    if (!client.isElasticsearch()
+        && !definition.path("settings").has(Index.KNN)
+        && createKeepingVectors(name, withSetting(definition, Index.KNN, true)).isEmpty()) {
+      return Optional.empty();
+    }
+    return createKeepingVectors(name, definition);
+  }
+
+  /**
+   * As {@link #create}, but turns {@link DerivedVectors} off, unless the definition has that
+   * setting. An older plugin refuses the setting, and does not need it.
+   */
+  Optional<String> createKeepingVectors(String name, ObjectNode definition) {
+    JsonNode settings = definition.path("settings");
+    if (settings.has(Index.KNN)
+        && !settings.has(DerivedVectors.SETTING)
+        && create(name, withSetting(definition, DerivedVectors.SETTING, false)).isEmpty()) {
+      return Optional.empty();
     }
     return create(name, definition);
+  }
+
+  private static ObjectNode withSetting(ObjectNode definition, String name, boolean value) {
+    ObjectNode copy = definition.deepCopy();
+    copy.withObjectProperty("settings").put(name, value);
+    return copy;
   }
 
   private static boolean isInvalid(ServerError error) {

@@ -53,6 +53,9 @@ public final class FittedDocument {
    */
   private final List<Value> vectors = new ArrayList<>();
 
+  /** The place and the original of each point that was converted for the server. */
+  private final List<Value> points = new ArrayList<>();
+
   /**
    * The document's fields for which Millrace cannot predict whether the server accepts the value,
    * by path.
@@ -97,13 +100,16 @@ public final class FittedDocument {
               StoredDocument.LACKS,
               new Value.Items(missedFields.stream().<Value>map(Value.Text::new).toList()));
     }
-    if (!moved.isEmpty()) {
-      set(StoredDocument.MOVED, new String(new Value.Items(moved).toJson(), UTF_8));
-    }
-    if (!vectors.isEmpty()) {
-      set(StoredDocument.VECTORS, new String(new Value.Items(vectors).toJson(), UTF_8));
-    }
+    setUnlessEmpty(StoredDocument.MOVED, moved);
+    setUnlessEmpty(StoredDocument.VECTORS, vectors);
+    setUnlessEmpty(StoredDocument.POINTS, points);
     source.byName().put(StoredDocument.OWN, ownFields);
+  }
+
+  private void setUnlessEmpty(String name, List<Value> entries) {
+    if (!entries.isEmpty()) {
+      set(name, new String(new Value.Items(entries).toJson(), UTF_8));
+    }
   }
 
   /** Sets one of Millrace's own fields. */
@@ -121,6 +127,10 @@ public final class FittedDocument {
    */
   public List<String> missedFields() {
     return missedFields;
+  }
+
+  public boolean hasMovedValues() {
+    return !moved.isEmpty();
   }
 
   /** Whether the document has unmapped fields that may still be added to the mapping. */
@@ -270,7 +280,22 @@ public final class FittedDocument {
       entry.setValue(new Value.Items(vector.get().numbers()));
       return Fit.INDEXED;
     }
+    if (field.isPoint() && mapping.convertsPoints && !Points.isOneOrSeveral(entry.getValue())) {
+      convertPoints(entry);
+    }
     return fitValue(field, entry.getValue());
+  }
+
+  private void convertPoints(Map.Entry<String, Value> entry) {
+    Value original = entry.getValue();
+    List<MongoPoint> read = MongoPoint.allIn(original);
+    if (!read.isEmpty()) {
+      points.add(withPlace(original));
+      entry.setValue(MongoPoint.forServer(read));
+      read.stream()
+          .flatMap(it -> it.furtherFields().stream())
+          .forEach(name -> stays(name, original, () -> Fit.MISSED));
+    }
   }
 
   /**

@@ -37,6 +37,11 @@ public final class Mapping {
   /** False if the user has said that text stays text, even if it looks like a date. */
   final boolean detectsDates;
 
+  /**
+   * Whether each {@link MongoPoint} is indexed. An ingest pipeline may expect the original form.
+   */
+  final boolean convertsPoints;
+
   private final JsonNode templates;
   private final Map<String, String> markedNames = new HashMap<>();
   private final boolean hasIngestPipeline;
@@ -45,7 +50,7 @@ public final class Mapping {
    * @param isOwn whether Millrace, and not the user, has set {@code dynamic} to false
    * @param settings the index's, with flat names
    */
-  public Mapping(ObjectNode mappings, boolean isOwn, JsonNode settings) {
+  public Mapping(ObjectNode mappings, boolean isOwn, boolean isNative, JsonNode settings) {
     root =
         isOwn
             ? new Field(mappings.deepCopy().without("dynamic"), Field.NewFields.MILLRACE)
@@ -56,6 +61,7 @@ public final class Mapping {
     hasIngestPipeline =
         Stream.of("index.default_pipeline", "index.final_pipeline")
             .anyMatch(it -> !settings.path(it).asString("_none").equals("_none"));
+    convertsPoints = isNative && !hasIngestPipeline;
     maxDepth = settings.path("index.mapping.depth.limit").asInt(20);
     room =
         settings.path("index.mapping.total_fields.limit").asInt(1_000)

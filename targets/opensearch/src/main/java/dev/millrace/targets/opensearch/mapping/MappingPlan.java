@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -25,12 +26,14 @@ public final class MappingPlan {
    * @param mapType empty if the server has none
    * @param vectorType empty if the server has none
    * @param hasGeoIndex tests a field's path, and may ask MongoDB
+   * @param onLatitudeFirst gets the name of each new field whose points MongoDB reads differently
    */
   public record Options(
       boolean isNative,
       Optional<FieldType> mapType,
       Optional<VectorType> vectorType,
-      Predicate<String> hasGeoIndex) {}
+      Predicate<String> hasGeoIndex,
+      Consumer<String> onLatitudeFirst) {}
 
   private MappingPlan(Mapping mapping, Options options) {
     this.mapping = mapping;
@@ -138,7 +141,11 @@ public final class MappingPlan {
     if (!options.isNative()) {
       return Optional.empty();
     }
-    if (survey.shapes.arePoints() && options.hasGeoIndex().test(String.join(".", path))) {
+    if (survey.shapes.arePoints(mapping.convertsPoints)
+        && options.hasGeoIndex().test(String.join(".", path))) {
+      if (survey.shapes.hasLatitudeFirst()) {
+        options.onLatitudeFirst().accept(Mapping.shown(path));
+      }
       return Optional.of(FieldType.POINT.definition());
     }
     return survey
@@ -159,7 +166,7 @@ public final class MappingPlan {
 
   private static Optional<String> gain(
       FieldSurvey field, String path, Predicate<String> hasGeoIndex) {
-    if (field.shapes.arePoints() && hasGeoIndex.test(path)) {
+    if (field.shapes.arePoints(true) && hasGeoIndex.test(path)) {
       return Optional.of("points for searches by distance");
     }
     if (field.shapes.dimensions().isPresent()) {

@@ -10,7 +10,12 @@ final class Points {
 
   private Points() {}
 
-  static boolean isPoint(Value value) {
+  static boolean isOneOrSeveral(Value value) {
+    return isPoint(value)
+        || (!value.items().isEmpty() && value.items().stream().allMatch(Points::isPoint));
+  }
+
+  private static boolean isPoint(Value value) {
     return isPair(value) || !parts(value).isEmpty();
   }
 

@@ -20,6 +20,8 @@ final class Shapes {
   private final Map<Integer, Integer> vectorsByLength = new HashMap<>();
   private int values;
   private int points;
+  private int pointsToConvert;
+  private boolean hasLatitudeFirst;
   private int bsonVectorLength;
 
   /**
@@ -30,10 +32,17 @@ final class Shapes {
       return;
     }
     values++;
-    if (Points.isPoint(value)
-        || (!value.items().isEmpty() && value.items().stream().allMatch(Points::isPoint))) {
+    List<MongoPoint> read = MongoPoint.allIn(value);
+    hasLatitudeFirst |= read.stream().anyMatch(MongoPoint::hasLatitudeFirst);
+    if (Points.isOneOrSeveral(value)) {
       points++;
-    } else if (!isInArray) {
+      return;
+    }
+    // An embedding begins with two numbers too. Only a 2dsphere index makes it a point.
+    if (!read.isEmpty()) {
+      pointsToConvert++;
+    }
+    if (!isInArray) {
       int length =
           BsonVector.of(value)
               .filter(it -> !it.hasBits())
@@ -58,12 +67,18 @@ final class Shapes {
   void addAll(Shapes other) {
     values += other.values;
     points += other.points;
+    pointsToConvert += other.pointsToConvert;
+    hasLatitudeFirst |= other.hasLatitudeFirst;
     other.vectorsByLength.forEach(
         (length, count) -> vectorsByLength.merge(length, count, Integer::sum));
   }
 
-  boolean arePoints() {
-    return points > values / 2;
+  boolean arePoints(boolean mayConvert) {
+    return points + (mayConvert ? pointsToConvert : 0) > values / 2;
+  }
+
+  boolean hasLatitudeFirst() {
+    return hasLatitudeFirst;
   }
 
   /** Empty unless most values are embeddings of one length. */

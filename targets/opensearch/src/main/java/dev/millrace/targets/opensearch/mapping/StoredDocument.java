@@ -7,6 +7,7 @@ import dev.millrace.targets.opensearch.client.Json;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiConsumer;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
@@ -23,6 +24,7 @@ public record StoredDocument(Value source) {
   static final String ID = "id";
   static final String MOVED = "moved";
   static final String VECTORS = "vectors";
+  static final String POINTS = "points";
 
   /**
    * A larger document has its size in {@link #BYTES}, so that a reader can ask for fewer at once.
@@ -60,8 +62,9 @@ public record StoredDocument(Value source) {
 
   /** Returns the plain JSON of the row that was written. */
   public byte[] restore(String key) {
-    own(MOVED).ifPresent(this::putBack);
-    own(VECTORS).ifPresent(this::encodeVectors);
+    forEachPlace(MOVED, this::putBack);
+    forEachPlace(VECTORS, this::encodeVector);
+    forEachPlace(POINTS, this::restorePoint);
     Value.Fields document = new Value.Fields();
     Value id = new Value.Text(key);
     document
@@ -79,34 +82,39 @@ public record StoredDocument(Value source) {
     return document.toJson();
   }
 
-  private void putBack(String moved) {
+  private void forEachPlace(String ownField, BiConsumer<List<String>, Value> restore) {
     try {
-      for (Value each : Value.parse(moved.getBytes(UTF_8)).items()) {
-        List<String> steps = steps(each);
-        // The source's own field of this name must not replace Millrace's.
-        put(steps.equals(List.of(OWN)) ? source.get(OWN) : source, steps, each.items().getLast());
+      for (Value each :
+          own(ownField).map(it -> Value.parse(it.getBytes(UTF_8)).items()).orElse(List.of())) {
+        restore.accept(steps(each), each.items().getLast());
       }
     } catch (RuntimeException e) {
       // Another program has changed the document, so it rightly differs from the source's.
     }
   }
 
-  private void encodeVectors(String vectors) {
-    try {
-      for (Value each : Value.parse(vectors.getBytes(UTF_8)).items()) {
-        List<String> steps = steps(each);
-        short header = Short.parseShort(each.items().getLast().asText().orElseThrow());
-        // The index may leave a vector out of _source.
-        if (parent(source, steps) instanceof Value.Fields object) {
-          object
-              .byName()
-              .computeIfPresent(
-                  steps.getLast(),
-                  (name, numbers) -> new BsonVector(header, numbers.items()).toText());
-        }
-      }
-    } catch (RuntimeException e) {
-      // Another program has changed the document, so it rightly differs from the source's.
+  private void putBack(List<String> steps, Value moved) {
+    // The source's own field of this name must not replace Millrace's.
+    put(steps.equals(List.of(OWN)) ? source.get(OWN) : source, steps, moved);
+  }
+
+  private void encodeVector(List<String> steps, Value headerAsText) {
+    short header = Short.parseShort(headerAsText.asText().orElseThrow());
+    // The index may leave a vector out of _source.
+    if (parent(source, steps) instanceof Value.Fields object) {
+      object
+          .byName()
+          .computeIfPresent(
+              steps.getLast(), (name, numbers) -> new BsonVector(header, numbers.items()).toText());
+    }
+  }
+
+  /** A point that another program has edited stays as it is, so that a comparison finds it. */
+  private void restorePoint(List<String> steps, Value original) {
+    if (parent(source, steps) instanceof Value.Fields object) {
+      object
+          .byName()
+          .replace(steps.getLast(), MongoPoint.forServer(MongoPoint.allIn(original)), original);
     }
   }
 

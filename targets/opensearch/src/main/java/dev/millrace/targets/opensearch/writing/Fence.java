@@ -3,6 +3,7 @@ package dev.millrace.targets.opensearch.writing;
 import dev.millrace.targets.opensearch.client.SearchFailures;
 import dev.millrace.targets.opensearch.index.Index;
 import dev.millrace.targets.opensearch.index.Indexes;
+import dev.millrace.targets.opensearch.index.PrefixMark;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -37,6 +38,7 @@ final class Fence {
 
   private final Indexes indexes;
   private final String index;
+  private final PrefixMark mark;
 
   /** Throws if this instance is no longer the leader. */
   private final Runnable requireLeader;
@@ -47,7 +49,8 @@ final class Fence {
   /** The number of calls of {@code write} in this epoch. */
   private long writes;
 
-  Fence(Indexes indexes, Index index, Runnable requireLeader) {
+  Fence(Indexes indexes, Index index, PrefixMark mark, Runnable requireLeader) {
+    this.mark = mark;
     this.indexes = indexes;
     this.index = index.name();
     this.requireLeader = requireLeader;
@@ -62,15 +65,24 @@ final class Fence {
    * @param aboveEpoch the new epoch is higher than this number, and than the index's current epoch
    */
   private void beginEpoch(Index current, long aboveEpoch) {
+    mark.refuseForeign(current);
     long next = Math.max(current.epoch(), aboveEpoch) + 1;
     if (next > LAST_EPOCH) {
       throw Indexes.unsuitable(
           index, "another program has given a document the highest possible _version");
     }
     List<ObjectNode> actions = new ArrayList<>();
-    current.writerAliases().forEach(it -> actions.add(Indexes.alias("remove", current, it)));
+    String ownMark = mark.aliasOf(current);
+    current.writerAliases().stream()
+        .filter(it -> !it.equals(ownMark))
+        .forEach(it -> actions.add(Indexes.alias("remove", current, it)));
+    actions.add(Indexes.alias("add", current, ownMark));
     actions.add(Indexes.alias("add", current, current.writerAlias(next)));
     indexes.changeAliases(index, actions);
+    if (!current.aliases().has(ownMark)) {
+      // Of two prefixes that mark the index at once, at least one sees the other.
+      mark.refuseForeign(indexes.require(index));
+    }
     requireLeader.run();
     alias = current.writerAlias(next);
     epoch = next;

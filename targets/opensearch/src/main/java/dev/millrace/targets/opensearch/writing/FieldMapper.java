@@ -3,6 +3,7 @@ package dev.millrace.targets.opensearch.writing;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.index.Index;
@@ -95,13 +96,18 @@ final class FieldMapper {
     boolean isElasticsearch = indexes.client().isElasticsearch();
     boolean searchesVectors =
         hasVectorType
-            && (isElasticsearch || index.settings().path("index.knn").asString("").equals("true"));
+            && (isElasticsearch || index.settings().path(Index.KNN).asString("").equals("true"));
     return new MappingPlan.Options(
         index.isNative(),
         Optional.of(isElasticsearch ? FieldType.ELASTICSEARCH_MAP : FieldType.OPENSEARCH_MAP)
             .filter(any -> hasMapType),
         Optional.of(isElasticsearch ? VectorType.ELASTICSEARCH : VectorType.OPENSEARCH)
             .filter(any -> searchesVectors),
-        path -> source.geoPaths(collection).contains(path));
+        path -> source.geoPaths(collection).contains(path),
+        field ->
+            LOG.warn(
+                "MR-SEARCH-POINTS: searches by distance in field {} of index {} find other documents than MongoDB, because its points name the latitude first. The index follows the names, but MongoDB reads the first number as the longitude. Store the longitude first",
+                MissingValues.inSentence(field),
+                index.name()));
   }
 }

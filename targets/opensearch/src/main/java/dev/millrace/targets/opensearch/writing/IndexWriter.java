@@ -9,6 +9,7 @@ import dev.millrace.targets.opensearch.index.DocumentIds;
 import dev.millrace.targets.opensearch.index.Documents;
 import dev.millrace.targets.opensearch.index.Index;
 import dev.millrace.targets.opensearch.index.Indexes;
+import dev.millrace.targets.opensearch.index.PrefixMark;
 import dev.millrace.targets.opensearch.mapping.FittedDocument;
 import dev.millrace.targets.opensearch.mapping.Mapping;
 import dev.millrace.targets.opensearch.mapping.StoredDocument;
@@ -23,15 +24,13 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Writes rows to one index, and first adds their new fields to its mapping.
  *
  * <p>A <em>row</em> is the JSON of a MongoDB document, or its deletion. Its <em>key</em> is the
- * {@code _id} as text, and its <em>version</em> is a text that sorts in the order of the changes.
- * To <em>fit</em> a document is to move the values that the mapping would reject into a field that
- * is not indexed.
+ * {@code _id} as text. To <em>fit</em> a document is to move the values that the mapping would
+ * reject into a field that is not indexed.
  */
 final class IndexWriter {
 
@@ -67,14 +66,19 @@ final class IndexWriter {
   record Written(Map<String, String> rejections, Map<String, List<String>> missedFields) {}
 
   IndexWriter(
-      Indexes indexes, Index found, DocumentIds ids, DeclaredTypes source, Runnable requireLeader) {
+      Indexes indexes,
+      Index found,
+      DocumentIds ids,
+      DeclaredTypes source,
+      PrefixMark mark,
+      Runnable requireLeader) {
     this.indexes = indexes;
     this.ids = found.ids(ids);
     this.fields = new FieldMapper(indexes, source);
     this.index = indexes.prepare(found);
     this.mapping = index.mapping();
     this.needsHashes = index.rewritesDocuments();
-    this.fence = new Fence(indexes, index, requireLeader);
+    this.fence = new Fence(indexes, index, mark, requireLeader);
   }
 
   Index index() {
@@ -176,7 +180,9 @@ final class IndexWriter {
       Row.Put row,
       FittedDocument document,
       Map<String, List<String>> missedFields) {
-    if (needsHashes) {
+    // A native index needs hashes from its first embedding on. A reader can compute those of older
+    // documents, but not if values were moved, because they come back in another order.
+    if (needsHashes || (document.hasMovedValues() && index.isNative())) {
       document.set(StoredDocument.HASH, StoredDocument.hash(row.json()));
     }
     missedFields.put(key, document.missedFields());
@@ -233,7 +239,8 @@ final class IndexWriter {
   }
 
   void removeAll() {
-    remove(Documents.all(), UnaryOperator.identity());
+    refreshed().scroll(Documents.all(), this::remove);
+    indexes.refresh(index.name());
   }
 
   /**
@@ -241,9 +248,10 @@ final class IndexWriter {
    * documents no longer exist in MongoDB.
    */
   void removeStale(StaleRows stale) {
-    remove(
-        Documents.olderThan(stale.version(), stale.includesVersion()),
-        hits -> stillStale(hits, stale));
+    refreshed()
+        .scrollOlderThan(
+            stale.version(), stale.includesVersion(), hits -> remove(stillStale(hits, stale)));
+    indexes.refresh(index.name());
   }
 
   /**
@@ -258,15 +266,8 @@ final class IndexWriter {
     return hits.stream().filter(it -> stale.includes(it.key(), versions.get(it.id()))).toList();
   }
 
-  private void remove(ObjectNode query, UnaryOperator<List<Documents.Hit>> select) {
-    refreshed()
-        .scroll(
-            query,
-            hits -> {
-              List<Documents.Hit> selected = select.apply(hits);
-              fence.write(bulk -> selected.forEach(it -> bulk.delete(it.id())));
-            });
-    indexes.refresh(index.name());
+  private void remove(List<Documents.Hit> hits) {
+    fence.write(bulk -> hits.forEach(it -> bulk.delete(it.id())));
   }
 
   /**

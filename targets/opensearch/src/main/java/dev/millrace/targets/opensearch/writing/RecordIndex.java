@@ -26,7 +26,7 @@ import tools.jackson.databind.node.ObjectNode;
  */
 record RecordIndex(Indexes indexes, String name) {
   private static final Mapping UNMAPPED =
-      new Mapping(Json.of("{'dynamic': false}"), false, Json.of("{}"));
+      new Mapping(Json.of("{'dynamic': false}"), false, false, Json.of("{}"));
 
   void create() {
     ObjectNode definition =

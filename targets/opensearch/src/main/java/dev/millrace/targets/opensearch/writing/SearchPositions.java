@@ -28,12 +28,9 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
- * Stores a pipeline's term and checkpoint (its resume position) as one document of the index {@code
- * millrace_state}, and the audit's progress as one document for each collection. These documents,
- * called <em>records</em>, are saved separately from the batches of changes.
- *
- * <p>A <em>term</em> is a number that grows each time an instance takes over the pipeline. The
- * <em>audit</em> is the comparison of source and target that runs in the background.
+ * Stores a pipeline's term and checkpoint as one document of the index {@code millrace_state}, and
+ * the audit's progress as one document for each collection. These {@linkplain RecordIndex records}
+ * are saved separately from the batches of changes.
  */
 public final class SearchPositions implements AdoptingStore {
   private static final Stored NEVER_RAN = new Stored(Term.NONE, Optional.empty(), Optional.empty());

@@ -26,6 +26,7 @@ import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
+import dev.millrace.writer.storage.internal.SeparableStorage;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -47,12 +48,10 @@ import tools.jackson.databind.node.ObjectNode;
  * connects at its first use.
  *
  * <p>A <em>table</em> holds the documents (<em>rows</em>) of one collection. Tables with
- * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead. A
- * row's <em>version</em> is a text that sorts in the order of the changes. A row is <em>stale</em>
- * if its old version shows, after a snapshot or a drop, that its document no longer exists in
- * MongoDB.
+ * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead.
  */
-public final class SearchStorage implements TableStorage, UserTables, RecoveringSink {
+public final class SearchStorage
+    implements TableStorage, UserTables, RecoveringSink, SeparableStorage {
   /**
    * The definition of the index for a temporary collection of MongoDB's {@code $out}. Its documents
    * are later copied to the final index, so this overrides any ingest pipeline or {@code _source}
@@ -143,6 +142,11 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   @Override
   public String renamingAdvice() {
     return "An index cannot be renamed: add an alias for your queries, or fill new indexes with another `sink.prefix`";
+  }
+
+  @Override
+  public String otherPlace() {
+    return "another `sink.prefix`";
   }
 
   @Override
@@ -239,6 +243,7 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
       return;
     }
     Optional<Index> found = indexes.find(name);
+    found.ifPresent(names.mark()::refuseForeign);
     if (mustExist.contains(table) && found.filter(it -> it.epoch() > 0).isEmpty()) {
       throw SearchFailures.changed("index %s was deleted or replaced".formatted(name));
     }
@@ -249,7 +254,7 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
             name,
             isNative(table) ? indexes.makeNativeIfNew(index) : index,
             indexes,
-            it -> new IndexWriter(indexes, it, ids, source, requireLeader)));
+            it -> new IndexWriter(indexes, it, ids, source, names.mark(), requireLeader)));
     mustExist.add(table);
   }
 
@@ -285,8 +290,14 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     openTables.remove(table);
     needRefresh.remove(table);
     mustExist.remove(table);
-    new IndexRebuild(indexes, names.index(table)).cancel();
-    indexes.find(names.index(table)).ifPresent(indexes::delete);
+    if (!isOfAnotherPrefix(table)) {
+      new IndexRebuild(indexes, names.index(table)).cancel();
+      indexes.find(names.index(table)).ifPresent(indexes::delete);
+    }
+  }
+
+  private boolean isOfAnotherPrefix(String table) {
+    return indexes.findAll(names.index(table)).stream().anyMatch(names.mark()::isForeign);
   }
 
   @Override
@@ -318,8 +329,9 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
     opened(table)
         .live()
         .refreshed()
-        .scroll(
-            Documents.olderThan(stale.version(), stale.includesVersion()),
+        .scrollOlderThan(
+            stale.version(),
+            stale.includesVersion(),
             hits ->
                 hits.stream()
                     .map(Documents.Hit::key)
@@ -408,6 +420,9 @@ public final class SearchStorage implements TableStorage, UserTables, Recovering
   @Override
   public void empty(String table) {
     mustExist.remove(table);
+    if (isOfAnotherPrefix(table)) {
+      return;
+    }
     createTable(table);
     opened(table).removeAll();
     mustExist.remove(table);

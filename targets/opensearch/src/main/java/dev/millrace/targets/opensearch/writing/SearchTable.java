@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
+import dev.millrace.targets.opensearch.index.DerivedVectors;
 import dev.millrace.targets.opensearch.index.Documents;
 import dev.millrace.targets.opensearch.index.Index;
 import dev.millrace.targets.opensearch.index.IndexRebuild;
@@ -35,9 +36,8 @@ import org.slf4j.LoggerFactory;
  * one, from a snapshot of the collection, for example to change the mapping. Meanwhile each change
  * is written to both.
  *
- * <p>A <em>row</em> is a document or its deletion. Its <em>version</em> is a text that sorts in the
- * order of the changes in MongoDB. A snapshot has a version too: a row with a lower version was
- * written before that snapshot.
+ * <p>A <em>row</em> is a document or its deletion. A snapshot has a version, as each row does: a
+ * row with a lower version was written before that snapshot.
  */
 final class SearchTable {
   private static final Logger LOG = LoggerFactory.getLogger(SearchTable.class);
@@ -57,6 +57,7 @@ final class SearchTable {
   private @Nullable IndexWriter next;
 
   private Namespace collection = Namespace.NONE;
+  private boolean hasWarnedOfVectors;
   private long loadedNanos = System.nanoTime();
 
   /**
@@ -94,6 +95,7 @@ final class SearchTable {
     Map<String, Row> rows = withoutOutdated(batch);
     IndexWriter.Written written = live.write(collection, rows);
     inNextIndex(it -> writeNext(it, rows, written.rejections().keySet()));
+    warnOfVectors();
     written.rejections().forEach(batch::reject);
     for (String key : rows.keySet()) {
       if (!written.rejections().containsKey(key)) {
@@ -151,6 +153,15 @@ final class SearchTable {
         name,
         MissingValues.inSentence(field),
         ColumnAdvice.retyping(collection, field));
+  }
+
+  private void warnOfVectors() {
+    // A running rebuild is the cure.
+    if (!hasWarnedOfVectors && next == null) {
+      Optional<String> warning = DerivedVectors.warning(live.index(), collection);
+      warning.ifPresent(it -> LOG.warn("{}: {}", DerivedVectors.CODE, it));
+      hasWarnedOfVectors = warning.isPresent();
+    }
   }
 
   void removeAll() {
@@ -235,8 +246,9 @@ final class SearchTable {
    */
   private void copyKeptRows(IndexWriter into, String version) {
     live.refreshed()
-        .scroll(
-            Documents.olderThan(version, false),
+        .scrollOlderThan(
+            version,
+            false,
             hits -> {
               List<String> keys = new ArrayList<>(hits.stream().map(Documents.Hit::key).toList());
               // Skip the documents that the new index already has. It may have accepted a newer

@@ -22,4 +22,23 @@ class ReplyTest {
 
     assertThat(reply.error().orElseThrow().isBusy()).isEqualTo(isBusy);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          /a/_search  | {"error": "no handler found for uri [/a]"}          | HTTP status 400: no handler found for uri
+          /a          | {"message": "Bad header: hunter2"}                  | HTTP status 400
+          /a/_search  | {"message": "bad Authorization=Basic aHVudGVyMg"}   | HTTP status 400
+          /a/_bulk    | {"message": "hunter2 is forbidden"}                 | HTTP status 400
+          /a/_refresh | {"error": {"type": "t", "reason": "bad [hunter2]"}} | t: bad …
+          /a/_mget    | {"error": {"type": "t", "reason": "bad [hunter2]"}} | t: bad …
+          /_aliases   | {"error": {"type": "t", "reason": "bad [orders]"}}  | t: bad [orders]
+          """)
+  void showsAsMuchOfTheCauseAsTheRequestAllows(String path, String body, String expected) {
+    ServerError error = new Reply(400, body.getBytes(StandardCharsets.UTF_8)).error().orElseThrow();
+
+    assertThat(error.describe(Request.of("POST", path).quoting())).isEqualTo(expected);
+  }
 }

@@ -39,7 +39,7 @@ class FittedDocumentTest {
   }
 
   private static Mapping mapping(ObjectNode fields, boolean isOwn) {
-    return new Mapping(Json.of("{'properties': %s}", fields), isOwn, Json.of("{}"));
+    return new Mapping(Json.of("{'properties': %s}", fields), isOwn, true, Json.of("{}"));
   }
 
   @Test
@@ -57,7 +57,8 @@ class FittedDocumentTest {
                   random.nextBoolean(),
                   Optional.of(FieldType.OPENSEARCH_MAP),
                   Optional.empty(),
-                  path -> true));
+                  path -> true,
+                  field -> {}));
       JsonBuffer json = new JsonBuffer();
       PlainJson.document(RawValue.of(object(random, 2)).bytes(), 0, json);
 

@@ -13,8 +13,7 @@ import org.slf4j.LoggerFactory;
  * statement. Without it, the caller could wait forever.
  *
  * <p>A running pipeline detects by itself that its sink hangs. This guard is for other connections,
- * such as those of command-line commands and of the audit (the background comparison of source and
- * target). Thread-safe.
+ * such as those of command-line commands and of the audit. Thread-safe.
  */
 public final class SilenceGuard implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(SilenceGuard.class);

@@ -30,6 +30,11 @@ public record PostgresDialect(String schema, ServerEncoding encoding) implements
   }
 
   @Override
+  public boolean mayReplicateWithoutDdl() {
+    return true;
+  }
+
+  @Override
   public boolean maySleep() {
     return true;
   }
@@ -121,5 +126,10 @@ public record PostgresDialect(String schema, ServerEncoding encoding) implements
   @Override
   public String quotedColumn(String name) {
     return Identifiers.quote(name);
+  }
+
+  @Override
+  public String otherPlace() {
+    return "another `sink.schema`";
   }
 }

@@ -39,6 +39,11 @@ final class PostgresLocks implements SqlLocks {
   }
 
   @Override
+  public String lockWritersSql(String quotedTable) {
+    return "LOCK TABLE %s IN SHARE ROW EXCLUSIVE MODE".formatted(quotedTable);
+  }
+
+  @Override
   public String shortTimeoutSql() {
     return timeoutSql(Duration.ofSeconds(1));
   }

@@ -2,6 +2,7 @@ package dev.millrace.targets.postgres.dialect;
 
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlMetadata;
+import dev.millrace.sql.database.TableNumbering;
 import dev.millrace.targets.postgres.rows.Identifiers;
 import dev.millrace.targets.postgres.rows.PartitionedTables;
 import dev.millrace.writer.columns.FieldColumn;
@@ -253,6 +254,11 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
   }
 
   @Override
+  public List<String> documentReaders(Connection connection, String table) throws SQLException {
+    return PostgresDocumentReaders.of(connection, dialect.quoted(table));
+  }
+
+  @Override
   public Set<String> tablesWithPartialIndex(Connection connection, String prefix)
       throws SQLException {
     return Set.copyOf(
@@ -266,5 +272,20 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
                 .formatted(SCHEMA),
             dialect.schema(),
             prefix));
+  }
+
+  @Override
+  public TableNumbering tableNumbering() {
+    return new PostgresTableNumbering(dialect);
+  }
+
+  @Override
+  public boolean hasWritersOf(Connection connection, String table, String model)
+      throws SQLException {
+    return !Queries.any(
+        connection,
+        "SELECT 1 FROM pg_roles WHERE rolcanlogin AND has_table_privilege(oid, to_regclass(?), 'UPDATE') AND NOT has_table_privilege(oid, to_regclass(?), 'UPDATE')",
+        dialect.quoted(model),
+        dialect.quoted(table));
   }
 }

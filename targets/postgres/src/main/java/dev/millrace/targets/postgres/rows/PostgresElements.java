@@ -5,21 +5,36 @@ import dev.millrace.sql.database.ElementRange;
 import dev.millrace.sql.database.ElementRow;
 import dev.millrace.sql.database.ElementWriter;
 import dev.millrace.sql.database.Queries;
-import dev.millrace.sql.database.SqlDml;
+import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Reads and writes a child table, which has a row for each element of an array in the documents.
  * Each statement handles many rows, which it receives as one SQL array per column.
  */
 public final class PostgresElements implements ElementWriter {
+  /**
+   * Finds the table if an update has the same result as a delete and an insert. A trigger or a
+   * foreign key can tell them apart, and a unique index can reject an element that moves.
+   */
+  private static final String ALLOWS_UPDATES =
+      """
+      SELECT 1 FROM pg_class c
+      WHERE c.oid = ?::regclass AND c.relkind = 'r' AND has_table_privilege(c.oid, 'UPDATE')
+        AND NOT (c.relhastriggers OR c.relhasrules OR c.relrowsecurity)
+        AND NOT EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = c.oid AND (i.indisunique OR i.indisexclusion)
+          AND (pg_get_indexdef(i.indexrelid, 1, false), pg_get_indexdef(i.indexrelid, 2, false)) <> ('parent_id', '"position"'))
+      """;
+
   private final Connection connection;
-  private final SqlDml dml;
+  private final Dialect dialect;
+  private final String name;
   private final String table;
   private final List<FieldColumn> columns;
   private final ArrayRows given = new ArrayRows();
@@ -27,7 +42,8 @@ public final class PostgresElements implements ElementWriter {
   public PostgresElements(
       Connection connection, Dialect dialect, String table, List<FieldColumn> columns) {
     this.connection = connection;
-    this.dml = dialect.dml();
+    this.dialect = dialect;
+    this.name = table;
     this.table = dialect.quoted(table);
     this.columns = columns;
     given.add("parent_id", "text");
@@ -38,10 +54,35 @@ public final class PostgresElements implements ElementWriter {
 
   @Override
   public List<ElementRow> unchanged(List<ElementRow> rows) throws SQLException {
-    Set<List<String>> keys = given.findUnchanged(connection, dml, table, 2, parameters(rows));
+    Set<List<String>> keys =
+        given.findUnchanged(connection, dialect.dml(), table, 2, parameters(rows));
     return rows.stream()
         .filter(it -> keys.contains(List.of(it.parent(), Integer.toString(it.position()))))
         .toList();
+  }
+
+  /** Updates large rows, because only an update can keep their {@link LargeValues}. */
+  @Override
+  public List<ElementRow> updateInPlace(List<ElementRow> rows) throws SQLException {
+    List<ElementRow> large = rows.stream().filter(it -> LargeValues.mayBeIn(it.values())).toList();
+    if (large.isEmpty()
+        || PipelinedStatements.isRecording(connection)
+        || !Queries.any(connection, ALLOWS_UPDATES, table)) {
+      return List.of();
+    }
+    LargeValues values =
+        LargeValues.among(columns, dialect, dialect.metadata().columnTypes(connection, name));
+    String sets =
+        given.names().stream()
+            .skip(2)
+            .map(it -> it + " = " + values.newValue(it))
+            .collect(Collectors.joining(", "));
+    Queries.enqueue(
+        connection,
+        "UPDATE %s AS held SET %s FROM (%s) AS excluded WHERE held.parent_id = excluded.parent_id AND held.position = excluded.position"
+            .formatted(table, sets, given.query()),
+        parameters(large).all());
+    return unchanged(large);
   }
 
   @Override

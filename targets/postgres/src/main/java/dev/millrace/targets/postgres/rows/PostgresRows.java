@@ -7,6 +7,7 @@ import dev.millrace.sql.database.RowWriter;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.internal.rules.ChangeClock;
+import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.OptionalColumns;
@@ -30,6 +31,7 @@ public final class PostgresRows implements RowWriter {
   private final Connection connection;
   private final Dialect dialect;
   private final ChangeClock clock;
+  private final TableShape shape;
   private final String table;
   private final OptionalColumns columns;
   private final boolean softDeletes;
@@ -46,6 +48,7 @@ public final class PostgresRows implements RowWriter {
   public PostgresRows(Connection connection, Dialect dialect, TableShape shape, ChangeClock clock) {
     this.clock = clock;
     this.connection = connection;
+    this.shape = shape;
     this.columns = shape.columns();
     this.softDeletes = shape.softDeletes();
     this.fields = shape.fields();
@@ -54,7 +57,7 @@ public final class PostgresRows implements RowWriter {
     this.dialect = dialect;
     this.table = dialect.quoted(shape.name());
     this.snapshots = new SnapshotWriter(connection, dialect, shape, clock, this::upsert);
-    this.upsert = upsertSql(shape);
+    this.upsert = upsertSql(LargeValues.NONE);
     this.delete = deleteSql();
   }
 
@@ -79,10 +82,10 @@ public final class PostgresRows implements RowWriter {
     return rows;
   }
 
-  private String upsertSql(TableShape shape) {
+  private String upsertSql(LargeValues large) {
     ArrayRows given = givenRows();
     String names = String.join(", ", given.names());
-    String sets = RowTimes.upsertAssignments(dialect.dml(), shape, given.names());
+    String sets = RowTimes.upsertAssignments(dialect.dml(), shape, given.names(), large::newValue);
     String guard = columns.versioned() ? "excluded.version >= coalesce(held.version, '')" : "";
     String rows = given.query();
     return columns.hasUniqueId()
@@ -178,7 +181,23 @@ public final class PostgresRows implements RowWriter {
    * parallel call this too, each on its own thread.
    */
   private void upsert(Connection on, RowColumns rows) throws SQLException {
-    Queries.enqueue(on, upsert, parameters(on, rows).all());
+    String sql = rows.mayHaveLargeValues() ? upsertSql(largeValues(on)) : upsert;
+    Queries.enqueue(on, sql, parameters(on, rows).all());
+  }
+
+  private LargeValues largeValues(Connection on) throws SQLException {
+    List<FieldColumn> all = fields.orElse(List.of());
+    if (columns.hasUniqueId()) {
+      return LargeValues.among(all).withDocument();
+    }
+    if (PipelinedStatements.isRecording(on)) {
+      // While a query waits, another table's statements could end up in the recording.
+      return LargeValues.NONE;
+    }
+    Map<String, String> declared = dialect.metadata().columnTypes(on, shape.name());
+    LargeValues ofFields = LargeValues.among(all, dialect, declared);
+    String given = cast().isEmpty() ? "text" : columns.documentType();
+    return given.equals(declared.get("document")) ? ofFields.withDocument() : ofFields;
   }
 
   private ArrayParameters parameters(Connection on, RowColumns rows) throws SQLException {

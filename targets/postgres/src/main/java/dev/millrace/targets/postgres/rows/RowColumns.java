@@ -65,6 +65,10 @@ final class RowColumns {
     return bytes;
   }
 
+  boolean mayHaveLargeValues() {
+    return sizes.stream().anyMatch(it -> it >= LargeValues.MIN_ROW_BYTES);
+  }
+
   /** The rows whose indexes pass the test. All rows must have documents. */
   RowColumns where(IntPredicate test) {
     if (IntStream.range(0, ids.size()).allMatch(test)) {

@@ -1,0 +1,73 @@
+package dev.millrace.engine.internal.pipeline;
+
+import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.internal.sweep.SweepingSink;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.internal.FilterCheck;
+import dev.millrace.sink.Sink;
+import dev.millrace.source.CopySource;
+import java.util.HashMap;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Marks the collections whose rows meet another filter at this start. The mark is saved in the same
+ * checkpoint as the new scope, so no crash can separate them. {@code FilterGuard} acts on it.
+ */
+final class ChangedFilters {
+  private ChangedFilters() {}
+
+  /**
+   * @param source null if the pipeline takes no snapshots
+   */
+  static CopyState mark(
+      CopyState decided, StartFacts facts, Sink sink, @Nullable CopySource source) {
+    if (source == null || !(sink instanceof SweepingSink)) {
+      return decided;
+    }
+    boolean isGuarded =
+        facts.overwriting().isEmpty() && !DocumentFingerprints.hasViews(facts.history().scope());
+    RuleChanges rules = new RuleChanges(facts.history());
+    Map<Namespace, CollectionCopy> changes = new HashMap<>();
+    Map<Namespace, CollectionCopy> endangered = new HashMap<>();
+    facts
+        .progress()
+        .collections()
+        .forEach((name, before) -> {
+          CollectionCopy next = decided.collections().getOrDefault(name, before);
+          if (isGuarded && facts.followed().contains(name) && source.filters(name)) {
+            if (mayHaveHadOtherFilter(name, before, facts.history(), rules)) {
+              endangered.put(name, before);
+            }
+          } else if (next.isHeldByFilter()) {
+            changes.put(name, next.withFilterCheck(FilterCheck.PASSED));
+          }
+        });
+    Map<Namespace, Boolean> empty =
+        endangered.isEmpty() ? Map.of() : sink.areEmpty(endangered.keySet());
+    endangered.forEach((name, before) -> {
+      boolean mayHaveRows =
+          before.hasDelivered()
+              || before.replaces()
+              || before.status() == CollectionCopy.Status.LEFT;
+      FilterCheck check =
+          mayHaveRows && !empty.getOrDefault(name, false)
+              ? FilterCheck.PENDING
+              : FilterCheck.PASSED;
+      changes.put(name, decided.collections().getOrDefault(name, before).withFilterCheck(check));
+    });
+    return decided.updating(changes);
+  }
+
+  private static boolean mayHaveHadOtherFilter(
+      Namespace name, CollectionCopy before, StartFacts.History history, RuleChanges rules) {
+    return switch (before.status()) {
+      case NOT_COPYABLE -> false;
+      // No checkpoint records the filter with which such rows were written.
+      case LEFT -> history.stored().isEmpty() || history.hasOtherScope();
+      case PENDING, UNREADABLE, DONE -> rules.mayAffectFilterOf(name);
+    };
+  }
+}

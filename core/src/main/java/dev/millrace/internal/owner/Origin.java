@@ -1,0 +1,23 @@
+package dev.millrace.internal.owner;
+
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.SourceOpener;
+import java.util.function.Predicate;
+
+/**
+ * What a pipeline's settings say about its source.
+ *
+ * @param hosts the hosts in the URI; empty if unknown
+ * @param follows whether the pipeline replicates a collection of this name
+ */
+public record Origin(String hosts, Predicate<Namespace> follows) {
+  /** A source that can describe itself without a connection. */
+  public interface Known {
+    Origin origin(CopyState.Edits edits);
+  }
+
+  public static Origin of(SourceOpener source, CopyState.Edits edits) {
+    return source instanceof Known it ? it.origin(edits) : new Origin("", any -> true);
+  }
+}

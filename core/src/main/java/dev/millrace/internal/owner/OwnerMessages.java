@@ -1,0 +1,76 @@
+package dev.millrace.internal.owner;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** What the log, the status and the commands report about the owners of tables. */
+public final class OwnerMessages {
+  public static final String FOREIGN = "MR-TABLE-FOREIGN";
+  public static final String SHARED = "MR-TABLE-SHARED";
+  public static final String LOST = "MR-TABLE-LOST";
+
+  private static final int MOST_NAMES = 10;
+
+  private OwnerMessages() {}
+
+  /** The error that restarts a pipeline, so that it finds out which table it has lost. */
+  public static MillraceException lost(String pipeline) {
+    return Failure.transientFailure(
+        LOST,
+        "another pipeline has taken over a table of pipeline %s, which continues with its other tables"
+            .formatted(pipeline),
+        null);
+  }
+
+  /** The reason for which a former owner's commit point is withdrawn. */
+  public static String takenBy(String pipeline) {
+    return "pipeline %s has taken over a table".formatted(pipeline);
+  }
+
+  /** Explains a refusal without naming the table, so that equal refusals can be reported once. */
+  public static String refusal(
+      OwnerStore store, List<Writer> owners, Succession.Obstacle obstacle) {
+    String why =
+        switch (obstacle) {
+          case OTHER_SOURCE -> "which may read another MongoDB";
+          case OTHER_COLLECTION -> "which fills it from another collection or view";
+          case KEPT_ROWS -> "which keeps rows of deleted documents that this pipeline would DELETE";
+          case OTHER_RULES -> "which has other settings for its rows";
+          case RUNNING -> "which has not stopped. If this pipeline replaces it, stop it";
+        };
+    return "the table belongs to %s, %s. To keep both, give this pipeline %s, or exclude the collection. To take the table over and DELETE the rows that this pipeline does not have, add --overwrite to `run` or `copy` once"
+        .formatted(described(owners), why, store.otherPlace());
+  }
+
+  /** Returns one message for each distinct text, after the collections that it concerns. */
+  public static List<String> grouped(Map<Namespace, String> texts) {
+    Map<String, List<Namespace>> byText = new LinkedHashMap<>();
+    texts.forEach((name, text) -> byText.computeIfAbsent(text, any -> new ArrayList<>()).add(name));
+    return byText.entrySet().stream().map(it -> names(it.getValue()) + ": " + it.getKey()).toList();
+  }
+
+  /** Explains a shared table without naming it. */
+  public static String sharing(List<Writer> others) {
+    return "the table can keep rows of deleted documents, because %s writes it too. No snapshot, drop or repair removes rows there. Exclude the collection from one pipeline and restart it, or start the other once with --overwrite"
+        .formatted(described(others));
+  }
+
+  public static String described(List<Writer> writers) {
+    return writers.stream().map(Writer::description).collect(Collectors.joining(" and "));
+  }
+
+  private static String names(List<Namespace> all) {
+    return all.stream()
+            .sorted()
+            .limit(MOST_NAMES)
+            .map(Namespace::toString)
+            .collect(Collectors.joining(", "))
+        + (all.size() > MOST_NAMES ? " and %d more".formatted(all.size() - MOST_NAMES) : "");
+  }
+}

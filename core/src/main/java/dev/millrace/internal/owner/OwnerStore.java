@@ -1,0 +1,73 @@
+package dev.millrace.internal.owner;
+
+import dev.millrace.model.Namespace;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stores the owners of a target's tables, for one pipeline. One thread at a time calls the methods,
+ * and never inside the transaction of a batch. They fail as the target's sink does.
+ */
+public interface OwnerStore {
+  /**
+   * All that the target has recorded, of all pipelines.
+   *
+   * @param claims by the result of {@link #tableOf}
+   * @param earlier the pipelines that have state in the target, but are not among the writers
+   */
+  record Records(List<Writer> writers, Map<String, Claim> claims, List<EarlierPipeline> earlier) {}
+
+  /**
+   * The replacement of one table's claim.
+   *
+   * @param before null if the table has no stored claim
+   * @param after null to delete the claim
+   * @param losers the other pipelines that lose the table
+   */
+  record Transfer(
+      String table, @Nullable Claim before, @Nullable Claim after, List<String> losers) {}
+
+  /** The name of the pipeline that uses this store. */
+  String pipeline();
+
+  /**
+   * Identifies the table to which this pipeline would write the collection. Two pipelines must get
+   * equal texts exactly if they mean the same table. Sends no request.
+   */
+  default String tableOf(Namespace collection) {
+    return collection.toString();
+  }
+
+  /** What gives a pipeline tables of its own, such as "another `sink.schema`". */
+  String otherPlace();
+
+  /** Creates and changes nothing, and also works if no pipeline has ever run. */
+  Records read();
+
+  /** Whether the collection's table exists, with any owner or none. */
+  boolean hasTable(Namespace collection);
+
+  /** Whether a process that runs another pipeline is connected to the target; empty if unknown. */
+  default Optional<Boolean> isConnected(String otherPipeline) {
+    return Optional.empty();
+  }
+
+  /**
+   * Stores this pipeline's record. If it is among the losers of any later {@link #replace}, the
+   * sink's next batch must fail with {@link OwnerMessages#lost}, and write nothing.
+   */
+  void register(Writer self);
+
+  /** Stores {@link Writer#stopped}, unless the pipeline's record has another run. */
+  void release(Writer self);
+
+  /**
+   * Replaces each claim that still equals {@link Transfer#before}. The losers may be idle or
+   * stopped, so this also withdraws their commit points and their freshness for those tables.
+   *
+   * @return false if a claim was different. The other transfers may have been stored or not
+   */
+  boolean replace(List<Transfer> transfers);
+}

@@ -1,0 +1,177 @@
+package dev.millrace.internal.owner;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Who owns which table, as one pipeline has read it. A table without a stored claim belongs to the
+ * {@link EarlierPipeline}s that have written it.
+ */
+public final class Owners {
+  private final OwnerStore store;
+  private final Map<String, Claim> stored;
+  private final Map<String, Claim> claims = new HashMap<>();
+  private final Map<String, Writer> writers = new HashMap<>();
+  private final Map<String, List<EarlierPipeline>> earlierUsers = new HashMap<>();
+
+  private Owners(OwnerStore store, OwnerStore.Records records, Optional<Checkpoint> own) {
+    this.store = store;
+    this.stored = new HashMap<>(records.claims());
+    records.writers().forEach(it -> writers.put(it.pipeline(), it));
+    boolean isRegistered = writers.containsKey(store.pipeline());
+    Map<String, EarlierPipeline> earlier = new TreeMap<>();
+    records.earlier().forEach(it -> earlier.put(it.writer().pipeline(), it));
+    if (!isRegistered && own.isPresent()) {
+      earlier.merge(
+          store.pipeline(),
+          EarlierPipeline.of(store.pipeline(), own.get(), true, store::tableOf),
+          (inTarget, listed) ->
+              listed.alsoWriting(
+                  inTarget.tables().values().stream().map(EarlierPipeline.Use::collection).toList(),
+                  store::tableOf));
+    }
+    earlier.forEach((name, it) -> {
+      writers.put(name, it.writer());
+      it.tables()
+          .keySet()
+          .forEach(table -> earlierUsers.computeIfAbsent(table, any -> new ArrayList<>()).add(it));
+    });
+    earlierUsers.forEach(
+        (table, users) -> claims.put(table, EarlierPipeline.claimOf(table, users)));
+    claims.putAll(stored);
+  }
+
+  public static Owners read(OwnerStore store) {
+    return of(store, store.read());
+  }
+
+  /** Interprets records that the caller has read in a transaction of its own. */
+  public static Owners of(OwnerStore store, OwnerStore.Records records) {
+    return new Owners(store, records, Optional.empty());
+  }
+
+  /**
+   * @param own the pipeline's checkpoint, which the target may not store itself
+   */
+  public static Owners read(OwnerStore store, Optional<Checkpoint> own) {
+    return new Owners(store, store.read(), own);
+  }
+
+  public Optional<Claim> claimOf(Namespace collection) {
+    return Optional.ofNullable(claims.get(store.tableOf(collection)));
+  }
+
+  /** Whether the table is this pipeline's, alone or shared. */
+  public boolean isOwn(Namespace collection) {
+    return claimOf(collection).filter(it -> it.includes(store.pipeline())).isPresent();
+  }
+
+  /** Whether the table belongs only to other pipelines. */
+  public boolean isForeign(Namespace collection) {
+    return claimOf(collection).filter(it -> !it.includes(store.pipeline())).isPresent();
+  }
+
+  /** Whether this pipeline shares the table with another. */
+  public boolean isShared(Namespace collection) {
+    return claimOf(collection)
+        .filter(it -> it.isShared() && it.includes(store.pipeline()))
+        .isPresent();
+  }
+
+  /** Whether the table still has the rows of the source from which it was taken. */
+  boolean isSeized(Namespace collection) {
+    return claimOf(collection).filter(it -> it.state() == Claim.State.SEIZED).isPresent();
+  }
+
+  /** The other pipelines that own or share the table. */
+  public List<Writer> othersOf(Namespace collection) {
+    return claimOf(collection).stream()
+        .flatMap(it -> it.othersThan(store.pipeline()).stream())
+        .map(this::writer)
+        .toList();
+  }
+
+  /** The collections that this pipeline follows and has claimed tables for. */
+  public Set<Namespace> followed() {
+    return own().values().stream()
+        .filter(it -> it.state() != Claim.State.LEFT)
+        .map(Claim::collection)
+        .collect(Collectors.toUnmodifiableSet());
+  }
+
+  /**
+   * Returns the progress in which each lost table needs a new snapshot. That wins the table back,
+   * or suspends its collection.
+   */
+  public CopyState withoutForeignTables(CopyState progress) {
+    CopyState next =
+        progress.again(
+            progress.collections().keySet().stream()
+                .filter(this::isForeign)
+                .collect(Collectors.toSet()));
+    return next.collections().equals(progress.collections()) ? progress : next;
+  }
+
+  /** The claims of other pipelines on tables that this one would use for the same collections. */
+  List<Claim> foreign() {
+    return claims.entrySet().stream()
+        .filter(it -> store.tableOf(it.getValue().collection()).equals(it.getKey()))
+        .map(Map.Entry::getValue)
+        .filter(it -> !it.includes(store.pipeline()))
+        .toList();
+  }
+
+  /** The claims that include this pipeline, by table. */
+  Map<String, Claim> own() {
+    Map<String, Claim> own = new TreeMap<>(claims);
+    own.values().removeIf(it -> !it.includes(store.pipeline()));
+    return own;
+  }
+
+  Writer writer(String pipeline) {
+    return writers.getOrDefault(pipeline, Writer.named(pipeline));
+  }
+
+  /** Whether any table has another pipeline among its owners. */
+  public boolean hasOthers() {
+    return claims.values().stream().anyMatch(it -> !it.othersThan(store.pipeline()).isEmpty());
+  }
+
+  /** Returns the transfers that store these claims, by table. An empty claim deletes the record. */
+  List<OwnerStore.Transfer> transfersTo(Map<String, Optional<Claim>> next) {
+    List<OwnerStore.Transfer> transfers = new ArrayList<>();
+    // Pipelines that claim the same tables at once must lock them in the same order.
+    new TreeMap<>(next)
+        .forEach((table, after) -> {
+          Claim before = stored.get(table);
+          if (!after.equals(Optional.ofNullable(before))) {
+            List<String> losers =
+                new ArrayList<>(
+                    before != null
+                        ? before.pipelines()
+                        : earlierUsers.getOrDefault(table, List.of()).stream()
+                            .map(it -> it.writer().pipeline())
+                            .toList());
+            losers.remove(store.pipeline());
+            after.ifPresent(it -> losers.removeAll(it.pipelines()));
+            transfers.add(new OwnerStore.Transfer(table, before, after.orElse(null), losers));
+          }
+        });
+    return transfers;
+  }
+
+  /** Notes a transfer that the target has stored. */
+  void apply(OwnerStore.Transfer transfer) {
+    stored.compute(transfer.table(), (table, before) -> transfer.after());
+    claims.compute(transfer.table(), (table, before) -> transfer.after());
+  }
+}

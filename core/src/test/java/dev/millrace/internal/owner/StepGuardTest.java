@@ -1,0 +1,170 @@
+package dev.millrace.internal.owner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Generation;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.model.Term;
+import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.table.TableStep;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/** The moments around a takeover that a running pipeline passes too quickly for a test. */
+class StepGuardTest {
+  private static final Namespace ORDERS = new Namespace("shop", "orders");
+  private static final Namespace SALES = new Namespace("shop", "sales");
+  private static final UUID ID = UUID.randomUUID();
+  private static final TableStep RESET = new TableStep.Reset(ORDERS, "1");
+  private static final TableStep DROP = new TableStep.Drop(ORDERS, "1");
+  private static final TableStep RENAME = new TableStep.Rename(ORDERS, SALES, "1");
+
+  private final Map<String, Writer> writers = new HashMap<>();
+  private final Map<String, Claim> claims = new HashMap<>();
+
+  @BeforeEach
+  void stagingOwnsOrders() {
+    start("trial", "staging").guard().admit(List.of(RESET), having(ORDERS));
+  }
+
+  @Test
+  void theSuccessorOfAnInterruptedOverwriteRemovesTheRowsOfTheOtherSource() {
+    overwrite("first").release();
+
+    assertThat(start("next", "production").guard().admit(List.of(RESET), having(ORDERS)))
+        .containsExactly(DROP, RESET);
+  }
+
+  @Test
+  void aSecondOverwriteRemovesTheRowsThatTheFirstHasLeft() {
+    overwrite("first");
+
+    assertThat(overwrite("next").guard().admit(List.of(RESET), having(ORDERS)))
+        .containsExactly(DROP, RESET);
+  }
+
+  @Test
+  void aLateRenameMovesNoRowsOfTheOtherSource() {
+    TableGuard guard = overwrite("shop").guard();
+    Suspensions suspensions = new Suspensions();
+
+    assertThat(guard.admit(List.of(RENAME), having(SALES))).containsExactly(DROP);
+    guard.settle(suspensions, having(SALES));
+    assertThat(suspensions.all()).containsOnlyKeys(SALES);
+  }
+
+  @Test
+  void aPipelineWithoutSnapshotsStopsAtTheRenameOfAForeignTable() {
+    TableGuard guard = start("shop", "production").guard();
+
+    assertThatThrownBy(() -> guard.admit(List.of(RENAME), with(CopyState.NONE)))
+        .hasMessageContainingAll("shop.orders", "pipeline trial");
+  }
+
+  @Test
+  void aPipelineWithoutSnapshotsWaitsForTheTemporaryTableOfItsNeighbour() {
+    List<TableStep> create =
+        List.of(new TableStep.Create(new Namespace("shop", "tmp.agg_out." + ID)));
+    start("first", "production").guard().admit(create, with(CopyState.NONE));
+    TableGuard second = start("second", "production").guard();
+
+    assertThatThrownBy(() -> second.admit(create, with(CopyState.NONE)))
+        .isInstanceOfSatisfying(
+            MillraceException.class,
+            it -> assertThat(it.failure()).isInstanceOf(Failure.Transient.class));
+  }
+
+  @Test
+  void twoReplicaSetsWithOneNameAndAddressDifferByTheirCollections() {
+    writers.put("trial", new Writer("trial", "rs0", "mongo:27017", "", false, ""));
+    Store store = new Store("shop", writers, claims);
+    Succession succession =
+        new Succession(
+            store, Owners.read(store), new Writer("shop", "rs0", "mongo:27017", "", false, ""));
+
+    assertThat(succession.obstacle(ORDERS, UUID.randomUUID(), false))
+        .contains(Succession.Obstacle.OTHER_SOURCE);
+    assertThat(succession.obstacle(ORDERS, ID, false)).isEmpty();
+  }
+
+  @Test
+  void aStoredClaimKeepsAnyNameOfAPipeline() {
+    Claim claim = new Claim(List.of("relay.a,b", "50%2C"), ORDERS, ID, Claim.State.FOLLOWED);
+
+    assertThat(Claim.of(claim.toDocument())).isEqualTo(claim);
+  }
+
+  private Ownership overwrite(String pipeline) {
+    Ownership ownership = start(pipeline, "production");
+    ownership.seize(Map.of(ORDERS, ID));
+    return ownership;
+  }
+
+  private Ownership start(String pipeline, String source) {
+    Ownership ownership =
+        new Ownership(
+            new Store(pipeline, writers, claims),
+            new Writer(pipeline, "admin:" + source, source, "", false, Run.UNKNOWN),
+            any -> true,
+            Optional.empty());
+    ownership.register();
+    return ownership;
+  }
+
+  private static Checkpoint having(Namespace name) {
+    return with(CopyState.NEW.updating(Map.of(name, CollectionCopy.empty(ID, Generation.NONE))));
+  }
+
+  private static Checkpoint with(CopyState progress) {
+    Position position =
+        Position.of(BsonDocument.parse("{_data: '8200000001000000012B0429296E1404'}"));
+    return new Checkpoint(position, new Term(1), "", "", "", progress);
+  }
+
+  private record Store(String pipeline, Map<String, Writer> writers, Map<String, Claim> claims)
+      implements OwnerStore {
+    @Override
+    public String otherPlace() {
+      return "another place";
+    }
+
+    @Override
+    public Records read() {
+      return new Records(List.copyOf(writers.values()), claims, List.of());
+    }
+
+    @Override
+    public boolean hasTable(Namespace collection) {
+      return true;
+    }
+
+    @Override
+    public void register(Writer self) {
+      writers.put(pipeline, self);
+    }
+
+    @Override
+    public void release(Writer self) {
+      writers.put(pipeline, self.stopped());
+    }
+
+    @Override
+    public boolean replace(List<Transfer> transfers) {
+      transfers.forEach(it -> claims.compute(it.table(), (table, before) -> it.after()));
+      return true;
+    }
+  }
+}

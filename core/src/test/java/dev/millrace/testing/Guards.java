@@ -1,0 +1,37 @@
+package dev.millrace.testing;
+
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Ownership;
+import dev.millrace.internal.owner.OwningSink;
+import dev.millrace.internal.owner.Writer;
+import dev.millrace.model.Namespace;
+import dev.millrace.sink.Sink;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Does for a fenced sink what a start does about the owners of tables. */
+public final class Guards {
+  private Guards() {}
+
+  public static Ownership register(Sink sink) {
+    OwningSink owning = (OwningSink) sink;
+    OwnerStore store = owning.owners().orElseThrow();
+    Ownership ownership =
+        new Ownership(store, Writer.named(store.pipeline()), any -> true, Optional.empty());
+    ownership.register();
+    owning.guardWith(ownership.guard());
+    return ownership;
+  }
+
+  public static Sink guarded(Sink sink) {
+    register(sink);
+    return sink;
+  }
+
+  /** Takes the table as {@code --overwrite} does. */
+  public static Sink seizing(Sink sink, Namespace collection) {
+    register(sink).seize(Map.of(collection, UUID.randomUUID()));
+    return sink;
+  }
+}

@@ -1,0 +1,129 @@
+package dev.millrace.wiring;
+
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.owner.Origin;
+import dev.millrace.internal.owner.OwnedTables;
+import dev.millrace.internal.owner.OwnerMessages;
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
+import dev.millrace.internal.owner.Succession;
+import dev.millrace.internal.owner.Writer;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceOpener;
+import dev.millrace.source.StartFrom;
+import dev.millrace.table.TableView;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Finds out before a start which of a pipeline's tables belong to other pipelines. Changes nothing.
+ */
+public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
+
+  /**
+   * Returns an error for the tables that a start would not get, and a note on those that would
+   * pass.
+   */
+  public List<Finding> findings(Optional<Checkpoint> stored) {
+    return withStore(
+            store -> {
+              Owners owners = Owners.read(store, stored);
+              return owners.hasOthers()
+                  ? findings(store, owners, stored.map(Checkpoint::copy).orElse(CopyState.NONE))
+                  : List.<Finding>of();
+            })
+        .orElse(List.of());
+  }
+
+  /**
+   * Describes the other owners of these collections' tables. Leaves out tables that do not exist.
+   */
+  public Map<Namespace, String> othersAmong(
+      Set<Namespace> collections, Optional<Checkpoint> stored) {
+    return withStore(
+            store -> {
+              Owners owners = Owners.read(store, stored);
+              return collections.stream()
+                  .filter(it -> owners.isForeign(it) && store.hasTable(it))
+                  .collect(
+                      Collectors.toMap(
+                          it -> it, it -> OwnerMessages.described(owners.othersOf(it))));
+            })
+        .orElse(Map.of());
+  }
+
+  private <T> Optional<T> withStore(Function<OwnerStore, T> work) {
+    Optional<TableView> opened;
+    try {
+      opened = pipeline.target().tables(pipeline.name());
+    } catch (MillraceException notCreatedYet) {
+      // The check of the target reports every other reason, and the start checks the owners again.
+      return Optional.empty();
+    }
+    try (TableView tables = opened.orElse(null)) {
+      return tables == null ? Optional.empty() : OwnedTables.ownersOf(tables).map(work);
+    }
+  }
+
+  private List<Finding> findings(OwnerStore store, Owners owners, CopyState progress) {
+    Map<Namespace, CopySource.Entry.Copyable> contested =
+        wiring.list(pipeline, progress.edits()).copyable();
+    contested.keySet().removeIf(it -> owners.othersOf(it).isEmpty());
+    if (contested.isEmpty()) {
+      return List.of();
+    }
+    Succession succession = new Succession(store, owners, self(progress.edits()));
+    Map<Namespace, String> refused = new TreeMap<>();
+    Map<Namespace, String> shared = new TreeMap<>();
+    Map<Namespace, String> passing = new TreeMap<>();
+    contested.forEach((name, entry) -> {
+      List<Writer> others = owners.othersOf(name);
+      if (owners.isShared(name)) {
+        shared.put(name, OwnerMessages.sharing(others));
+      } else {
+        succession
+            .obstacle(name, entry.uuid(), Succession.hasWanted(progress, name))
+            .ifPresentOrElse(
+                it -> refused.put(name, OwnerMessages.refusal(store, others, it)),
+                () ->
+                    passing.put(
+                        name,
+                        "the table passes from %s, which no longer writes it"
+                            .formatted(OwnerMessages.described(others))));
+      }
+    });
+    List<Finding> findings = new ArrayList<>();
+    OwnerMessages.grouped(passing).forEach(it -> findings.add(Finding.ok(it)));
+    OwnerMessages.grouped(shared)
+        .forEach(it -> findings.add(Finding.warning(OwnerMessages.SHARED, it)));
+    OwnerMessages.grouped(refused)
+        .forEach(it -> findings.add(Finding.fault(new Failure.Fatal(OwnerMessages.FOREIGN, it))));
+    return findings;
+  }
+
+  private Writer self(CopyState.Edits edits) {
+    SourceOpener opener = wiring.changes(pipeline);
+    try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), edits)) {
+      return new Writer(
+          pipeline.name(),
+          source.deployment(),
+          Origin.of(opener, edits).hosts(),
+          Writer.rulesIn(source.scope()),
+          pipeline.target().softDeletes() || pipeline.keptRows().any(),
+          "");
+    }
+  }
+}

@@ -1,0 +1,74 @@
+package dev.millrace.owners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoDatabase;
+import dev.millrace.lab.Lab;
+import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two pipelines write one topic. In Kafka, {@link Neighbour#keys} lists only the keys that the
+ * pipeline may remove.
+ */
+@NeedsServers
+@SystemTest
+class KafkaNeighboursTest {
+  private final String database = Lab.freshName("owners");
+  private final MongoDatabase source = Lab.mongo().client().getDatabase(database);
+  @TempDir Path folder;
+
+  @AfterEach
+  void dropSource() {
+    source.drop();
+  }
+
+  private Neighbour pipeline(String name, String ofSource) throws IOException {
+    return new Neighbour(
+        folder,
+        "{name: %s, source: {uri: '%s'%s}, sink: {type: kafka, servers: '%s', value: document, state_topic: %s-%s}}"
+            .formatted(
+                name, Lab.mongo().uri(database), ofSource, Lab.kafka().address(), database, name));
+  }
+
+  @Test
+  void aPipelineWithOtherRulesRemovesKeysOnlyWithOverwrite() throws IOException {
+    OwnerCases.insert(source, "orders", 0, 5);
+    try (Neighbour shop = pipeline("shop", "");
+        Neighbour rival = pipeline("rival", ", filter: {n: 1}");
+        Neighbour heir = pipeline("heir", ", filter: {n: 2}")) {
+      shop.start().awaitConsistent().close();
+      assertThat(rival.command("check").out()).contains("MR-KAFKA-FOREIGN", database + "-shop");
+      rival.start().awaitConsistent().close();
+      assertThat(rival.command("verify", "--repair").code()).isZero();
+      assertThat(shop.keys("orders")).containsExactly("0", "2", "3", "4");
+
+      heir.startOverwriting().awaitConsistent();
+      assertThat(heir.keys("orders")).containsExactly("2");
+      assertThat(shop.keys("orders")).isEmpty();
+    }
+  }
+
+  @Test
+  void aRenamedPipelineGetsTheKeysOnceTheOldOneHasStopped() throws IOException {
+    OwnerCases.insert(source, "orders", 0, 2);
+    try (Neighbour old = pipeline("old", "");
+        Neighbour next = pipeline("next", "")) {
+      next.start().awaitConsistent().close();
+      Neighbour running = old.start().awaitConsistent();
+      assertThat(next.keys("orders")).isEmpty();
+      running.close();
+      // The stop is visible only when the broker has marked the end of the last transaction.
+      next.awaitRows("orders", 2);
+
+      source.getCollection("orders").drop();
+      next.start();
+      old.awaitRows("orders", 0);
+    }
+  }
+}

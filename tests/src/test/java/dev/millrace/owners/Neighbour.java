@@ -1,0 +1,132 @@
+package dev.millrace.owners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.cli.Ran;
+import dev.millrace.config.ConfigReader;
+import dev.millrace.config.ConfigResult;
+import dev.millrace.config.MillraceConfig;
+import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.Supervisor;
+import dev.millrace.ha.SoloLeadership;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.TableView;
+import dev.millrace.testing.Patience;
+import dev.millrace.wiring.Wiring;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+
+/** One of several pipelines that write to the same target. */
+final class Neighbour implements AutoCloseable {
+  private final Path file;
+  private final Wiring wiring;
+  private final PipelineConfig config;
+  private Supervisor supervisor;
+
+  /**
+   * @param pipeline the pipeline's entry in a configuration file
+   */
+  Neighbour(Path folder, String pipeline) throws IOException {
+    file =
+        Files.writeString(
+            Files.createTempFile(folder, "millrace", ".yaml"),
+            "{http: {port: 0}, pipelines: [%s]}".formatted(pipeline));
+    ConfigResult read = new ConfigReader(Map.of()).file(file);
+    assertThat(read).isInstanceOf(ConfigResult.Valid.class);
+    MillraceConfig all = ((ConfigResult.Valid) read).config();
+    wiring = new Wiring(all);
+    config = all.pipelines().getFirst();
+  }
+
+  Neighbour start() {
+    return startAs(config);
+  }
+
+  Neighbour startOverwriting() {
+    return startAs(config.overwriting(Set.of()));
+  }
+
+  private Neighbour startAs(PipelineConfig pipeline) {
+    close();
+    supervisor =
+        new Supervisor(
+            wiring.plan(pipeline), new SoloLeadership(), new CheckpointStore.Owner("test", ""));
+    supervisor.start();
+    await()
+        .atMost(Patience.LIMIT)
+        .until(
+            supervisor::state,
+            it -> it instanceof PipelineState.Running || it instanceof PipelineState.Stopped);
+    return this;
+  }
+
+  Ran command(String... words) {
+    return Ran.of(List.of(words), file.toString());
+  }
+
+  /** The keys in the collection's table, including those of other pipelines. */
+  List<String> keys(String collection) {
+    try (TableView tables = wiring.tables(config)) {
+      return tables.keys(
+          new Namespace(config.source().database().orElseThrow(), collection), null, 1_000);
+    }
+  }
+
+  Neighbour awaitRows(String collection, int count) {
+    await()
+        .atMost(Patience.LIMIT)
+        .ignoreExceptionsInstanceOf(MillraceException.class)
+        .untilAsserted(() -> assertThat(keys(collection)).hasSize(count));
+    return this;
+  }
+
+  Neighbour awaitConsistent() {
+    await().atMost(Patience.LIMIT).until(() -> supervisor.copy().commit().consistent());
+    return this;
+  }
+
+  PipelineState state() {
+    return supervisor.state();
+  }
+
+  CopyView snapshots() {
+    return supervisor.copy();
+  }
+
+  /** Returns the reason. */
+  String awaitSuspended(String collection) {
+    return await()
+        .atMost(Patience.LIMIT)
+        .until(
+            () ->
+                supervisor.copy().collections().stream()
+                    .filter(it -> it.suspended() && it.namespace().collection().equals(collection))
+                    .map(CopyView.Collection::reason)
+                    .findAny()
+                    .orElse(""),
+            it -> !it.isEmpty());
+  }
+
+  Failure awaitStopped() throws Exception {
+    return ((PipelineState.Stopped) supervisor.end().get(Patience.SECONDS, TimeUnit.SECONDS))
+        .failure();
+  }
+
+  @Override
+  public void close() {
+    if (supervisor != null) {
+      supervisor.close();
+    }
+  }
+}

@@ -1,0 +1,155 @@
+package dev.millrace.owners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.MongoNamespace;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.RenameCollectionOptions;
+import dev.millrace.cli.Ran;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What must hold for every target in which several pipelines can meet. */
+@NeedsServers
+@SystemTest
+abstract class OwnerCases {
+  final String database = Lab.freshName("owners");
+  private final MongoClient productionClient = MongoClients.create(Lab.mongo().uri());
+  private final MongoClient stagingClient = MongoClients.create(Lab.standalone().uri());
+  final MongoDatabase production = productionClient.getDatabase(database);
+  final MongoDatabase staging = stagingClient.getDatabase(database);
+  private final List<Neighbour> all = new ArrayList<>();
+  @TempDir Path folder;
+
+  /** The keys of {@code sink} in a file, which all pipelines of a test share. */
+  abstract String sink();
+
+  @AfterEach
+  void stopAll() {
+    all.forEach(Neighbour::close);
+    production.drop();
+    staging.drop();
+    productionClient.close();
+    stagingClient.close();
+  }
+
+  /** The further keys of the source, the sink and the pipeline each follow a comma. */
+  Neighbour pipeline(String name, MongoServers source, String ofSource, String ofSink, String more)
+      throws IOException {
+    all.add(
+        new Neighbour(
+            folder,
+            "{name: %s, source: {uri: '%s'%s}, sink: {%s%s}%s}"
+                .formatted(name, source.uri(database), ofSource, sink(), ofSink, more)));
+    return all.getLast();
+  }
+
+  Neighbour ofProduction(String name, String ofSource) throws IOException {
+    return pipeline(name, Lab.mongo(), ofSource, "", "");
+  }
+
+  Neighbour ofStaging() throws IOException {
+    return pipeline("staging", Lab.standalone(), ", scan: auto", "", "");
+  }
+
+  static void insert(MongoDatabase into, String collection, int from, int to) {
+    into.getCollection(collection)
+        .insertMany(
+            IntStream.range(from, to)
+                .mapToObj(it -> new Document("_id", it).append("n", it))
+                .toList());
+  }
+
+  @Test
+  void anotherSourceGetsATableOnlyWithOverwrite() throws IOException {
+    insert(production, "orders", 0, 5);
+    insert(production, "users", 0, 1);
+    insert(staging, "orders", 100, 102);
+    insert(staging, "trials", 0, 3);
+    Neighbour owner = ofProduction("production", "").start().awaitConsistent();
+    owner.close();
+    Neighbour other = ofStaging();
+
+    Ran check = other.command("check");
+    assertThat(check.out()).contains("MR-TABLE-FOREIGN", "pipeline production", "not ready");
+    assertThat(other.start().awaitSuspended("orders"))
+        .contains("pipeline production", "--overwrite");
+    other.awaitRows("trials", 3);
+    assertThat(owner.keys("orders")).hasSize(5);
+
+    owner.start();
+    other.startOverwriting().awaitConsistent().awaitRows("orders", 2);
+    insert(production, "orders", 5, 6);
+    insert(production, "users", 1, 2);
+
+    assertThat(owner.awaitSuspended("orders")).contains("pipeline staging");
+    assertThat(owner.awaitRows("users", 2).keys("orders")).hasSize(2);
+  }
+
+  @Test
+  void aRenamedPipelineFollowsOnceTheOldOneHasStopped() throws IOException {
+    insert(production, "orders", 0, 5);
+    Neighbour old = ofProduction("old", "").start().awaitConsistent();
+    Neighbour next = ofProduction("next", "").start();
+    assertThat(next.awaitSuspended("orders")).contains("pipeline old", "has not stopped");
+
+    old.close();
+    production.getCollection("orders").deleteOne(new Document("_id", 0));
+
+    next.start().awaitConsistent().awaitRows("orders", 4);
+    assertThat(old.start().awaitSuspended("orders")).contains("pipeline next");
+  }
+
+  @Test
+  void aLateRenameLeavesTheTableOfTheNewNameToItsOwner() throws IOException {
+    insert(production, "products", 0, 2);
+    insert(production, "upload", 0, 4);
+    insert(production, "imports", 0, 1);
+    Neighbour imports =
+        ofProduction("imports", ", collections: [upload, imports]").start().awaitConsistent();
+    imports.close();
+    Neighbour shop = ofProduction("shop", ", collections: [products]").start().awaitConsistent();
+    production
+        .getCollection("upload")
+        .renameCollection(
+            new MongoNamespace(database, "products"),
+            new RenameCollectionOptions().dropTarget(true));
+    insert(production, "products", 4, 5);
+    shop.awaitRows("products", 5).close();
+
+    insert(production, "imports", 1, 2);
+    imports.start().awaitRows("imports", 2).awaitRows("upload", 0).awaitConsistent();
+
+    assertThat(shop.keys("products")).hasSize(5);
+  }
+
+  @Test
+  void neitherTheDropOfAViewNorARepairTouchesItsTable() throws IOException {
+    insert(production, "orders", 0, 5);
+    production.createView("report", "orders", List.of(Document.parse("{$match: {n: {$lt: 3}}}")));
+    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
+    Neighbour reports = ofProduction("reports", ", views: [report]").start().awaitConsistent();
+    reports.close();
+
+    production.getCollection("report").drop();
+    insert(production, "orders", 5, 6);
+    shop.awaitRows("orders", 6).close();
+    Ran repair = shop.command("verify", "--repair");
+
+    assertThat(repair.code()).as(repair.err()).isZero();
+    assertThat(reports.keys("report")).hasSize(3);
+  }
+}

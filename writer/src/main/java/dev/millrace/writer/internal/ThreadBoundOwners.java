@@ -1,0 +1,55 @@
+package dev.millrace.writer.internal;
+
+import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Writer;
+import dev.millrace.model.Namespace;
+import dev.millrace.writer.batch.WritingThread;
+import java.util.List;
+
+/**
+ * Runs a store's requests on the sink's writing thread, because calls of a storage must not
+ * overlap.
+ */
+public record ThreadBoundOwners(OwnerStore store, WritingThread thread) implements OwnerStore {
+  @Override
+  public String pipeline() {
+    return store.pipeline();
+  }
+
+  @Override
+  public String otherPlace() {
+    return store.otherPlace();
+  }
+
+  @Override
+  public OwnerStore.Records read() {
+    return thread.call(store::read);
+  }
+
+  @Override
+  public boolean hasTable(Namespace collection) {
+    return thread.call(() -> store.hasTable(collection));
+  }
+
+  @Override
+  public void register(Writer self) {
+    run(() -> store.register(self));
+  }
+
+  @Override
+  public void release(Writer self) {
+    run(() -> store.release(self));
+  }
+
+  @Override
+  public boolean replace(List<Transfer> transfers) {
+    return thread.call(() -> store.replace(transfers));
+  }
+
+  private void run(Runnable work) {
+    thread.call(() -> {
+      work.run();
+      return true;
+    });
+  }
+}

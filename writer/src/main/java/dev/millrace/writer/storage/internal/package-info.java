@@ -1,0 +1,2 @@
+/** How a storage keeps the owners of its tables. */
+package dev.millrace.writer.storage.internal;
