@@ -257,8 +257,13 @@ class RaftLeadershipTest {
             new Document("_id", new Document("cluster", cluster)),
             new Document("$set", new Document("format", 2)));
 
+    // Each instance reads the roster at its own time, and can be elected until it has.
+    for (RaftLeadership one : all) {
+      await()
+          .untilAsserted(
+              () -> assertThatThrownBy(one::await).hasMessageContaining("MR-STATE-NEWER"));
+    }
     await().until(() -> !lead.held() && all.stream().allMatch(it -> view(it).leader().isEmpty()));
-    assertThatThrownBy(all.getFirst()::await).hasMessageContaining("MR-STATE-NEWER");
   }
 
   @Test
@@ -324,9 +329,7 @@ class RaftLeadershipTest {
     for (int i = 0; i < 3; i++) {
       join(folder, "h:" + i, tls);
     }
-    RaftLeadership leader = leader();
-    String address = view(leader).leading().orElseThrow().address();
-    int port = Integer.parseInt(address.substring(address.indexOf(':') + 1));
+    int port = port(leader());
     try (SSLSocket stranger =
         (SSLSocket)
             trusting(pem.certificate()).getSocketFactory().createSocket("127.0.0.1", port)) {
