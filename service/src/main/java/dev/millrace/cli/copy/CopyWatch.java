@@ -60,6 +60,9 @@ final class CopyWatch implements AutoCloseable {
    */
   private boolean awaitsTables;
 
+  /** Whether the command waits for the answer to a request, and so not for a blocked snapshot. */
+  private boolean awaitsAnswer;
+
   /** The time of the first error since the last progress, in nanoseconds; null without one. */
   private @Nullable Long failingSince;
 
@@ -84,9 +87,11 @@ final class CopyWatch implements AutoCloseable {
       CompletableFuture<T> answer = request.get();
       Thread asker = Thread.currentThread();
       answer.thenRun(() -> LockSupport.unpark(asker));
+      awaitsAnswer = true;
       do {
         pause();
       } while (!answer.isDone());
+      awaitsAnswer = false;
       try {
         return answer.join();
       } catch (CompletionException e) {
@@ -260,7 +265,7 @@ final class CopyWatch implements AutoCloseable {
     if (awaitsTables && !postponed.isEmpty()) {
       return postponed.getFirst().message();
     }
-    return view.waitingFor().isEmpty()
+    return view.waitingFor().isEmpty() || (awaitsAnswer && isBlocked(view))
         ? "applying changes: %s so far, %s behind the source"
             .formatted(
                 Wording.number(pipeline.metrics().events()),
