@@ -77,8 +77,8 @@ class WholeTransactionsTest extends Scenario {
     try (Gate poll = pipe.hooks.hold(Point.BEFORE_POLL, Moment.any())) {
       poll.awaitReached();
       write(origin);
+      pipe.hooks.crashAt(Point.AFTER_POLL, Moment.after(20, Moment.any()));
     }
-    pipe.hooks.crashAt(Point.AFTER_POLL, Moment.after(20, Moment.any()));
     pipe.awaitKilled();
     assertThat(parcels).isEmpty();
     Pipe again = watched(target);
