@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
@@ -128,15 +129,23 @@ class ExactCommitsTest extends Scenario {
   @Test
   void steadyTransactionsWaitForTheirRoundButASnapshotDoesNot() throws Exception {
     begin(pipe(Pipe.Target.SQLITE).gathering(Duration.ofDays(1)), 0);
+    AtomicBoolean isPolling = new AtomicBoolean();
+    pipe.hooks.watch(Point.BEFORE_POLL, moment -> isPolling.set(true));
+    pipe.hooks.watch(Point.AFTER_POLL, moment -> isPolling.set(false));
     start();
     pipe.awaitCommit();
     // Three rounds need no pause, and each lasts while transactions arrive faster than the polls.
     // Use them up one by one. The snapshot makes the reader finish a round, even if it pauses.
     for (int round = 0; round < 3; round++) {
       bank.transfer(1);
+      long rows = pipe.delivered(Change.Read.class, "savings");
       pipe.request(new CopyRequest.Again(List.of()));
+      // Right after the request, the status can still show the previous commit point.
+      pipe.until("new rows", () -> pipe.delivered(Change.Read.class, "savings") > rows);
       pipe.await("the snapshot", view -> view.commit().consistent());
     }
+    // The snapshot's last poll would begin a fourth round if it found a transaction.
+    pipe.until("the end of the last poll", () -> !isPolling.get());
     commits.clear();
     bank.transfer(40);
     assertThat(commits.stream().map(Seen::bookings).distinct()).hasSizeLessThan(10);
