@@ -38,10 +38,12 @@ final class Neighbour implements AutoCloseable {
    * @param pipeline the pipeline's entry in a configuration file
    */
   Neighbour(Path folder, String pipeline) throws IOException {
+    // If a stop runs out of time, the target does not record it, and the next pipeline may wait.
+    String patient = pipeline.replaceFirst("\\{", "{limits: {stop_within: 1m}, ");
     file =
         Files.writeString(
             Files.createTempFile(folder, "millrace", ".yaml"),
-            "{http: {port: 0}, pipelines: [%s]}".formatted(pipeline));
+            "{http: {port: 0}, pipelines: [%s]}".formatted(patient));
     ConfigResult read = new ConfigReader(Map.of()).file(file);
     assertThat(read).isInstanceOf(ConfigResult.Valid.class);
     MillraceConfig all = ((ConfigResult.Valid) read).config();

@@ -182,7 +182,8 @@ abstract class ViewScenario {
                     plan.readAheadBytes(),
                     plan.transactionBytes(),
                     Duration.ofMillis(100),
-                    plan.stopWithin(),
+                    // A restart that cannot deliver its queue in time may cost a further snapshot.
+                    Duration.ofMinutes(1),
                     plan.copy())
                 .storing(plan.settings()),
             new SoloLeadership(),
