@@ -215,7 +215,8 @@ class CopyRequestsTest extends Scenario {
       for (int i = 0; !over.get(); i++) {
         String name = collections[i % collections.length];
         origin.update(name, i % 40, "busy " + i);
-        origin.insert(name, 100_000 + i, "busy").delete(name, 100_000 + i - 3);
+        // Delete an earlier insert into this collection, so that its size does not depend on time.
+        origin.insert(name, 100_000 + i, "busy").delete(name, 100_000 + i - 3 * collections.length);
       }
       return origin.time();
     }
