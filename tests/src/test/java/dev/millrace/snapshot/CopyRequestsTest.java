@@ -93,6 +93,7 @@ class CopyRequestsTest extends Scenario {
     Gate third = pipe.hooks.hold(Point.BEFORE_CHUNK, Moment.after(2, Moment.of(pipe.named("a"))));
     pipe.start();
     third.awaitReached();
+    awaitFirstStart(pipe);
     Busy busy = new Busy("b");
     pipe.request(new CopyRequest.Pause(List.of("a")));
     pipe.request(new CopyRequest.Pause(List.of("a")));
@@ -126,6 +127,7 @@ class CopyRequestsTest extends Scenario {
     pipe.start();
     a.awaitReached();
     b.awaitReached();
+    awaitFirstStart(pipe);
     CompletableFuture<Void> first = pipe.supervisor().request(new CopyRequest.Remove(List.of("a")));
     CompletableFuture<Void> second =
         pipe.supervisor().request(new CopyRequest.Remove(List.of("a", "b")));
@@ -137,7 +139,8 @@ class CopyRequestsTest extends Scenario {
     } catch (ExecutionException e) {
       // It came while the pipeline started anew: asked again, as it says.
       assertThat(e).hasMessageContaining("MR-NOT-RUNNING");
-      pipe.await("the start", CopyView::active);
+      // Until the next run accepts requests, the supervisor shows the previous one, which has "a".
+      pipe.until("the start without a", () -> pipe.status("a") == null);
       pipe.request(new CopyRequest.Remove(List.of("a", "b")));
     }
     origin.update("c", 1, "x");
@@ -175,6 +178,11 @@ class CopyRequestsTest extends Scenario {
     Checkpoint kept = pipe.stored().orElseThrow();
     assertThat(kept.copy().edits().isEmpty()).isTrue();
     assertThat(kept.copy().isAnyPending()).isFalse();
+  }
+
+  /** A reader can reach a gate before the supervisor shows the pipeline and accepts requests. */
+  private static void awaitFirstStart(Pipe pipe) {
+    pipe.await("the first start", CopyView::listed);
   }
 
   /** As stored: a sink that keeps the checkpoint is ahead of the store. */
