@@ -68,9 +68,11 @@ class SuspendedCollectionTest extends Scenario {
     pipe.awaitDelivered(Change.Upsert.class, "b", 1);
     origin.insert("b", 100, "too").insert("a", 100, "left out");
     pipe.awaitDelivered(Change.Upsert.class, "b", 2);
-    CopyView view = pipe.supervisor().copy();
-    assertThat(view.commit().consistent()).isFalse();
-    assertThat(view.waitingFor()).contains("suspended").contains(database + ".a");
+    assertThat(pipe.supervisor().copy().commit().consistent()).isFalse();
+    // During an attempt to repair the table, the status has another text.
+    pipe.await(
+        "the suspension as the reason",
+        view -> view.waitingFor().contains("suspended collections: " + pipe.named("a")));
     PipelineMetrics metrics = pipe.supervisor().metrics();
     pipe.until(
         "the lag of the suspended table", () -> metrics.lagSeconds() > metrics.streamLagSeconds());
