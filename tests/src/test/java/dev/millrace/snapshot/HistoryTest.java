@@ -2,6 +2,9 @@ package dev.millrace.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.harness.OnTableAndLog;
 import dev.millrace.harness.Pipe;
@@ -25,6 +28,8 @@ import java.util.function.Predicate;
 import org.awaitility.Awaitility;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -212,11 +217,8 @@ class HistoryTest extends Scenario {
     Origin origin = origin().fill("a", 0, 30);
     Pipe pipe = pipe(target);
     pipe.start().awaitCommit(origin.time());
-    Oplog.rollPast(servers(), origin.time());
-    long rolled = Oplog.newest(servers());
-    pipe.until(
-        "a position behind all that",
-        () -> isPast(pipe.supervisor().metrics().deliveredPosition(), rolled));
+    rollPastWithoutOvertaking(pipe, origin.time());
+    long rolled = awaitNewestPosition(pipe);
     pipe.stop();
     Checkpoint kept = pipe.stored().orElseThrow();
     assertThat(Long.compareUnsigned(kept.position().clusterTime(), rolled))
@@ -226,6 +228,30 @@ class HistoryTest extends Scenario {
     pipe.judge();
     assertThat(pipe.delivered(Change.Read.class, "a")).isEqualTo(30);
     assertThat(pipe.delivered(Change.Reset.class, "a")).isZero();
+  }
+
+  /** Waits for the pipeline after each write, because a stalled reader would lose its position. */
+  private void rollPastWithoutOvertaking(Pipe pipe, long time) {
+    MongoClient client = servers().client();
+    MongoCollection<Document> filler = client.getDatabase("filler").getCollection("filler");
+    MongoCollection<Document> oplog = client.getDatabase("local").getCollection("oplog.rs");
+    Awaitility.await("the oplog past the last change")
+        .pollInSameThread()
+        .ignoreExceptionsMatching(Oplog::hasRolledDuringRead)
+        .until(() -> {
+          filler.insertOne(new Document("bytes", new byte[200_000]));
+          awaitNewestPosition(pipe);
+          return oplog.find(Filters.lte("ts", new BsonTimestamp(time))).first() == null;
+        });
+  }
+
+  /** Returns the time of the newest oplog entry, once the pipeline has reached it. */
+  private long awaitNewestPosition(Pipe pipe) {
+    long newest = Oplog.newest(servers());
+    pipe.until(
+        "the newest position",
+        () -> isPast(pipe.supervisor().metrics().deliveredPosition(), newest));
+    return newest;
   }
 
   private static boolean isStopped(Pipe pipe) {
