@@ -205,15 +205,15 @@ class FailoverTest extends Scenario {
     Origin origin = origin().fill("a", 0, 50);
     Pipe pipe = pipe(target);
     pipe.hooks.rowsPerChunk(10);
-    int primary = servers().awaitPrimary();
     Gate third = pipe.hooks.hold(Point.BEFORE_CHUNK, Moment.after(2, Moment.of(pipe.named("a"))));
     pipe.start();
     third.awaitReached();
     pipe.awaitDelivered(Change.Read.class, "a", 20);
-    // Killed and not paused: a paused one still has in its socket what it was sent.
+    int primary = servers().awaitPrimary();
+    // The secondaries must still answer, or the primary could step down before the writes.
     int[] secondaries = secondaries(primary);
     for (int node : secondaries) {
-      servers().kill(node);
+      servers().holdReplication(node);
     }
     origin
         .collection("a")
@@ -223,6 +223,9 @@ class FailoverTest extends Scenario {
         .collection("a")
         .withWriteConcern(WriteConcern.W1)
         .deleteOne(Origin.byId(new BsonInt32(40)));
+    for (int node : secondaries) {
+      servers().kill(node);
+    }
     // What it reads meanwhile is what a majority has, or nothing.
     third.release();
     servers().kill(primary);
