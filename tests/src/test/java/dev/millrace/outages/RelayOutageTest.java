@@ -14,6 +14,7 @@ import dev.millrace.lab.Workload;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.SystemTest;
 import java.util.concurrent.CompletableFuture;
+import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -182,6 +183,10 @@ class RelayOutageTest extends RelayFixture {
   @Test
   void losesNothingIfConnectionsAreCut() {
     int primary = three.awaitPrimary();
+    // A direct connection cannot follow the election that a stalled primary would cause.
+    freezeAllBut(primary, 3_600);
+    AutoCloseable unfreeze = () -> freezeAllBut(primary, 0);
+    keep(unfreeze);
     TcpProxy toMongo = keep(TcpProxy.to("127.0.0.1", three.port(primary)));
     TcpProxy toNats = keep(TcpProxy.to("127.0.0.1", ownNats.port()));
     var variables = variables();
@@ -211,5 +216,14 @@ class RelayOutageTest extends RelayFixture {
     toNats.heal();
     relay.awaitState("running");
     assertAllArrives(relay);
+  }
+
+  /** Keeps the other members from becoming the primary for this time. */
+  private static void freezeAllBut(int primary, int seconds) {
+    for (int node = 0; node < three.size(); node++) {
+      if (node != primary) {
+        three.run(node, new Document("replSetFreeze", seconds));
+      }
+    }
   }
 }
