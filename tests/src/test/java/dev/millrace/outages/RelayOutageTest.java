@@ -1,7 +1,5 @@
 package dev.millrace.outages;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import dev.millrace.harness.Relay;
@@ -85,7 +83,7 @@ class RelayOutageTest extends RelayFixture {
     work.join();
     settle(relay);
     assertStreamIsRight();
-    assertThat(relay.state()).isEqualTo("running");
+    relay.awaitState("running");
   }
 
   private Relay relaying() {
