@@ -109,7 +109,7 @@ class PostgresOutageTest extends Scenario {
             statement.executeQuery(
                 """
                 SELECT count(*) FROM pg_stat_activity
-                WHERE application_name LIKE 'millrace %' AND wait_event_type = 'Lock'
+                WHERE application_name LIKE 'millrace %' AND wait_event = 'relation'
                 """)) {
       row.next();
       return row.getInt(1) == 1;
