@@ -241,7 +241,9 @@ class CutoverTest {
               }
             });
     try {
-      assertRefused(move.cutover(), "MR-CUTOVER-WRITES", "users");
+      // The first write ends this wait, however long the writer stalls.
+      Ran refused = Ran.of(List.of("cutover", move.file(), "--quiet-for", "2m"));
+      assertRefused(refused, "MR-CUTOVER-WRITES", "users");
     } finally {
       writing.set(false);
       writer.join();
