@@ -23,7 +23,8 @@ final class PseudoTerminal implements AutoCloseable {
     this.installed = installed;
     String command =
         installed.command(arguments).stream().map(Shell::word).collect(Collectors.joining(" "));
-    String sized = "stty cols %d rows 24; exec %s".formatted(columns, command);
+    // Ctrl-C can discard the carriage return of a row. An echoed ^C would then lengthen that row.
+    String sized = "stty -echo cols %d rows 24; exec %s".formatted(columns, command);
     // A build in the background ignores some signals, and its children would inherit that.
     this.script =
         installed.launch(
