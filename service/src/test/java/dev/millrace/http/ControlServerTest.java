@@ -156,19 +156,22 @@ class ControlServerTest {
     await().until(() -> bad.state() instanceof PipelineState.Stopped);
     await().until(() -> good.metrics().lagSeconds() == 0);
 
-    HttpResponse<String> response = get("api/pipelines");
-
-    assertThat(response.headers().firstValue("content-type").orElse(""))
-        .startsWith("application/json");
-    assertThat(response.body())
-        .contains("\"name\":\"good\"")
-        .contains("\"source\":\"shop: users\"")
-        .contains("\"sink\":\"stdout\"")
-        .contains("\"state\":\"running\"")
-        .contains("\"lag_seconds\":0")
-        .contains("\"position\":\"" + Hand.AT + "\"")
-        .contains("\"saved_position\":\"" + Hand.AT + "\"")
-        .contains("MR-TEST: <b>no more</b>");
+    // Different threads set the state, the lag and the positions.
+    await()
+        .untilAsserted(() -> {
+          HttpResponse<String> response = get("api/pipelines");
+          assertThat(response.headers().firstValue("content-type").orElse(""))
+              .startsWith("application/json");
+          assertThat(response.body())
+              .contains("\"name\":\"good\"")
+              .contains("\"source\":\"shop: users\"")
+              .contains("\"sink\":\"stdout\"")
+              .contains("\"state\":\"running\"")
+              .contains("\"lag_seconds\":0")
+              .contains("\"position\":\"" + Hand.AT + "\"")
+              .contains("\"saved_position\":\"" + Hand.AT + "\"")
+              .contains("MR-TEST: <b>no more</b>");
+        });
     assertThat(get("api/instance").body())
         .isEqualTo(
             "{\"millrace\":\"1.2.3\",\"instance\":\"me\",\"started\":\"1970-01-01T00:00:00Z\",\"address\":\"%s\"}"
