@@ -118,6 +118,7 @@ class SupervisorTest {
           assertThat(sink.durable).hasSizeGreaterThanOrEqualTo(inc);
         };
     try (Supervisor supervisor = run(new Stream(500, 13))) {
+      await().until(supervisor.begun()::isDone);
       await().until(() -> saved().equals(Fakes.position(500)));
       assertThat(supervisor.state()).isInstanceOf(PipelineState.Running.class);
     }
@@ -345,6 +346,7 @@ class SupervisorTest {
           }
         };
     try (Supervisor supervisor = run(new Stream(10, 5))) {
+      await().until(supervisor.begun()::isDone);
       untilDelivered(supervisor, 10);
       assertThat(store.term).hasValue(6);
       assertThat(supervisor.state()).isInstanceOf(PipelineState.Running.class);
