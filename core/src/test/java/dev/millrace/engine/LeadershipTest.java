@@ -54,6 +54,7 @@ class LeadershipTest {
           }
         };
     try (Supervisor supervisor = run(new Stream(1_000, 10))) {
+      await().until(() -> !first.held());
       await().until(() -> supervisor.state() instanceof PipelineState.Waiting);
       assertThat(sink.durable).isEqualTo(upTo(50));
       assertThat(store.term).hasValue(1);
