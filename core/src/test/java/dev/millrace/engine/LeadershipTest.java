@@ -50,6 +50,8 @@ class LeadershipTest {
     first.beforeConfirm =
         () -> {
           if (sink.durable.size() >= 50) {
+            // A former leader does not wait for its last save, and this sink stores no position.
+            await().until(() -> store.saved.getLast().position().equals(Fakes.position(50)));
             first.lose();
           }
         };
