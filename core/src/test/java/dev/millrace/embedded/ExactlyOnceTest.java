@@ -28,6 +28,8 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -74,8 +76,8 @@ class ExactlyOnceTest {
   }
 
   /** Changes at random, with a collection that is dropped now and then. */
-  private void write(Random random, int changes) {
-    for (int i = 0; i < changes; i++) {
+  private void write(Random random, IntPredicate continues) {
+    for (int i = 0; continues.test(i); i++) {
       String name = COLLECTIONS.get(random.nextInt(COLLECTIONS.size()));
       BsonDocument id = new BsonDocument("_id", new BsonInt32(random.nextInt(DOCUMENTS * 2)));
       if (random.nextInt(500) == 0) {
@@ -167,13 +169,20 @@ class ExactlyOnceTest {
     Random random = new Random(20_261_220);
     fill();
     DocumentStore store = new DocumentStore();
+    int fewest = Repeats.of(2_000, 6_000);
+    // Without writes, a life would wait ten seconds or more for each batch.
+    AtomicBoolean dying = new AtomicBoolean(true);
     CompletableFuture<Void> writer =
-        CompletableFuture.runAsync(() -> write(new Random(7), Repeats.of(2_000, 6_000)));
-    for (int death = 0; death < Repeats.of(8, 15); death++) {
-      Life life = new Life(store, 1 + random.nextInt(12), random.nextBoolean());
-      Replication replication = start(life::position, life);
-      life.batches.await();
-      replication.close();
+        CompletableFuture.runAsync(() -> write(new Random(7), i -> i < fewest || dying.get()));
+    try {
+      for (int death = 0; death < Repeats.of(8, 15); death++) {
+        Life life = new Life(store, 1 + random.nextInt(12), random.nextBoolean());
+        Replication replication = start(life::position, life);
+        life.batches.await();
+        replication.close();
+      }
+    } finally {
+      dying.set(false);
     }
     writer.join();
     try (Replication last = start(store::position, store::store)) {
