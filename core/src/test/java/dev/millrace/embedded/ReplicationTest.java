@@ -19,6 +19,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Oplog;
+import dev.millrace.testing.Patience;
 import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ class ReplicationTest {
   private final List<Replication> started = new ArrayList<>();
 
   private Replication.Builder replication() {
-    return Replication.builder("test", Lab.mongo().uri(database));
+    return Replication.builder("test", Lab.mongo().uri(database)).closeWithin(Patience.LIMIT);
   }
 
   private Replication start(Replication.Builder builder, BatchHandler handler) {
