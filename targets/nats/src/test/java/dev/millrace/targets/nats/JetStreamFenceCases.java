@@ -1,6 +1,7 @@
 package dev.millrace.targets.nats;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -10,6 +11,7 @@ import dev.millrace.testing.Repeats;
 import io.nats.client.PurgeOptions;
 import io.nats.client.api.StreamConfiguration;
 import io.nats.client.impl.Headers;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -257,6 +259,7 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
     JetStreamSink sink = sink();
     sink.fence(FIRST, Optional.empty());
     int batches = Repeats.of(15, 50);
+    AtomicBoolean marking = new AtomicBoolean();
     AtomicBoolean done = new AtomicBoolean();
     StreamReader server = reader();
     CompletableFuture<Integer> markers =
@@ -264,11 +267,13 @@ abstract class JetStreamFenceCases extends JetStreamFixture {
           int count = 0;
           while (!done.get()) {
             server.mark(stream + ".docs.insert." + count++);
+            marking.set(true);
           }
           return count;
         });
     Checkpoint last = Samples.start(FIRST);
     try {
+      await().pollInterval(Duration.ofMillis(1)).untilTrue(marking);
       for (int i = 0; i < batches; i++) {
         last = send(sink, last, inserts(i * 10 + 1, i * 10 + 10)).await();
       }
