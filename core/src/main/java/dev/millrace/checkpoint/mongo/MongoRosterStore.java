@@ -134,8 +134,9 @@ public final class MongoRosterStore implements RosterStore {
         new BsonDocument(
                 "$set",
                 new BsonDocument(at + "raft", new BsonString(raft))
-                    .append(at + "http", new BsonString(http))
-                    .append("format", new BsonInt32(FORMAT)))
+                    .append(at + "http", new BsonString(http)))
+            // A newer instance may have raised the format since this one read the roster.
+            .append("$max", new BsonDocument("format", new BsonInt32(FORMAT)))
             .append("$currentDate", now);
     translatingErrors(
         "registering this instance",
