@@ -340,7 +340,10 @@ final class PipelineReader {
     return limits;
   }
 
-  /** A pause hides the lag and the source's errors, so it must be short. */
+  /**
+   * Parses {@code limits.gather}. It must be short, because the reader notices neither lag nor the
+   * source's errors while it pauses between rounds.
+   */
   private static Optional<Duration> gather(String text) {
     return text.equals("0")
         ? Optional.of(Duration.ZERO)

@@ -172,7 +172,10 @@ public final class SettingChanges {
     return value.startsWith(CHECKSUM);
   }
 
-  /** The form in which a checkpoint records a value. */
+  /**
+   * Returns a setting's value as a checkpoint stores it: unchanged if it is short and plain, and
+   * otherwise as a checksum.
+   */
   public static String shortened(String value) {
     if (value.matches("[\\w.{}:-]{0,32}")) {
       return value;

@@ -61,7 +61,10 @@ public record EarlierPipeline(Writer writer, Map<String, Use> tables, long reach
     return new EarlierPipeline(writer, all, reached);
   }
 
-  /** Whether the pipeline fills the table from a collection that exists. */
+  /**
+   * Whether the pipeline's stored state shows that it still writes this table, and that the table's
+   * collection exists in its source.
+   */
   public boolean replicates(String table) {
     Use use = tables.get(table);
     return use != null && !use.isLeft() && use.uuid() != null;

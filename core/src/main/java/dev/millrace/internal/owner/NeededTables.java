@@ -65,7 +65,10 @@ final class NeededTables {
     return requests;
   }
 
-  /** A removal claims no table, because the source has nothing to put there. */
+  /**
+   * The collections whose rows are to be removed. That is no reason to claim their tables, because
+   * the source has nothing to put there.
+   */
   Set<Namespace> removed() {
     return removed;
   }

@@ -54,7 +54,7 @@ public record Succession(OwnerStore store, Owners owners, Writer self) {
     return it != null && (it.isPending() || it.status() == CollectionCopy.Status.DONE);
   }
 
-  /** Whether the rows of the collection's table come from this pipeline's MongoDB. */
+  /** Whether all other owners of the collection's table read the same MongoDB as this pipeline. */
   boolean hasRowsOfOwnSource(Namespace collection, @Nullable UUID uuid) {
     UUID claimed = owners.claimOf(collection).map(Claim::uuid).orElse(null);
     return owners.othersOf(collection).stream()

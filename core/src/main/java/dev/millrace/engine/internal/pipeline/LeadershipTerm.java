@@ -66,7 +66,9 @@ public final class LeadershipTerm {
     }
   }
 
-  /** The caller closes it when it no longer tries to run the pipeline. */
+  /**
+   * The {@link Run} that all restarts in this term share. The caller closes it after the last one.
+   */
   public Run run() {
     return run;
   }

@@ -1,6 +1,9 @@
 package dev.millrace.writer.storage.internal;
 
-/** A storage with a setting that gives a pipeline tables of its own. */
+/**
+ * A storage in which a setting, such as the schema, can keep the tables of two pipelines apart.
+ * Messages advise that setting if both want the same table.
+ */
 public interface SeparableStorage {
   /** Names the setting for messages, such as "another `sink.schema`". */
   String otherPlace();

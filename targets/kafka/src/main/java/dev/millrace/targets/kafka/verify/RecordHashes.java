@@ -36,7 +36,7 @@ final class RecordHashes implements AutoCloseable {
    */
   private final MVMap<String, String> hashes;
 
-  /** The keys whose last record is another pipeline's. */
+  /** The keys whose newest record in the topic was written by another pipeline. */
   private final MVMap<String, Boolean> foreign;
 
   private int sections;
