@@ -7,6 +7,7 @@ import dev.millrace.engine.internal.pipeline.LeadershipTerm;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.Rehearsal;
 import dev.millrace.engine.internal.pipeline.RestartPolicy;
+import dev.millrace.engine.internal.pipeline.SupervisorStatus;
 import dev.millrace.engine.internal.pipeline.TargetWatchdog;
 import dev.millrace.engine.internal.snapshot.OperatorRequests;
 import dev.millrace.ha.Leadership;
@@ -29,7 +30,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,16 +58,9 @@ public final class Supervisor implements AutoCloseable {
   private final Object monitor = new Object();
   private final Thread thread;
   private final TargetWatchdog watchdog;
-  private volatile PipelineState state = new PipelineState.Waiting("");
-  private volatile Instant since = Instant.now();
-  private volatile @Nullable Pipeline running;
 
-  /**
-   * The snapshot progress at the end of the last run. It is cleared when this instance loses
-   * leadership or this supervisor is closed, because another instance may then advance the
-   * snapshots.
-   */
-  private volatile CopyView lastCopyView = CopyView.NONE;
+  /** Only the supervising thread replaces it. */
+  private volatile SupervisorStatus status = SupervisorStatus.waiting();
 
   private volatile boolean stopping;
   private volatile Predicate<Failure> retriesDeniedAccess = failure -> false;
@@ -122,16 +115,19 @@ public final class Supervisor implements AutoCloseable {
     return plan.name();
   }
 
-  private static boolean isTrying(PipelineState state) {
-    return state instanceof PipelineState.Starting || state instanceof PipelineState.Retrying;
-  }
-
   /** Since when the pipeline has been in its state. */
   public Instant since() {
-    return since;
+    return status.since();
+  }
+
+  /** How many runs have begun. Once it has grown, {@link #copy} shows no earlier run. */
+  @Internal
+  public long runs() {
+    return status.runs();
   }
 
   public PipelineState state() {
+    PipelineState state = status.state();
     return state instanceof PipelineState.Waiting
         ? new PipelineState.Waiting(leadership.waitingFor())
         : state;
@@ -144,7 +140,8 @@ public final class Supervisor implements AutoCloseable {
   public Optional<Failure> silence() {
     return watchdog
         .silence()
-        .or(() -> Optional.ofNullable(running).flatMap(it -> it.opened().source().silence()));
+        .or(() ->
+            Optional.ofNullable(status.running()).flatMap(it -> it.opened().source().silence()));
   }
 
   public PipelineMetrics metrics() {
@@ -153,13 +150,13 @@ public final class Supervisor implements AutoCloseable {
 
   /** The bytes of changes that were read from the source, and are queued for the target. */
   public long queueBytes() {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null ? 0 : pipeline.queueBytes();
   }
 
   /** The number of dead letters; 0 while the pipeline is not running. */
   public long deadLetters() {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null ? 0 : pipeline.opened().sink().deadLetters();
   }
 
@@ -168,7 +165,7 @@ public final class Supervisor implements AutoCloseable {
    * not run.
    */
   public long mismatches() {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null ? 0 : pipeline.opened().sink().mismatches();
   }
 
@@ -177,7 +174,7 @@ public final class Supervisor implements AutoCloseable {
    * empty while the pipeline does not run.
    */
   public Map<Namespace, Map<String, Long>> missingValues() {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null ? Map.of() : pipeline.opened().sink().missingValues();
   }
 
@@ -186,14 +183,14 @@ public final class Supervisor implements AutoCloseable {
    * pipeline does not run.
    */
   public List<Finding> postponedChanges() {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null ? List.of() : pipeline.opened().sink().postponedChanges();
   }
 
   /** How the pipeline keeps its views current; empty while it does not run. */
   @Internal
   public List<ViewState> views() {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null ? List.of() : ViewState.of(pipeline.opened().source());
   }
 
@@ -202,8 +199,7 @@ public final class Supervisor implements AutoCloseable {
    * the end of this leader's last run.
    */
   public CopyView copy() {
-    Pipeline pipeline = running;
-    return pipeline == null ? lastCopyView : pipeline.copy();
+    return status.copy();
   }
 
   /**
@@ -212,7 +208,7 @@ public final class Supervisor implements AutoCloseable {
    * @return completes when the effect is stored, or fails with a {@link MillraceException}
    */
   public CompletableFuture<Void> request(CopyRequest request) {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null
         ? CompletableFuture.failedFuture(OperatorRequests.notRunningError())
         : pipeline.request(request);
@@ -228,7 +224,7 @@ public final class Supervisor implements AutoCloseable {
    *     this run ends first
    */
   public CompletableFuture<Void> catchUp() {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     return pipeline == null
         ? CompletableFuture.failedFuture(OperatorRequests.notRunningError())
         : pipeline.catchUp();
@@ -246,7 +242,7 @@ public final class Supervisor implements AutoCloseable {
     synchronized (monitor) {
       plan = next;
       reconnecting = true;
-      outdated = running;
+      outdated = status.running();
       monitor.notifyAll();
     }
     if (outdated != null) {
@@ -298,7 +294,7 @@ public final class Supervisor implements AutoCloseable {
     HistoryWatch history =
         new HistoryWatch(
             name(),
-            () -> Optional.ofNullable(running).map(it -> it.opened().copySource()),
+            () -> Optional.ofNullable(status.running()).map(it -> it.opened().copySource()),
             () -> plan.source().copying(CopyState.Edits.NONE),
             metrics.recorder);
     Thread.ofPlatform().daemon().name(thread.getName() + "-oplog").start(history::run);
@@ -313,7 +309,7 @@ public final class Supervisor implements AutoCloseable {
       watchdogThread.interrupt();
       history.stop();
     }
-    if (!last.equals(state)) {
+    if (!last.equals(status.state())) {
       become(last);
     }
     end.complete(last);
@@ -368,7 +364,8 @@ public final class Supervisor implements AutoCloseable {
     Thread.ofPlatform()
         .daemon()
         .name("millrace-" + currentPlan.name() + "-rehearse")
-        .start(() -> Rehearsal.run(currentPlan, () -> state instanceof PipelineState.Waiting));
+        .start(() ->
+            Rehearsal.run(currentPlan, () -> status.state() instanceof PipelineState.Waiting));
   }
 
   /**
@@ -392,18 +389,18 @@ public final class Supervisor implements AutoCloseable {
         leadershipTerm.ignoreOverwrite();
       }
       try {
-        pipeline =
-            Pipeline.start(currentPlan, leadershipTerm, metrics.recorder, policy.beginning());
+        pipeline = Pipeline.open(currentPlan, leadershipTerm, metrics.recorder, policy.beginning());
         hasAppliedOverwrite = true;
         policy.begun(pipeline.opened().start().position());
         hasRun = true;
-        running = pipeline;
+        // Show the run before its threads start. Otherwise the target could have its changes while
+        // the state is still Starting, and requests are refused.
+        publish(status.withRun(pipeline));
         if (!lead.held()) {
           onLeadershipLost();
         } else if (reconnecting) {
           pipeline.end(restartForNewLogin());
         }
-        become(new PipelineState.Running(pipeline.opened().term()));
         Optional<MillraceException> why = runUntilEnd(pipeline, lead);
         if (why.isEmpty()) {
           return new PipelineState.Ended();
@@ -462,7 +459,7 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void endRunning(MillraceException why) {
-    Pipeline pipeline = running;
+    Pipeline pipeline = status.running();
     if (pipeline != null) {
       pipeline.end(why);
     }
@@ -473,6 +470,7 @@ public final class Supervisor implements AutoCloseable {
       throws InterruptedException {
     boolean orderly = false;
     try {
+      pipeline.start();
       Optional<MillraceException> failure = pipeline.awaitEnd();
       orderly = failure.isEmpty();
       return failure;
@@ -492,8 +490,7 @@ public final class Supervisor implements AutoCloseable {
           pipeline.close();
         }
       } finally {
-        lastCopyView = stopping ? CopyView.NONE : pipeline.copy();
-        running = null;
+        status = status.afterRun(stopping ? CopyView.NONE : pipeline.copy());
       }
     }
   }
@@ -524,16 +521,15 @@ public final class Supervisor implements AutoCloseable {
   }
 
   private void become(PipelineState next) {
-    // Keep `since` across successive attempts to start, so that they show as one outage.
-    if (!next.name().equals(state.name()) && !(isTrying(next) && isTrying(state))) {
-      since = Instant.now();
-    }
-    state = next;
+    publish(status.withState(next));
+  }
+
+  private void publish(SupervisorStatus changed) {
+    PipelineState next = changed.state();
     metrics.recorder.became(next);
-    switch (next) {
-      case PipelineState.Waiting waiting -> lastCopyView = CopyView.NONE;
-      case PipelineState.Starting starting -> {}
-      default -> firstStartOutcome.complete(next);
+    status = changed;
+    if (!(next instanceof PipelineState.Waiting || next instanceof PipelineState.Starting)) {
+      firstStartOutcome.complete(next);
     }
     switch (next) {
       case PipelineState.Stopped s ->

@@ -31,6 +31,7 @@ class SupervisorTest {
     Supervisor supervisor =
         new Supervisor(Fakes.plan(stream, sink, store), new SoloLeadership(), new Owner("me", ""));
     supervisor.start();
+    supervisor.begun().join();
     return supervisor;
   }
 
@@ -56,6 +57,26 @@ class SupervisorTest {
       assertThat(store.newest().orElseThrow().mark()).isEqualTo("after 95");
       assertThat(supervisor.metrics().events()).isEqualTo(95);
     }
+  }
+
+  @Test
+  void showsEachRunBeforeItReads() {
+    Stream stream = new Stream(10, 10);
+    List<String> shown = new CopyOnWriteArrayList<>();
+    try (Supervisor supervisor =
+        new Supervisor(
+            Fakes.plan(stream, sink, store), new SoloLeadership(), new Owner("me", ""))) {
+      stream.beforePoll =
+          next -> {
+            shown.add(supervisor.state().name() + " " + supervisor.runs());
+            if (shown.size() < 3) {
+              throw Fakes.passing();
+            }
+          };
+      supervisor.start();
+      untilDelivered(supervisor, 10);
+    }
+    assertThat(List.copyOf(shown)).startsWith("running 1", "running 2", "running 3");
   }
 
   @Test
@@ -118,7 +139,6 @@ class SupervisorTest {
           assertThat(sink.durable).hasSizeGreaterThanOrEqualTo(inc);
         };
     try (Supervisor supervisor = run(new Stream(500, 13))) {
-      await().until(supervisor.begun()::isDone);
       await().until(() -> saved().equals(Fakes.position(500)));
       assertThat(supervisor.state()).isInstanceOf(PipelineState.Running.class);
     }
@@ -310,11 +330,11 @@ class SupervisorTest {
 
   @Test
   void aSecondRunResumesWhereTheFirstStopped() {
-    Stream stream = new Stream(100, 5);
-    Supervisor first = run(stream);
+    // The first run must not find all changes, or a late stop would leave none for the second.
+    Supervisor first = run(new Stream(60, 5));
     await().until(() -> sink.durable.size() > 20);
     first.close();
-    try (Supervisor second = run(stream)) {
+    try (Supervisor second = run(new Stream(100, 5))) {
       untilDelivered(second, 100);
       assertThat(store.term).hasValue(2);
       assertThat(second.metrics().events()).isLessThan(100);
@@ -346,7 +366,6 @@ class SupervisorTest {
           }
         };
     try (Supervisor supervisor = run(new Stream(10, 5))) {
-      await().until(supervisor.begun()::isDone);
       untilDelivered(supervisor, 10);
       assertThat(store.term).hasValue(6);
       assertThat(supervisor.state()).isInstanceOf(PipelineState.Running.class);

@@ -5,12 +5,10 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds whoever comes by until it is released; then lets everybody pass. Closing releases it. Two
- * minutes are the longest that anybody waits on either side.
+ * Holds whoever comes by until it is released; then lets everybody pass. Closing releases it.
+ * Either side waits at most for {@link Patience#LIMIT}.
  */
 public final class Gate implements AutoCloseable {
-  private static final long SECONDS = 120;
-
   private final CountDownLatch reached = new CountDownLatch(1);
   private final CountDownLatch released = new CountDownLatch(1);
 
@@ -23,7 +21,7 @@ public final class Gate implements AutoCloseable {
    */
   public void awaitReached() {
     try {
-      if (!reached.await(SECONDS, TimeUnit.SECONDS)) {
+      if (!reached.await(Patience.SECONDS, TimeUnit.SECONDS)) {
         throw new AssertionError("nobody came to the pause point");
       }
     } catch (InterruptedException e) {
@@ -36,6 +34,10 @@ public final class Gate implements AutoCloseable {
     return reached.getCount() == 0;
   }
 
+  boolean isHolding() {
+    return isReached() && released.getCount() > 0;
+  }
+
   public void release() {
     released.countDown();
   }
@@ -43,7 +45,7 @@ public final class Gate implements AutoCloseable {
   void pass() {
     reached.countDown();
     try {
-      if (!released.await(SECONDS, TimeUnit.SECONDS)) {
+      if (!released.await(Patience.SECONDS, TimeUnit.SECONDS)) {
         throw Failure.fatal("MR-TEST-HELD", "nobody released the pause point");
       }
     } catch (InterruptedException e) {

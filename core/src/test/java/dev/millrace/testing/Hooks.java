@@ -43,6 +43,7 @@ public final class Hooks {
   }
 
   private final List<Rule> rules = new CopyOnWriteArrayList<>();
+  private final List<Gate> gates = new CopyOnWriteArrayList<>();
   private final Journal journal = new Journal();
   private volatile boolean dead;
   private volatile int rowsPerChunk = Integer.MAX_VALUE;
@@ -95,8 +96,14 @@ public final class Hooks {
   /** Holds whoever comes by, until released. */
   public Gate hold(Point point, Predicate<Moment> which) {
     Gate gate = new Gate();
+    gates.add(gate);
     rules.add(new Rule(point, which, gate::pass));
     return gate;
+  }
+
+  /** Whether a thread waits at a gate. */
+  public boolean isHolding() {
+    return gates.stream().anyMatch(Gate::isHolding);
   }
 
   /** Shows whatever passes. */
@@ -139,6 +146,7 @@ public final class Hooks {
   /** Dies now: nothing more is read, sent or written, and what is held is let go to see that. */
   public void crash() {
     dead = true;
+    gates.forEach(Gate::release);
   }
 
   public boolean isDead() {
@@ -148,6 +156,7 @@ public final class Hooks {
   /** For the next start: all is well again, and nothing is held. */
   public void revive() {
     rules.clear();
+    gates.clear();
     dead = false;
   }
 

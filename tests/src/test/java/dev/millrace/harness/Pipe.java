@@ -10,6 +10,7 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.Supervisors;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.Comparison;
@@ -207,18 +208,26 @@ public final class Pipe implements AutoCloseable {
     return new Namespace(database, collection);
   }
 
+  /** Returns when the first attempt to start has succeeded or failed, or waits at a gate. */
   public Pipe start() {
-    Supervisor next = new Supervisor(plan(), new SoloLeadership(), new Owner("test", ""));
-    supervisor = next;
-    next.start();
+    begin(new Supervisor(plan(), new SoloLeadership(), new Owner("test", "")));
     return this;
   }
 
   /** As {@code millrace restart} does. */
   public void restart() {
     stop();
-    supervisor = supervisor().successor(plan());
-    supervisor.start();
+    begin(supervisor().successor(plan()));
+  }
+
+  private void begin(Supervisor next) {
+    supervisor = next;
+    Supervisors.start(next, hooks);
+  }
+
+  /** Waits until a later run than this one shows its collections and accepts requests. */
+  public void awaitRunAfter(long run) {
+    until("the next run", () -> supervisor().runs() > run && supervisor().copy().listed());
   }
 
   public Supervisor supervisor() {

@@ -128,6 +128,7 @@ class CopyRequestsTest extends Scenario {
     a.awaitReached();
     b.awaitReached();
     awaitFirstStart(pipe);
+    long run = pipe.supervisor().runs();
     CompletableFuture<Void> first = pipe.supervisor().request(new CopyRequest.Remove(List.of("a")));
     CompletableFuture<Void> second =
         pipe.supervisor().request(new CopyRequest.Remove(List.of("a", "b")));
@@ -139,8 +140,7 @@ class CopyRequestsTest extends Scenario {
     } catch (ExecutionException e) {
       // It came while the pipeline started anew: asked again, as it says.
       assertThat(e).hasMessageContaining("MR-NOT-RUNNING");
-      // Until the next run accepts requests, the supervisor shows the previous one, which has "a".
-      pipe.until("the start without a", () -> pipe.status("a") == null);
+      pipe.awaitRunAfter(run);
       pipe.request(new CopyRequest.Remove(List.of("a", "b")));
     }
     origin.update("c", 1, "x");
@@ -180,7 +180,7 @@ class CopyRequestsTest extends Scenario {
     assertThat(kept.copy().isAnyPending()).isFalse();
   }
 
-  /** A reader can reach a gate before the supervisor shows the pipeline and accepts requests. */
+  /** A reader can reach a gate before the status shows the list of collections. */
   private static void awaitFirstStart(Pipe pipe) {
     pipe.await("the first start", CopyView::listed);
   }

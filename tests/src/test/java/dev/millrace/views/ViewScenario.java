@@ -20,6 +20,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.Supervisors;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.Lab;
@@ -188,7 +189,7 @@ abstract class ViewScenario {
                 .storing(plan.settings()),
             new SoloLeadership(),
             new Owner("test", ""));
-    supervisor.start();
+    Supervisors.start(supervisor, hooks);
   }
 
   Supervisor supervisor() {

@@ -48,11 +48,11 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * Opens the connections and starts the threads.
+   * Opens the connections. No change is read until {@link #start}.
    *
    * @throws MillraceException if that fails; nothing stays open
    */
-  public static Pipeline start(
+  public static Pipeline open(
       PipelinePlan plan,
       LeadershipTerm leadershipTerm,
       MetricsRecorder metrics,
@@ -60,17 +60,14 @@ public final class Pipeline implements AutoCloseable {
     PipelineParts parts =
         PipelineParts.open(
             plan, leadershipTerm, metrics, beginning, new SnapshotRules(), System::nanoTime);
-    Pipeline pipeline = new Pipeline(plan, parts);
-    try {
-      pipeline.readThreads.forEach(Thread::start);
-      pipeline.deliverThread.start();
-      pipeline.saveThread.start();
-      return pipeline;
-    } catch (Throwable e) {
-      // For example, the system allows no more threads.
-      pipeline.close();
-      throw e;
-    }
+    return new Pipeline(plan, parts);
+  }
+
+  /** Starts the threads. The caller must stop or close the pipeline, also if this fails. */
+  public void start() {
+    readThreads.forEach(Thread::start);
+    deliverThread.start();
+    saveThread.start();
   }
 
   public PipelineStart opened() {
