@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -98,7 +97,6 @@ class OffsetsUpgradeTest {
       worker.startConfigured(() -> MillraceSourceConnector.of(config).plan(config), tasks);
       await()
           .pollInSameThread()
-          .atMost(Duration.ofMinutes(2))
           .untilAsserted(() -> {
             worker.poll();
             assertThat(worker.records().toString()).contains(CHANGES);

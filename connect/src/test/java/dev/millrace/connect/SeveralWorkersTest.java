@@ -75,7 +75,6 @@ class SeveralWorkersTest {
         say("%d kills, %d records".formatted(kills, topic.end()));
       }
       await()
-          .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofSeconds(1))
           .untilAsserted(() -> {
             restartTasksThatConnectFailed(one);
@@ -168,7 +167,6 @@ class SeveralWorkersTest {
     config.forEach((key, value) -> body.append(key, new BsonString(value)));
     // The workers refuse changes while they agree on a new leader.
     await()
-        .atMost(Duration.ofMinutes(2))
         .until(() ->
             worker.request("PUT", "/connectors/" + database + "/config", body.toJson()).status()
                 < 300);

@@ -17,7 +17,15 @@ import org.jspecify.annotations.Nullable;
  */
 @Unlisted
 public final class PipelineMetrics {
-  final MetricsRecorder recorder = new MetricsRecorder();
+  final MetricsRecorder recorder;
+
+  public PipelineMetrics() {
+    this(new MetricsRecorder());
+  }
+
+  PipelineMetrics(MetricsRecorder recorder) {
+    this.recorder = recorder;
+  }
 
   /**
    * The number of change events, snapshot rows and refreshed documents that the target has stored.

@@ -10,6 +10,7 @@ import dev.millrace.lab.ShardedCluster;
 import dev.millrace.lab.Version;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import dev.millrace.testing.SystemTest;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -57,6 +58,7 @@ class AddedShardTest {
 
   private static Replication start(ShardedCluster cluster, String name, DocumentStore store) {
     return Replication.builder(name, cluster.uri())
+        .closeWithin(Patience.LIMIT)
         .lastPosition(store::position)
         .start(store::store);
   }

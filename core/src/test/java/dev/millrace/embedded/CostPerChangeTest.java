@@ -10,6 +10,7 @@ import com.mongodb.client.model.Updates;
 import com.sun.management.ThreadMXBean;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -59,6 +60,7 @@ class CostPerChangeTest {
 
   private Replication changes() {
     return Replication.builder("cost", mongo.uri("shop"))
+        .closeWithin(Patience.LIMIT)
         .changesOnly()
         .lastPosition(() -> position)
         .start(batch -> {

@@ -11,6 +11,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.SystemTest;
 import java.io.BufferedReader;
@@ -194,6 +195,7 @@ class ExactlyOnceTest {
 
   private Replication start(Callable<@Nullable String> position, BatchHandler handler) {
     return Replication.builder("once", Lab.mongo().uri(database))
+        .closeWithin(Patience.LIMIT)
         .lastPosition(position)
         .start(handler);
   }

@@ -250,6 +250,7 @@ class ReplicationTest {
       orders.insertMany(List.of(doc("{_id: 1}"), doc("{_id: 2}")));
       Replication.Builder builder =
           Replication.builder("test", servers.uri(database))
+              .closeWithin(Patience.LIMIT)
               .collections("orders")
               .lastPosition(store::position);
       Replication first = start(builder, store::store);

@@ -1,15 +1,29 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.engine.internal.pipeline.IdleTimes;
+import dev.millrace.engine.internal.pipeline.MetricsRecorder;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.testing.Hooks;
+import dev.millrace.testing.Patience;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.function.LongSupplier;
 import org.awaitility.Awaitility;
 
 /** Creates and starts supervisors for the tests of other packages. */
 public final class Supervisors {
+  /** With these, a stalled machine causes neither lag nor a further save. */
+  public static final IdleTimes PATIENT = new IdleTimes(Patience.LIMIT, Patience.LIMIT);
+
   private Supervisors() {}
+
+  public static Supervisor of(PipelinePlan plan, IdleTimes times) {
+    PipelineMetrics metrics =
+        new PipelineMetrics(new MetricsRecorder(InstantSource.system(), times));
+    return new Supervisor(
+        plan, new SoloLeadership(), new Owner("test", ""), metrics, System::nanoTime);
+  }
 
   /** Returns when the first attempt to start has succeeded or failed, or waits at a gate. */
   public static void start(Supervisor supervisor, Hooks hooks) {

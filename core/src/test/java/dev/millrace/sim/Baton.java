@@ -1,5 +1,6 @@
 package dev.millrace.sim;
 
+import dev.millrace.testing.Patience;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * and says where everybody stands.
  */
 final class Baton {
-  private static final long PATIENCE_NANOS = 20_000_000_000L;
+  private static final long PATIENCE_NANOS = Patience.LIMIT.toNanos();
   private static final long FOREVER = Long.MAX_VALUE;
 
   /** Something that runs. */

@@ -17,6 +17,12 @@ public final class Patience implements BeforeAllCallback {
 
   public static final Duration LIMIT = Duration.ofSeconds(SECONDS);
 
+  /** The limit as a setting or an option takes it. */
+  public static final String TEXT = SECONDS + "s";
+
+  /** The entry of a pipeline in YAML that gives its stop this much time. */
+  public static final String YAML = "limits: {stop_within: " + TEXT + "}";
+
   /** For a loop that polls by itself: true until the limit has passed. */
   public static BooleanSupplier begin() {
     long began = System.nanoTime();

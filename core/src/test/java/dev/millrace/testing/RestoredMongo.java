@@ -12,7 +12,6 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -45,7 +44,7 @@ public final class RestoredMongo {
       } catch (MongoSocketReadException e) {
         // It is gone, which is the answer.
       }
-      Awaitility.await().atMost(Duration.ofMinutes(1)).until(() -> !alone.isAlive(0));
+      Awaitility.await().until(() -> !alone.isAlive(0));
     }
     MongoServers member =
         MongoServers.builder().kind(MongoServers.Kind.UNINITIATED).folder(data).start();

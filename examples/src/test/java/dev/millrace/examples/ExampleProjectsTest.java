@@ -16,7 +16,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.awaitility.core.ThrowingRunnable;
@@ -44,7 +43,7 @@ class ExampleProjectsTest {
   }
 
   private static void awaitUntil(ThrowingRunnable holds) {
-    await().atMost(Duration.ofMinutes(2)).untilAsserted(holds);
+    await().untilAsserted(holds);
   }
 
   @Test

@@ -69,8 +69,12 @@ public final class Main implements Runnable {
 
   /** Runs one command line; returns its exit code. */
   public static int execute(Console console, String... args) {
+    return execute(commandLine(console, args), console, args);
+  }
+
+  static int execute(CommandLine parser, Console console, String... args) {
     LineEncoder.completeAdviceWith(console.advice()::complete);
-    return commandLine(console, args).execute(args);
+    return parser.execute(args);
   }
 
   /**

@@ -65,7 +65,7 @@ public final class ControlServer implements AutoCloseable {
     this.deadLetters = new DeadLetterRoutes(requests, documents);
     this.audits = new AuditRoutes(documents);
     this.charts = new ChartHistory(this.pipelines, control.state());
-    this.pages = new PageRoutes(charts, control.verifications());
+    this.pages = new PageRoutes(charts, control);
     this.cluster = new ClusterRoutes(instance, listener);
     this.javalin = Javalin.create(this::configure);
   }

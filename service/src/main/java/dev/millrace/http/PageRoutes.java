@@ -4,7 +4,6 @@ import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.MongoUri;
 import io.javalin.http.Context;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -17,9 +16,6 @@ final class PageRoutes implements AutoCloseable {
   private static final int MAX_LIMIT = 1_000;
   private static final int DEFAULT_LIMIT = 100;
 
-  /** A target that hangs delays the list of collections no longer than this. */
-  private static final Duration COUNTED_WITHIN = Duration.ofSeconds(2);
-
   private final ChartHistory charts;
   private final Verifications verifications;
 
@@ -28,12 +24,12 @@ final class PageRoutes implements AutoCloseable {
       Executors.newCachedThreadPool(
           Thread.ofPlatform().daemon().name("millrace-letter-counts-", 1).factory());
 
-  private final DeadLetterCounts deadLetters =
-      new DeadLetterCounts(threads, System::nanoTime, COUNTED_WITHIN);
+  private final DeadLetterCounts deadLetters;
 
-  PageRoutes(ChartHistory charts, Verifications verifications) {
+  PageRoutes(ChartHistory charts, ControlOptions control) {
     this.charts = charts;
-    this.verifications = verifications;
+    this.verifications = control.verifications();
+    this.deadLetters = new DeadLetterCounts(threads, System::nanoTime, control.countTimeout());
   }
 
   void addTo(PipelineRoutes routes) {

@@ -1,15 +1,26 @@
 package dev.millrace.cli;
 
 import dev.millrace.cli.common.Console;
+import dev.millrace.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.OptionSpec;
 
 /** A command that was run in this process, and what it left on stdout and stderr. */
 public record Ran(int code, String out, String err) {
+  /**
+   * A busy machine can exceed their defaults, so they get {@link Patience} unless they are given.
+   */
+  private static final Set<String> SHORT_LIMITS = Set.of("copy --retry-for", "verify --wait");
+
   /** Without any environment variable. */
   public static Ran of(List<String> line) {
     return with(Map.of(), line);
@@ -18,15 +29,27 @@ public record Ran(int code, String out, String err) {
   public static Ran with(Map<String, String> environment, List<String> line) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     ByteArrayOutputStream err = new ByteArrayOutputStream();
-    int code =
-        Main.execute(
-            new Console(
-                environment,
-                new PrintStream(out, true, StandardCharsets.UTF_8),
-                new PrintStream(err, true, StandardCharsets.UTF_8)),
-            line.toArray(String[]::new));
+    Console console =
+        new Console(
+            environment,
+            new PrintStream(out, true, StandardCharsets.UTF_8),
+            new PrintStream(err, true, StandardCharsets.UTF_8));
+    String[] words = line.toArray(String[]::new);
+    CommandLine parser = Main.commandLine(console, words);
+    // The help must show the product's defaults.
+    if (!line.contains("--help") && !line.contains("-h")) {
+      parser.setDefaultValueProvider(Ran::patientDefault);
+    }
+    int code = Main.execute(parser, console, words);
     return new Ran(
         code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+  }
+
+  private static @Nullable String patientDefault(ArgSpec argument) {
+    return argument instanceof OptionSpec option
+            && SHORT_LIMITS.contains(option.command().name() + " " + option.longestName())
+        ? Patience.TEXT
+        : null;
   }
 
   /**

@@ -1,7 +1,6 @@
 package dev.millrace.http;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 import dev.millrace.config.HttpConfig;
 import dev.millrace.deadletters.DeadLetter;
@@ -92,21 +91,11 @@ class ApiAnswersTest {
     shop.postponedChanges = List.of(Finding.warning("MR-TEST", "a view is in the way"));
     bare.state = new PipelineState.Starting(2, "the target is away");
     start(Patience.LIMIT);
-    awaitCountOfDeadLetters();
 
     get("api/pipelines", "api/pipelines?collections=none", SHOP + "collections?from=1&limit=2");
     get(SHOP + "audit", SHOP + "audit?search=ord", "api/pipelines/bare/audit", SHOP + "verify");
     send(request(SHOP + "audit?search=users"), "GET without a token");
     assertAnswers("pipelines");
-  }
-
-  /** The route waits only briefly for its first count. Later answers use the cached one. */
-  private void awaitCountOfDeadLetters() {
-    HttpRequest collections = request(SHOP + "collections").build();
-    await()
-        .until(
-            () -> client.send(collections, HttpResponse.BodyHandlers.ofString()).body(),
-            body -> body.contains("\"dead_letters\":1"));
   }
 
   /** Only a running engine records metrics, and then their values vary. */

@@ -9,6 +9,7 @@ import dev.millrace.ha.ClusterView.Member;
 import dev.millrace.ha.ClusterView.Role;
 import dev.millrace.lab.Ports;
 import dev.millrace.settings.Secret;
+import dev.millrace.testing.Patience;
 import java.net.Socket;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -38,9 +39,7 @@ class ClusterRoutesTest {
             List.of(),
             Map.of(),
             new ControlOptions(
-                Optional.of(new Secret("token")),
-                new FakeReload(),
-                ControlOptions.DEFAULT_TIMEOUT)));
+                Optional.of(new Secret("token")), new FakeReload(), Patience.LIMIT)));
     return listener;
   }
 

@@ -9,6 +9,7 @@ import dev.millrace.deadletters.NoDeadLetters;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Probe;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -55,7 +56,7 @@ class ControlServerTest {
                 PipelineHandle.of(
                     () -> FakePipeline.config("bad", List.of("users")), bad, NoDeadLetters::new)),
             probes,
-            new ControlOptions(Optional.empty(), new FakeReload(), ControlOptions.DEFAULT_TIMEOUT));
+            new ControlOptions(Optional.empty(), new FakeReload(), Patience.LIMIT));
   }
 
   @AfterEach

@@ -5,7 +5,7 @@ import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.Supervisor;
-import dev.millrace.ha.SoloLeadership;
+import dev.millrace.engine.Supervisors;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -66,7 +66,7 @@ final class Hand {
             Duration.ofMillis(300),
             Patience.LIMIT,
             CopyPlan.none());
-    return new Supervisor(plan, new SoloLeadership(), new Owner("test", ""));
+    return Supervisors.of(plan, Supervisors.PATIENT);
   }
 
   private record Quiet(Source source) implements SourceOpener {

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
+import dev.millrace.config.LimitsConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
@@ -11,7 +12,7 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.engine.Supervisors;
-import dev.millrace.ha.SoloLeadership;
+import dev.millrace.engine.internal.pipeline.IdleTimes;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.JetStreamImage;
@@ -100,6 +101,8 @@ public final class Pipe implements AutoCloseable {
   private int batchSize;
   private Duration gather = Duration.ZERO;
   private long transactionBytes = 16L << 20;
+  private IdleTimes idleTimes = Supervisors.PATIENT;
+  private Duration stopWithin = Patience.LIMIT;
   private @Nullable Supervisor supervisor;
 
   public Pipe(MongoServers servers, String database, Target target, Path folder) {
@@ -200,6 +203,13 @@ public final class Pipe implements AutoCloseable {
     return this;
   }
 
+  /** For a test in which a time limit must expire. Otherwise the limits are {@link Patience}'s. */
+  public Pipe withProductTimeLimits() {
+    idleTimes = IdleTimes.DEFAULT;
+    stopWithin = LimitsConfig.DEFAULT.stopWithin();
+    return this;
+  }
+
   public Path file() {
     return file;
   }
@@ -210,7 +220,7 @@ public final class Pipe implements AutoCloseable {
 
   /** Returns when the first attempt to start has succeeded or failed, or waits at a gate. */
   public Pipe start() {
-    begin(new Supervisor(plan(), new SoloLeadership(), new Owner("test", "")));
+    begin(Supervisors.of(plan(), idleTimes));
     return this;
   }
 
@@ -256,7 +266,7 @@ public final class Pipe implements AutoCloseable {
             32L << 20,
             transactionBytes,
             Duration.ofMillis(100),
-            Duration.ofSeconds(10),
+            stopWithin,
             new CopyPlan(
                 snapshot,
                 parallelism,

@@ -35,7 +35,6 @@ import tools.jackson.databind.json.JsonMapper;
  * {@link #inThisJvm}.
  */
 public final class Relay implements AutoCloseable {
-  private static final Duration PATIENCE = Duration.ofMinutes(4);
   private static final Pattern PAGE = Pattern.compile("page at (http://\\S+/)");
 
   // Waits for the end of its input, whose other end only this JVM holds: no Millrace outlives it.
@@ -206,7 +205,7 @@ public final class Relay implements AutoCloseable {
 
   public int awaitExit() {
     try {
-      assertThat(process().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+      assertThat(process().waitFor(Patience.SECONDS, TimeUnit.SECONDS))
           .as("%s ends", this)
           .isTrue();
     } catch (InterruptedException e) {

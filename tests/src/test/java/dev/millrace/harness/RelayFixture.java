@@ -6,8 +6,7 @@ import com.mongodb.MongoNamespace;
 import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
-import dev.millrace.cli.Main;
-import dev.millrace.cli.common.Console;
+import dev.millrace.cli.Ran;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.JetStreamImage;
 import dev.millrace.lab.Lab;
@@ -16,11 +15,9 @@ import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.SqliteImage;
 import dev.millrace.testing.NeedsServers;
-import java.io.ByteArrayOutputStream;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.io.UncheckedIOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -152,22 +149,14 @@ public abstract class RelayFixture {
   }
 
   private String pipeline(String name, String sink) {
-    return "{name: %s, source: {uri: '%s', database: %s}, sink: %s}"
-        .formatted(name, mongo().uri(), database, sink);
+    return "{name: %s, source: {uri: '%s', database: %s}, %s, sink: %s}"
+        .formatted(name, mongo().uri(), database, Patience.YAML, sink);
   }
 
   /** Runs another command beside, as a person would. */
   protected Said millrace(Map<String, String> variables, String... arguments) {
-    ByteArrayOutputStream out = new ByteArrayOutputStream();
-    ByteArrayOutputStream err = new ByteArrayOutputStream();
-    Console console =
-        new Console(
-            variables,
-            new PrintStream(out, true, StandardCharsets.UTF_8),
-            new PrintStream(err, true, StandardCharsets.UTF_8));
-    int code = Main.execute(console, arguments);
-    return new Said(
-        code, out.toString(StandardCharsets.UTF_8), err.toString(StandardCharsets.UTF_8));
+    Ran ran = Ran.with(variables, List.of(arguments));
+    return new Said(ran.code(), ran.out(), ran.err());
   }
 
   protected MongoCollection<BsonDocument> collection(String name) {

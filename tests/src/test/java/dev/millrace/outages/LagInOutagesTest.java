@@ -59,6 +59,7 @@ class LagInOutagesTest extends Scenario {
       origin.insert("a", 1, "first");
       pipe =
           new Pipe(servers(), origin.name, Pipe.Target.POSTGRES, folder)
+              .withProductTimeLimits()
               .as(source.uri())
               .readingFrom(secondaries)
               .loggingInWith(

@@ -74,12 +74,7 @@ class RelayKillTest extends RelayFixture {
 
   @Test
   void normalStopLosesAndRepeatsNothing() {
-    // On a busy machine, the default limit can expire before the queued changes are delivered.
-    String[] pipelines =
-        everySink().stream()
-            .map(it -> it.replace(", sink: ", ", limits: {stop_within: 100s}, sink: "))
-            .toArray(String[]::new);
-    Relay relay = relay("stopped", pipelines);
+    Relay relay = relay("stopped", everySink().toArray(String[]::new));
     relay.run();
     Workload workload = workload();
     CompletableFuture<Void> work = workload.start();

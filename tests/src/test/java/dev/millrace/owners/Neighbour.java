@@ -39,7 +39,7 @@ final class Neighbour implements AutoCloseable {
    */
   Neighbour(Path folder, String pipeline) throws IOException {
     // If a stop runs out of time, the target does not record it, and the next pipeline may wait.
-    String patient = pipeline.replaceFirst("\\{", "{limits: {stop_within: 1m}, ");
+    String patient = pipeline.replaceFirst("\\{", "{" + Patience.YAML + ", ");
     file =
         Files.writeString(
             Files.createTempFile(folder, "millrace", ".yaml"),

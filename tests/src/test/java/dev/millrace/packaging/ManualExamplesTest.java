@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Program;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -87,7 +87,7 @@ class ManualExamplesTest {
     Program shell = shipped.shell(tools, script.replaceFirst("(?m)^millrace ", "exec millrace "));
     running.push(shell);
     await()
-        .atMost(Duration.ofMinutes(5))
+        .atMost(Patience.LIMIT.multipliedBy(2))
         .until(() -> !shell.isAlive() || shell.output().contains("Ctrl-C"));
     assertThat(shell.isAlive()).as(() -> script + shell.output()).isTrue();
     shell

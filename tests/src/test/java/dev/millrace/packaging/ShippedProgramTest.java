@@ -292,7 +292,6 @@ class ShippedProgramTest {
         "");
     try (Program millrace = run("-Duser.language=de")) {
       await()
-          .atMost(Duration.ofMinutes(3))
           // Millrace recognizes this cause by the English text of the driver.
           .untilAsserted(
               () -> assertThat(millrace.output()).contains("the server does not offer it"));
@@ -363,7 +362,6 @@ class ShippedProgramTest {
   private static void awaitUntil(ThrowingRunnable holds, Program... running) {
     try {
       await()
-          .atMost(Duration.ofMinutes(3))
           .pollInterval(Duration.ofMillis(500))
           .ignoreExceptions()
           .failFast("Millrace ended", () -> !Stream.of(running).allMatch(Program::isAlive))

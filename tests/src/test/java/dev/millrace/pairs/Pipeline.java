@@ -55,6 +55,7 @@ final class Pipeline implements AutoCloseable {
   private Path configure() {
     Document pipeline =
         new Document("name", "shop")
+            .append("limits", new Document("stop_within", Patience.TEXT))
             .append("source", pair.source(Lab.mongo().uri(database), excludes))
             .append("sink", pair.sink(target.settings(), retyped));
     Document all =

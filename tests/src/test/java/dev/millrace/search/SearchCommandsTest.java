@@ -17,7 +17,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
@@ -155,7 +154,6 @@ class SearchCommandsTest {
       products.deleteOne(Filters.eq(2));
       pipeline.until("the new index", true, () -> pipeline.said().contains("MR-SINK-RESET"));
       Awaitility.await()
-          .atMost(Duration.ofMinutes(2))
           .ignoreException(UncheckedIOException.class)
           .until(() -> search.ids("products").size() == PRODUCTS - 3);
     }

@@ -20,7 +20,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -110,12 +109,9 @@ abstract class UpgradeCases extends UpgradeFixture {
   /** Lets the paused snapshot go on, and compares everything with the source. */
   void assertComplete(String pipeline, Reading reading) throws Exception {
     ask(pipeline, "resume", "waiting");
-    await()
-        .atMost(Duration.ofMinutes(3))
-        .until(() -> pipeline(pipeline).at("/copy/commit/consistent").asBoolean());
+    await().until(() -> pipeline(pipeline).at("/copy/commit/consistent").asBoolean());
     // Consumers of Kafka see a transaction a moment after its commit.
     await()
-        .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> {
           Comparison found =
               Comparison.compare(
@@ -137,9 +133,7 @@ abstract class UpgradeCases extends UpgradeFixture {
   void aStreamContinues() throws Exception {
     assertContinued("stream");
     // The rejected document fits this server, so the retry of its dead letter completes the stream.
-    await()
-        .atMost(Duration.ofMinutes(3))
-        .until(() -> ask("stream", "deadletters", "list").equals("no dead letters\n"));
+    await().until(() -> ask("stream", "deadletters", "list").equals("no dead letters\n"));
     assertComplete("stream", () -> JetStreamImage.read(released.nats.url(), "shop"));
   }
 
@@ -180,9 +174,7 @@ abstract class UpgradeCases extends UpgradeFixture {
 
   @Test
   void aSnapshotGoesOnWhereItWasKilled() throws Exception {
-    await()
-        .atMost(Duration.ofMinutes(3))
-        .until(() -> pipeline("half").at("/copy/commit/consistent").asBoolean());
+    await().until(() -> pipeline("half").at("/copy/commit/consistent").asBoolean());
     assertThat(pipeline("half").path("events").asLong()).isLessThan(50);
     assertThat(versions(sqlite("half.db"), "large")).hasSize(50).containsAllEntriesOf(half);
   }
@@ -218,9 +210,7 @@ abstract class UpgradeCases extends UpgradeFixture {
         Relay second = new Relay(folder, "second", cluster, "run")) {
       first.start();
       second.start();
-      await()
-          .atMost(Duration.ofMinutes(3))
-          .until(() -> JetStreamImage.read(released.nats.url(), "club").events() >= 3);
+      await().until(() -> JetStreamImage.read(released.nats.url(), "club").events() >= 3);
       // On a busy machine the leader can change, and each leader begins a term.
       assertThat(first.said() + second.said())
           .doesNotContain("pipeline club: term 1,")

@@ -22,7 +22,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -99,7 +98,6 @@ class UpgradeFrom55c51bb6Test extends UpgradeFixture {
   void theTargetHasEachChangeOnce(String pipeline) {
     // Consumers of Kafka see a transaction a moment after its commit.
     await()
-        .atMost(Duration.ofMinutes(1))
         .untilAsserted(() -> {
           Comparison found =
               Comparison.compare(

@@ -19,7 +19,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -122,7 +121,6 @@ class UpgradeFrom88459b29Test extends UpgradeFixture {
     assertResumedWithoutSnapshot("shared_" + target);
     assertResumed("views_" + target);
     await()
-        .atMost(Duration.ofMinutes(3))
         .untilAsserted(() ->
             assertHas(
                 image(target, "shared"),
@@ -140,7 +138,6 @@ class UpgradeFrom88459b29Test extends UpgradeFixture {
         "SELECT collection_name FROM millrace_freshness WHERE complete_up_to > '%s'"
             .formatted(releasedFreshness.get(target));
     await()
-        .atMost(Duration.ofMinutes(3))
         .untilAsserted(() ->
             assertThat(query(target, "shared", advanced))
                 .containsExactlyInAnyOrder("orders", "customers", "revenue", "largest"));

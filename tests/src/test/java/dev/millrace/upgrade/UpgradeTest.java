@@ -14,7 +14,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -99,7 +98,6 @@ class UpgradeTest {
       }
       // The broker applies the setting a moment later.
       await()
-          .atMost(Duration.ofMinutes(3))
           .untilAsserted(() -> {
             ask("kafka", "deadletters", "replay", "--all");
             assertThat(ask("kafka", "deadletters", "list")).contains("no dead letters");
@@ -126,13 +124,10 @@ class UpgradeTest {
           .as("the last state of the released version")
           .matches(it -> it.containsKey("copyAt"));
       assertResumed("wide");
-      await()
-          .atMost(Duration.ofMinutes(3))
-          .until(() -> pipeline("wide").at("/copy/commit/consistent").asBoolean());
+      await().until(() -> pipeline("wide").at("/copy/commit/consistent").asBoolean());
       // Each of the other 19 collections had one document, and one is new.
       int documents = (int) collection("wide", "c0").countDocuments() + 20;
       await()
-          .atMost(Duration.ofMinutes(1))
           .untilAsserted(() ->
               assertThat(CommittedRecords.of(brokers(), "wide"))
                   .extracting(ConsumerRecord::key)

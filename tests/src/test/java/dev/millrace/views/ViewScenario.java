@@ -184,7 +184,7 @@ abstract class ViewScenario {
                     plan.transactionBytes(),
                     Duration.ofMillis(100),
                     // A restart that cannot deliver its queue in time may cost a further snapshot.
-                    Duration.ofMinutes(1),
+                    Patience.LIMIT,
                     plan.copy())
                 .storing(plan.settings()),
             new SoloLeadership(),

@@ -168,10 +168,7 @@ class ConcurrentLookupTest {
   void samplesTheNextSmallCollectionsAhead() {
     inEach(it -> it.insertOne(doc("{_id: '%s'}".formatted(it.getNamespace().getCollectionName()))));
     // Samples have short time limits of their own, which a busy machine can exceed.
-    Awaitility.await()
-        .atMost(Duration.ofMinutes(2))
-        .pollInSameThread()
-        .untilAsserted(this::needsMongoOnlyForTheFirstSamples);
+    Awaitility.await().pollInSameThread().untilAsserted(this::needsMongoOnlyForTheFirstSamples);
   }
 
   private void needsMongoOnlyForTheFirstSamples() {
@@ -196,9 +193,7 @@ class ConcurrentLookupTest {
       take(source, 1);
       r.in("a").updateOne(doc("{}"), doc("{$inc: {n: 1}}"));
       List<Batch> batches = readAll(source);
-      Awaitility.await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> batches.stream().allMatch(Batch::isReady));
+      Awaitility.await().until(() -> batches.stream().allMatch(Batch::isReady));
       proxy.cut();
       assertThat(((Change.Upsert) decode(batches).getFirst()).document().toDocument())
           .isEqualTo(doc("{_id: 1, n: 2}"));

@@ -19,7 +19,6 @@ import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.table.ColumnType;
 import dev.millrace.testing.NeedsServers;
 import java.lang.reflect.Modifier;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -160,10 +159,7 @@ class SchemaTypesTest {
                 "k".repeat(20)));
     try (SchemaTypes types = new SchemaTypes(options)) {
       // A busy server can exceed the time limit of a sample.
-      List<RawValue> sample =
-          await()
-              .atMost(Duration.ofMinutes(3))
-              .until(() -> types.sample(orders), it -> !it.isEmpty());
+      List<RawValue> sample = await().until(() -> types.sample(orders), it -> !it.isEmpty());
 
       assertThat(sample)
           .extracting(RawValue::toValue)
@@ -185,7 +181,6 @@ class SchemaTypesTest {
     try (SchemaTypes types = new SchemaTypes(options(Lab.mongo().uri()))) {
       assertThat(
               await()
-                  .atMost(Duration.ofMinutes(3))
                   .until(
                       () -> types.sample(new Namespace(database, "orders")), it -> !it.isEmpty()))
           .hasSize(sampled);

@@ -305,6 +305,7 @@ class ShardedSourceTest {
     List<Integer> batchSizes = new CopyOnWriteArrayList<>();
     try (Replication replication =
             Replication.builder("transfers", cluster.uri(name))
+                .closeWithin(Patience.LIMIT)
                 .changesOnly()
                 .lastPosition(() -> null)
                 .start(batch -> batchSizes.add(batch.size()));

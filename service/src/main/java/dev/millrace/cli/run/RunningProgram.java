@@ -129,6 +129,7 @@ public final class RunningProgram implements AutoCloseable {
             config.http().currentToken(),
             new Reloader(config, configReader, pipelines, configuration),
             ControlOptions.DEFAULT_TIMEOUT,
+            ControlOptions.DEFAULT_COUNT_TIMEOUT,
             new BackgroundVerifications(config, pipelines::limiter, budget),
             // The folder's name has the port, so that instances on one machine do not share files.
             state.map(folder -> folder.resolve("http-" + config.http().port())),

@@ -18,6 +18,7 @@ import dev.millrace.http.Instance;
 import dev.millrace.http.Listener;
 import dev.millrace.model.Failure;
 import dev.millrace.settings.Secret;
+import dev.millrace.testing.Patience;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -69,8 +70,7 @@ class RequestCommandTest {
                 new FakeConfiguration(() -> file)),
             List.of(pipeline),
             Map.of(),
-            new ControlOptions(
-                Optional.of(new Secret(TOKEN)), reload, ControlOptions.DEFAULT_TIMEOUT));
+            new ControlOptions(Optional.of(new Secret(TOKEN)), reload, Patience.LIMIT));
     file = configuration("orders, users", "token: " + TOKEN);
   }
 
@@ -257,8 +257,7 @@ class RequestCommandTest {
             new FakeConfiguration(() -> file)),
         List.of(pipeline),
         Map.of(),
-        new ControlOptions(
-            Optional.of(new Secret(TOKEN)), reloads, ControlOptions.DEFAULT_TIMEOUT));
+        new ControlOptions(Optional.of(new Secret(TOKEN)), reloads, Patience.LIMIT));
   }
 
   @Test

@@ -23,7 +23,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -91,9 +90,7 @@ class ScanCommandsTest extends CopyFixture {
       Path file = file("", sink, "");
       Path log = folder.resolve(Lab.freshName("log"));
       try (ProgramInThisJvm program = start(file, log)) {
-        await()
-            .atMost(Duration.ofMinutes(1))
-            .until(() -> Files.readString(log).contains("stopped: "));
+        await().until(() -> Files.readString(log).contains("stopped: "));
       }
       assertThat(
               List.of(Files.readString(log), Ran.of(List.of("check"), file.toString()).toString()))
@@ -233,9 +230,7 @@ class ScanCommandsTest extends CopyFixture {
     try (ProgramInThisJvm program = start(slow, log)) {
       eventually("SELECT name FROM users WHERE name = 'Linus'", "Linus");
       users.insertMany(IntStream.range(40, 3_000).mapToObj(id -> document(id, "new")).toList());
-      await()
-          .atMost(Duration.ofMinutes(1))
-          .until(() -> Files.readString(log).contains("is complete"));
+      await().until(() -> Files.readString(log).contains("is complete"));
     }
     assertThat(sql("SELECT id FROM users WHERE name = 'old'")).hasSize(37);
   }
@@ -387,7 +382,6 @@ class ScanCommandsTest extends CopyFixture {
 
   private void eventually(String query, String... values) {
     await()
-        .atMost(Duration.ofMinutes(1))
         .ignoreExceptionsInstanceOf(SQLException.class)
         .untilAsserted(() -> assertThat(sql(query)).containsExactly(values));
   }

@@ -30,7 +30,6 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -126,7 +125,6 @@ class WrongSnapshotTest extends CopyFixture {
 
   private static void awaitSnapshots(Supervisor pipeline) {
     await()
-        .atMost(Duration.ofMinutes(2))
         .until(
             pipeline::copy,
             it ->
@@ -140,9 +138,7 @@ class WrongSnapshotTest extends CopyFixture {
     source.getCollection("orders").insertOne(document(101, "first"));
     source.getCollection("orders").insertOne(document(102, "second"));
     source.getCollection("orders").insertOne(document(103, "third"));
-    await()
-        .atMost(Duration.ofMinutes(2))
-        .untilAsserted(() -> assertThat(sql("SELECT id FROM orders")).contains("103"));
+    await().untilAsserted(() -> assertThat(sql("SELECT id FROM orders")).contains("103"));
   }
 
   @ParameterizedTest
@@ -160,7 +156,6 @@ class WrongSnapshotTest extends CopyFixture {
       bug = wrong;
       pipeline.request(new CopyRequest.Again(List.of("users"), false)).get();
       await()
-          .atMost(Duration.ofMinutes(2))
           .untilAsserted(() ->
               assertThat(pipeline.copy().collections())
                   .extracting(CopyView.Collection::reason)
@@ -172,9 +167,7 @@ class WrongSnapshotTest extends CopyFixture {
       bug = Bug.NONE;
       source.getCollection("users").deleteMany(new Document("name", "Bob"));
       pipeline.request(new CopyRequest.Again(List.of("users"), false)).get();
-      await()
-          .atMost(Duration.ofMinutes(2))
-          .untilAsserted(() -> assertThat(sql(NAMES)).containsExactly("Ada", "Linus"));
+      await().untilAsserted(() -> assertThat(sql(NAMES)).containsExactly("Ada", "Linus"));
       awaitSnapshots(pipeline);
     }
   }

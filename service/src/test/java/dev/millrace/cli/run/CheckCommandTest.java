@@ -22,7 +22,6 @@ import java.sql.DriverManager;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -205,7 +204,6 @@ class CheckCommandTest {
     for (String sink : List.of(postgres(), SQLITE.formatted(folder.resolve("shop.db")))) {
       // A busy server can exceed the time limit of a sample.
       await()
-          .atMost(Duration.ofMinutes(3))
           .untilAsserted(() ->
               assertThat(check(sink, "").out())
                   .contains(
@@ -222,7 +220,6 @@ class CheckCommandTest {
     RunningProgram running = RunningProgram.start(((ConfigResult.Valid) read).config());
     try (running) {
       await()
-          .atMost(Duration.ofMinutes(3))
           .ignoreExceptions()
           .until(() -> !rows("SELECT id FROM " + schema + ".shops").isEmpty());
     }

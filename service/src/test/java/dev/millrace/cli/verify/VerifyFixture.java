@@ -11,6 +11,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,10 +110,11 @@ abstract class VerifyFixture {
         http: {port: %d, token: hunter2}
         pipelines:
           - name: rows
+            %s
             source: {uri: "%s"%s}
             sink: %s
         """
-            .formatted(port, Lab.mongo().uri(database), source, sink));
+            .formatted(port, Patience.YAML, Lab.mongo().uri(database), source, sink));
   }
 
   Path file() {

@@ -11,7 +11,6 @@ import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.Lab;
 import dev.millrace.targets.crate.NeedsCrate;
-import dev.millrace.testing.Patience;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.SystemTest;
@@ -119,13 +118,6 @@ class VerifyUnderLoadTest extends VerifyFixture {
     }
     // Nobody runs it now.
     assertNineDifferences(verify());
-  }
-
-  /** On a busy machine, documents that keep changing can need more than the default wait. */
-  @Override
-  Outcome verify(String... more) {
-    Stream<String> wait = Stream.of("--wait", Patience.SECONDS + "s");
-    return super.verify(Stream.concat(wait, Stream.of(more)).toArray(String[]::new));
   }
 
   /** Of every type, and one that PostgreSQL's index does not take. */

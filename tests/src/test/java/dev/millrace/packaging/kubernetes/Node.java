@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.packaging.ShippedProgram;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -38,7 +39,7 @@ final class Node implements AutoCloseable {
 
   void runUntil(String what, Callable<Boolean> condition) {
     await(what)
-        .atMost(Duration.ofMinutes(5))
+        .atMost(Patience.LIMIT.multipliedBy(2))
         .pollInterval(Duration.ofMillis(500))
         .pollInSameThread()
         .until(() -> {

@@ -18,18 +18,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class Lag {
   /**
-   * The source counts as unresponsive after this time. Even an idle source responds every second,
-   * and each reply wakes the delivering thread.
-   */
-  private static final long SILENT_MILLIS = 5_000;
-
-  /**
    * A stored position of this age is normal: an idle MongoDB advances its time only every 10 s, and
    * Millrace saves an idle position only every 10 s.
    */
   private static final long RECENT_SECONDS = 20;
 
   private final InstantSource clock;
+  private final long silentMillis;
 
   /** The newest cluster time that the source reported; 0 before the first. */
   private long sourceTime;
@@ -59,8 +54,9 @@ final class Lag {
   /** Whether an attempt has failed after the time in {@link #since}. */
   private boolean hasFailed;
 
-  Lag(InstantSource clock) {
+  Lag(InstantSource clock, IdleTimes times) {
     this.clock = clock;
+    this.silentMillis = times.silentAfter().toMillis();
   }
 
   /** Records a reply of the source, with its newest cluster time. */
@@ -181,7 +177,7 @@ final class Lag {
   }
 
   private boolean isRecent(@Nullable Long localMillis) {
-    return localMillis != null && clock.millis() - localMillis < SILENT_MILLIS;
+    return localMillis != null && clock.millis() - localMillis < silentMillis;
   }
 
   private static long millis(long clusterTime) {

@@ -32,6 +32,9 @@ public final class MetricsRecorder {
    */
   final OplogReach reach = new OplogReach();
 
+  /** The lag depends on both times, so {@link SaveStage} takes its interval from here. */
+  final IdleTimes idleTimes;
+
   private final InstantSource clock;
   private final Lag lag;
   private final ChangeCounts byCollection = new ChangeCounts();
@@ -51,12 +54,13 @@ public final class MetricsRecorder {
   private volatile @Nullable Freshness tables;
 
   public MetricsRecorder() {
-    this(InstantSource.system());
+    this(InstantSource.system(), IdleTimes.DEFAULT);
   }
 
-  MetricsRecorder(InstantSource clock) {
+  public MetricsRecorder(InstantSource clock, IdleTimes idleTimes) {
+    this.idleTimes = idleTimes;
     this.clock = clock;
-    this.lag = new Lag(clock);
+    this.lag = new Lag(clock, idleTimes);
     this.interruptions = new Interruptions(clock);
   }
 

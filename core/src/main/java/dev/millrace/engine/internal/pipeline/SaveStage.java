@@ -32,7 +32,6 @@ import org.slf4j.LoggerFactory;
  */
 final class SaveStage implements Stage {
   private static final Logger LOG = LoggerFactory.getLogger(SaveStage.class);
-  private static final long IDLE_EVERY_NANOS = TimeUnit.SECONDS.toNanos(10);
   private static final long RETRY_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final String pipeline;
@@ -43,6 +42,7 @@ final class SaveStage implements Stage {
   private final boolean isWrittenBySink;
   private final LongSupplier nanoClock;
   private final long everyNanos;
+  private final long idleEveryNanos;
   private final Runnable whenSaved;
   private final Object monitor = new Object();
 
@@ -97,6 +97,7 @@ final class SaveStage implements Stage {
     this.isWrittenBySink = store.isWrittenBySink();
     this.nanoClock = nanoClock;
     this.everyNanos = TimeUnit.MILLISECONDS.toNanos(everyMillis);
+    this.idleEveryNanos = metrics.idleTimes.saveEvery().toNanos();
     this.whenSaved = whenSaved;
     this.savedAt = nanoClock.getAsLong() - everyNanos;
   }
@@ -173,7 +174,7 @@ final class SaveStage implements Stage {
     if (drains) {
       return advance.to();
     }
-    boolean hasWaited = now - savedAt >= (advance.awaited() ? everyNanos : IDLE_EVERY_NANOS);
+    boolean hasWaited = now - savedAt >= (advance.awaited() ? everyNanos : idleEveryNanos);
     return hasWaited && isWorthSaving(advance) && isWorthItsCost(advance) ? advance.to() : null;
   }
 

@@ -34,7 +34,7 @@ class HistoryWatchTest {
 
   private Instant now = Instant.ofEpochSecond(DELIVERED);
   private Optional<CopySource> shared = Optional.empty();
-  private final MetricsRecorder metrics = new MetricsRecorder(() -> now);
+  private final MetricsRecorder metrics = new MetricsRecorder(() -> now, IdleTimes.DEFAULT);
   private final History history = new History();
   private final HistoryWatch watch = new HistoryWatch("test", () -> shared, () -> history, metrics);
   private final Logger logger = (Logger) LoggerFactory.getLogger(HistoryWatch.class);

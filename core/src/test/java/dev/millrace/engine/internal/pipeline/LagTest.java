@@ -31,7 +31,7 @@ class LagTest {
   private static final Failure AWAY = new Failure.Transient("MR-TEST", "the server is away");
 
   private Instant now = Instant.ofEpochSecond(1_800_000_000);
-  private final Lag lag = new Lag(() -> now);
+  private final Lag lag = new Lag(() -> now, IdleTimes.DEFAULT);
 
   @BeforeEach
   void run() {
@@ -80,7 +80,7 @@ class LagTest {
         TableTime.behind(ago(90).clusterTime())
             .storeIn(CollectionCopy.pending(null, Generation.NONE, true));
     CopyState progress = CopyStates.copied(users).updating(Map.of(orders, waiting));
-    MetricsRecorder metrics = new MetricsRecorder(() -> now);
+    MetricsRecorder metrics = new MetricsRecorder(() -> now, IdleTimes.DEFAULT);
     metrics.became(RUNNING);
     metrics.read(0, new BsonTimestamp(sourceSeconds(), 1));
     metrics.drained(ago(0), Duration.ZERO);
