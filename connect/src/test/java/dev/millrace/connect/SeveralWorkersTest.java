@@ -39,9 +39,6 @@ class SeveralWorkersTest {
   private static final int COLLECTIONS = 100;
   private static final int DOCUMENTS = 1_000;
 
-  /** On a busy machine, six tasks cannot write their transactions within the lab's 5 s. */
-  private static final String PATIENT = "producer.transaction.timeout.ms=60000\n";
-
   private final String database = Lab.freshName("workers");
   private final Map<String, Map<Integer, Integer>> written = new TreeMap<>();
   private final Random random = new Random();
@@ -53,8 +50,8 @@ class SeveralWorkersTest {
     }
     Path plugins = PluginFolder.in(folder);
     String brokers = Lab.kafka().address();
-    try (ConnectServer one = ConnectServer.start(brokers, plugins, PATIENT);
-        ConnectServer other = ConnectServer.start(brokers, plugins, PATIENT);
+    try (ConnectServer one = ConnectServer.start(brokers, plugins, "");
+        ConnectServer other = ConnectServer.start(brokers, plugins, "");
         Topic topic = new Topic(brokers, database)) {
       configure(one, 4);
       long end = System.nanoTime() + Duration.ofMinutes(Long.getLong("workers.minutes")).toNanos();

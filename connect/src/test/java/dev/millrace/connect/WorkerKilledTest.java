@@ -32,11 +32,8 @@ class WorkerKilledTest {
   private static final int DOCUMENTS = 20_000;
   private static final int CHANGED = 50;
 
-  /**
-   * On a busy machine, a transaction can exceed the lab's 5 s, which fails its task. A restarted
-   * worker may have to wait this long for the transaction that the kill left open.
-   */
-  private static final String PATIENT = "producer.transaction.timeout.ms=30000\n";
+  /** A restarted worker may have to wait this long for the transaction that the kill left open. */
+  private static final String SHORTER_TRANSACTIONS = "producer.transaction.timeout.ms=30000\n";
 
   private final String database = Lab.freshName("connect");
   private final Map<String, Map<Integer, Integer>> written = new TreeMap<>();
@@ -49,7 +46,7 @@ class WorkerKilledTest {
       fill(name);
     }
     try (ConnectServer worker =
-        ConnectServer.start(Lab.kafka().address(), PluginFolder.in(folder), PATIENT)) {
+        ConnectServer.start(Lab.kafka().address(), PluginFolder.in(folder), SHORTER_TRANSACTIONS)) {
       create(worker);
       await().pollInterval(Duration.ofMillis(5)).until(() -> topic.end() > 1_000);
       worker.kill();

@@ -23,8 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.bson.BsonDocument;
-import org.bson.BsonInt32;
+import org.bson.BsonBoolean;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -164,14 +163,8 @@ class LagInOutagesTest extends Scenario {
     MongoServers set = MongoServers.builder().nodes(3).start();
     atEnd(set);
     set.tagNodes();
-    // Otherwise one secondary may copy from the one that lags, and a busy machine causes elections.
-    BsonDocument config =
-        set.runOnPrimary(BsonDocument.parse("{replSetGetConfig: 1}")).getDocument("config");
-    config
-        .getDocument("settings")
-        .putAll(BsonDocument.parse("{chainingAllowed: false, electionTimeoutMillis: 120000}"));
-    config.put("version", new BsonInt32(config.getNumber("version").intValue() + 1));
-    set.runOnPrimary(new BsonDocument("replSetReconfig", config));
+    // Otherwise one secondary may copy from the one that lags.
+    set.reconfigure(it -> it.getDocument("settings").put("chainingAllowed", BsonBoolean.FALSE));
     int slow = (set.awaitPrimary() + 1) % 3;
     int other = (slow + 1) % 3;
     addOutagesOfTheTarget(set, member(other));

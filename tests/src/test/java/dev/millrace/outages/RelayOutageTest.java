@@ -38,7 +38,7 @@ class RelayOutageTest extends RelayFixture {
   @BeforeAll
   static void startServers() {
     if (!Lab.serversSkipped()) {
-      three = MongoServers.builder().nodes(3).start();
+      three = MongoServers.builder().nodes(3).quickElections().start();
       ownNats = NatsServer.builder().start();
       writer = MongoClients.create(three.uri() + "&socketTimeoutMS=3000&heartbeatFrequencyMS=500");
     }

@@ -44,7 +44,7 @@ class FailoverTest extends Scenario {
   @BeforeAll
   static void startServers() {
     if (!Lab.serversSkipped()) {
-      servers = MongoServers.builder().nodes(3).start();
+      servers = MongoServers.builder().nodes(3).quickElections().start();
     }
   }
 

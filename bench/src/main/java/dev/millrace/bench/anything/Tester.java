@@ -75,8 +75,16 @@ public final class Tester {
   private static MongoDeployment start(Setup setup) {
     Path mongod = Binaries.system().mongod(setup.mongodb());
     return setup.isSharded()
-        ? ShardedCluster.builder().binary(mongod).members(setup.readsSecondaries() ? 3 : 1).start()
-        : MongoServers.builder().binary(mongod).nodes(setup.readsSecondaries() ? 3 : 2).start();
+        ? ShardedCluster.builder()
+            .binary(mongod)
+            .members(setup.readsSecondaries() ? 3 : 1)
+            .quickElections()
+            .start()
+        : MongoServers.builder()
+            .binary(mongod)
+            .nodes(setup.readsSecondaries() ? 3 : 2)
+            .quickElections()
+            .start();
   }
 
   private Optional<Walk.Failure> walk(

@@ -42,7 +42,7 @@ final class ClusterTrial {
     long seed = request.seedOr(1);
     List<Step> steps = Schedule.draw(seed, TimeUnit.MINUTES.toMillis(request.minutesOr(2)));
     try (Receiver receiver = Receiver.start(request.sink());
-        MongoServers mongo = MongoServers.builder().nodes(3).start()) {
+        MongoServers mongo = MongoServers.builder().nodes(3).quickElections().start()) {
       Workload workload =
           Workload.builder(mongo.client(), Receiver.DATABASE)
               .documents(DOCUMENTS)

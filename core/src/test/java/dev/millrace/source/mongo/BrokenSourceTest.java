@@ -69,7 +69,7 @@ class BrokenSourceTest {
   @Test
   @SystemTest
   void resumesOnTheNewPrimaryWhereTheOldOneDied() {
-    try (MongoServers servers = MongoServers.builder().nodes(3).start()) {
+    try (MongoServers servers = MongoServers.builder().nodes(3).quickElections().start()) {
       Reading r = new Reading(servers, "shop");
       Source source = r.now();
       r.in("a").withWriteConcern(WriteConcern.MAJORITY).insertOne(doc("{_id: 1}"));

@@ -35,6 +35,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.AfterAll;
@@ -61,13 +62,8 @@ class SecondaryReadsTest {
   static void start() {
     servers = MongoServers.builder().nodes(3).start();
     servers.tagNodes();
-    // Otherwise the other secondary may copy from the one that lags. And only tests may elect.
-    BsonDocument config = servers.runOnPrimary(doc("{replSetGetConfig: 1}")).getDocument("config");
-    config
-        .getDocument("settings")
-        .putAll(doc("{chainingAllowed: false, electionTimeoutMillis: 120000}"));
-    config.put("version", new BsonInt32(config.getNumber("version").intValue() + 1));
-    servers.runOnPrimary(new BsonDocument("replSetReconfig", config));
+    // Otherwise the other secondary may copy from the one that lags.
+    servers.reconfigure(it -> it.getDocument("settings").put("chainingAllowed", BsonBoolean.FALSE));
   }
 
   @AfterAll

@@ -107,6 +107,7 @@ public final class ConformanceCommand extends CommandGroup {
         MongoServers.builder()
             .binary(new Binaries(console.environment(), console.err()::println).mongod())
             .nodes(NODES)
+            .quickElections()
             .start()) {
       return run(servers.uri(), options);
     } catch (ServerUnavailable e) {

@@ -38,7 +38,7 @@ class ConformanceCommandTest {
 
   @BeforeAll
   static void start() {
-    servers = MongoServers.builder().nodes(3).start();
+    servers = MongoServers.builder().nodes(3).quickElections().start();
   }
 
   @AfterAll
@@ -242,7 +242,7 @@ class ConformanceCommandTest {
       matches = ".+",
       disabledReason = "needs a folder with test files of retryable writes in " + SUITE)
   void applicableTestsOfTheSpecificationPass() {
-    try (MongoServers withLogin = MongoServers.builder().nodes(3).auth().start()) {
+    try (MongoServers withLogin = MongoServers.builder().nodes(3).quickElections().auth().start()) {
       Ran ran = run(withLogin.uri(), "--tests", System.getenv(SUITE));
 
       assertThat(ran.code()).as(ran.out()).isEqualTo(ExitCode.OK);

@@ -131,7 +131,12 @@ public final class DemoServers implements AutoCloseable {
       Deque<AutoCloseable> closing) {
     MongoServers.Kind kind = options.kind();
     MongoServers mongo =
-        MongoServers.builder().binary(binaries.mongod()).kind(kind).nodes(options.nodes()).start();
+        MongoServers.builder()
+            .binary(binaries.mongod())
+            .kind(kind)
+            .nodes(options.nodes())
+            .quickElections()
+            .start();
     closing.push(mongo);
     started.add(mongo);
     return kind == MongoServers.Kind.REPLICA_SET ? mongo.uri() : mongo.directUri(0);
@@ -147,6 +152,7 @@ public final class DemoServers implements AutoCloseable {
             .binary(binaries.mongod())
             .shards(options.shards())
             .members(options.nodes())
+            .quickElections()
             .start();
     closing.push(cluster);
     IntStream.range(0, options.shards()).mapToObj(cluster::shard).forEach(started::add);

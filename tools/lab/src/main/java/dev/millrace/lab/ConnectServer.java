@@ -59,7 +59,7 @@ public final class ConnectServer extends JavaServer {
       Path jars, String brokers, String pluginPath, String more, List<String> jvm) {
     try {
       Path folder = ServerProcess.scratchFolder("millrace-connect-");
-      // Another worker takes over at once, and the transaction of a killed one ends soon.
+      // Another worker takes over at once. A transaction that exceeds its timeout fails its task.
       String lines =
           """
           bootstrap.servers=%s
@@ -79,7 +79,7 @@ public final class ConnectServer extends JavaServer {
           scheduled.rebalance.max.delay.ms=0
           session.timeout.ms=3000
           heartbeat.interval.ms=500
-          producer.transaction.timeout.ms=5000
+          producer.transaction.timeout.ms=60000
           key.converter=org.apache.kafka.connect.storage.StringConverter
           value.converter=org.apache.kafka.connect.storage.StringConverter
           """

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -39,8 +40,9 @@ public final class MongoServers implements MongoDeployment {
   /** The password of {@link #ROOT_USER}. */
   public static final String ROOT_PASSWORD = "lab-root";
 
-  private static final Duration PRIMARY_DEADLINE = Duration.ofSeconds(60);
-  private static final int ELECTION_MILLIS = 4_000;
+  private static final Duration PRIMARY_DEADLINE = Duration.ofMinutes(3);
+  private static final int QUICK_ELECTION_MILLIS = 4_000;
+  private static final int PATIENT_ELECTION_MILLIS = 60_000;
   private static final int HEARTBEAT_MILLIS = 500;
 
   /** The topology to start. */
@@ -108,10 +110,37 @@ public final class MongoServers implements MongoDeployment {
     if (nodes.size() > 1) {
       config.append(
           "settings",
-          new BsonDocument("electionTimeoutMillis", new BsonInt32(ELECTION_MILLIS))
+          new BsonDocument("electionTimeoutMillis", new BsonInt32(QUICK_ELECTION_MILLIS))
               .append("heartbeatIntervalMillis", new BsonInt32(HEARTBEAT_MILLIS)));
     }
     nodes.getFirst().run(new BsonDocument("replSetInitiate", config));
+  }
+
+  /** The first election waits for the timeout too, so a set starts with the short one. */
+  void lengthenElectionTimeout() {
+    reconfigure(config ->
+        config
+            .getDocument("settings")
+            .put("electionTimeoutMillis", new BsonInt32(PATIENT_ELECTION_MILLIS)));
+  }
+
+  /** Edits the configuration of the replica set, and waits until each member has it. */
+  public void reconfigure(Consumer<BsonDocument> edit) {
+    BsonDocument config =
+        runOnPrimary(BsonDocument.parse("{replSetGetConfig: 1}")).getDocument("config");
+    edit.accept(config);
+    BsonInt32 version = new BsonInt32(config.getNumber("version").intValue() + 1);
+    runOnPrimary(new BsonDocument("replSetReconfig", config.append("version", version)));
+    Poll.until(
+        PRIMARY_DEADLINE,
+        () ->
+            nodes.stream()
+                .map(MongoNode::hello)
+                .allMatch(it ->
+                    it != null && it.getNumber("setVersion").intValue() >= version.getValue()),
+        () ->
+            new ServerUnavailable(
+                ServerUnavailable.NOT_STARTED, "Not every node has the new configuration."));
   }
 
   /** MongoDB lets a local client create the first user without a login. */
@@ -213,7 +242,7 @@ public final class MongoServers implements MongoDeployment {
   }
 
   /**
-   * Waits up to a minute for a writable primary and returns its number.
+   * Waits up to three minutes for a writable primary and returns its number.
    *
    * @throws ServerUnavailable when none appears
    */
@@ -230,7 +259,7 @@ public final class MongoServers implements MongoDeployment {
   }
 
   /**
-   * Waits up to a minute until one node is primary and all the others are secondaries.
+   * Waits up to three minutes until one node is primary and all the others are secondaries.
    *
    * @throws ServerUnavailable when that does not happen
    */
@@ -303,7 +332,7 @@ public final class MongoServers implements MongoDeployment {
   /**
    * Makes a node the primary. A node that is still catching up loses, and tries again.
    *
-   * @throws ServerUnavailable if it is not elected within a minute
+   * @throws ServerUnavailable if it is not elected within three minutes
    */
   public void elect(int node) {
     Poll.until(
@@ -324,22 +353,13 @@ public final class MongoServers implements MongoDeployment {
 
   /** Gives each member the tag {@code node}, with its number. */
   public void tagNodes() {
-    BsonDocument config =
-        runOnPrimary(BsonDocument.parse("{replSetGetConfig: 1}")).getDocument("config");
-    for (BsonValue each : config.getArray("members")) {
-      BsonDocument member = each.asDocument();
-      String number = Integer.toString(member.getNumber("_id").intValue());
-      member.put("tags", new BsonDocument("node", new BsonString(number)));
-    }
-    config.put("version", new BsonInt32(config.getNumber("version").intValue() + 1));
-    runOnPrimary(new BsonDocument("replSetReconfig", config));
-    Poll.until(
-        PRIMARY_DEADLINE,
-        () ->
-            nodes.stream()
-                .map(MongoNode::hello)
-                .allMatch(it -> it != null && it.containsKey("tags")),
-        () -> new ServerUnavailable(ServerUnavailable.NOT_STARTED, "Not every node has its tag."));
+    reconfigure(config -> {
+      for (BsonValue each : config.getArray("members")) {
+        BsonDocument member = each.asDocument();
+        String number = Integer.toString(member.getNumber("_id").intValue());
+        member.put("tags", new BsonDocument("node", new BsonString(number)));
+      }
+    });
   }
 
   /** Whether the process of that node exists; a paused one does. */

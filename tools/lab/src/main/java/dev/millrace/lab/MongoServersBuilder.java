@@ -27,6 +27,7 @@ public final class MongoServersBuilder {
   private MongoServers.Kind kind = MongoServers.Kind.REPLICA_SET;
   private int nodes = 1;
   private boolean auth;
+  private boolean quickElections;
   private String setName = MongoServers.SET_NAME;
   private @Nullable Path clusterFolder;
   private @Nullable Path folder;
@@ -46,15 +47,21 @@ public final class MongoServersBuilder {
   }
 
   /**
-   * How many nodes, 1 to 7; only a replica set may have more than one. Several nodes elect a
-   * primary in about five seconds instead of ten. With a shorter timeout, a busy machine would
-   * cause elections.
+   * How many nodes, 1 to 7; only a replica set may have more than one. The others replace a silent
+   * primary only after a minute, so that a busy machine causes no election. For a failover, use
+   * {@link MongoServers#elect} or {@link #quickElections}.
    */
   public MongoServersBuilder nodes(int count) {
     if (count < 1 || count > 7) {
       throw new IllegalArgumentException("A replica set has 1 to 7 nodes, not " + count);
     }
     nodes = count;
+    return this;
+  }
+
+  /** Lets the nodes replace a dead primary in about five seconds. */
+  public MongoServersBuilder quickElections() {
+    quickElections = true;
     return this;
   }
 
@@ -123,6 +130,9 @@ public final class MongoServersBuilder {
       MongoServers servers = new MongoServers(kind, setName, auth, members, scratch);
       try {
         servers.startAll();
+        if (nodes > 1 && !quickElections) {
+          servers.lengthenElectionTimeout();
+        }
       } catch (IOException | RuntimeException e) {
         servers.close();
         throw e;

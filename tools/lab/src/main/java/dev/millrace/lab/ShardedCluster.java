@@ -110,6 +110,8 @@ public final class ShardedCluster implements MongoDeployment {
             // Otherwise a chunk that the balancer has moved cannot return for 15 minutes.
             .parameter("orphanCleanupDelaySecs", "0")
             .nodes(members)
+            // The builder of the cluster lengthens the timeout once all shards have joined.
+            .quickElections()
             .start());
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.lab;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link ShardedCluster}, by default two shards of one member and one mongos. */
@@ -11,6 +12,7 @@ public final class ShardedClusterBuilder {
   private int members = 1;
   private int routers = 1;
   private boolean auth;
+  private boolean quickElections;
   private @Nullable Path binary;
 
   ShardedClusterBuilder() {}
@@ -23,6 +25,12 @@ public final class ShardedClusterBuilder {
   /** How many members each shard has. The config server has one. */
   public ShardedClusterBuilder members(int count) {
     members = atLeastOne(count, "member");
+    return this;
+  }
+
+  /** As {@link MongoServersBuilder#quickElections}, for each shard. */
+  public ShardedClusterBuilder quickElections() {
+    quickElections = true;
     return this;
   }
 
@@ -58,6 +66,9 @@ public final class ShardedClusterBuilder {
               mongod, mongos, members, auth, ServerProcess.scratchFolder("millrace-shards-"));
       try {
         cluster.start(shards, routers);
+        if (members > 1 && !quickElections) {
+          IntStream.range(0, shards).forEach(it -> cluster.shard(it).lengthenElectionTimeout());
+        }
       } catch (IOException | RuntimeException e) {
         cluster.close();
         throw e;

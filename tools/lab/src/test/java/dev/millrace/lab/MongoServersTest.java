@@ -53,7 +53,7 @@ class MongoServersTest {
   @Test
   @Tag("system")
   void threeNodesElectAnotherPrimaryWhenTheirsIsKilled() {
-    try (MongoServers servers = MongoServers.builder().nodes(3).start()) {
+    try (MongoServers servers = MongoServers.builder().nodes(3).quickElections().start()) {
       MongoCollection<Document> collection =
           servers.client().getDatabase("test").getCollection("kept");
       collection.insertOne(new Document("_id", 1));

@@ -45,7 +45,8 @@ class ShardedClusterTest {
   @Test
   void demandsALoginAndSurvivesTheLossOfAShardsPrimary() {
     Path log;
-    try (ShardedCluster cluster = ShardedCluster.builder().shards(1).members(3).auth().start();
+    try (ShardedCluster cluster =
+            ShardedCluster.builder().shards(1).members(3).quickElections().auth().start();
         MongoClient stranger =
             MongoClients.create("mongodb://127.0.0.1:" + cluster.routerPort(0))) {
       collection(cluster.client()).insertOne(new Document("_id", 1));

@@ -155,7 +155,7 @@ class WorkloadTest {
   @Test
   @Tag("system")
   void continuesAfterAFailover() throws Exception {
-    try (MongoServers servers = MongoServers.builder().nodes(3).start()) {
+    try (MongoServers servers = MongoServers.builder().nodes(3).quickElections().start()) {
       Workload workload =
           Workload.builder(servers.client(), "failover").documents(50).endless().build();
       CompletableFuture<Void> end = workload.start();

@@ -41,7 +41,11 @@ public final class MongoDemo implements DemoTargetType {
   @Override
   public DemoTarget start(DemoPlace place) {
     MongoServers servers =
-        MongoServers.builder().binary(place.binaries().mongod()).nodes(place.nodes()).start();
+        MongoServers.builder()
+            .binary(place.binaries().mongod())
+            .nodes(place.nodes())
+            .quickElections()
+            .start();
     place.startedMongo().accept(servers);
     return new Database(servers.uri(), place.name(), servers);
   }
