@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.OrdinaryUser;
 import dev.millrace.lab.Poll;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.ServerProcess;
@@ -40,7 +41,10 @@ record PgBouncer(ServerProcess process, int port) implements AutoCloseable {
         """
             .formatted(Lab.postgres().port(), port, mode, poolSize));
     List<String> command =
-        Stream.concat(asUser().stream(), Stream.of(PROGRAM.toString(), file.toString())).toList();
+        Stream.concat(
+                OrdinaryUser.prefix("PgBouncer").stream(),
+                Stream.of(PROGRAM.toString(), file.toString()))
+            .toList();
     ServerProcess pooler = ServerProcess.start(command, Map.of(), folder.resolve("output"), folder);
     try {
       Poll.until(Patience.LIMIT, () -> answers(port), IllegalStateException::new);
@@ -54,12 +58,6 @@ record PgBouncer(ServerProcess process, int port) implements AutoCloseable {
   @Override
   public void close() {
     process.kill();
-  }
-
-  private static List<String> asUser() {
-    return System.getProperty("user.name").equals("root")
-        ? List.of("unshare", "-U", "-i")
-        : List.of();
   }
 
   private static boolean answers(int port) {
