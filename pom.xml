@@ -79,10 +79,12 @@
     <!-- The rest applies to both. Logs go to target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.long.runs/>
-    <!-- With two cores the JDK's common pool has one thread: a task that waits would hold up all others for ever. -->
+    <!-- With two cores the JDK's common pool has one thread: a task that waits would hold up all others for ever.
+         The locale is the one that Main sets. -->
     <argLine>
       -Xmx${test.heap} ${test.jvm.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16
       -Dservers=${servers} -Dservers.small=true -Dtest.in.memory=${test.in.memory}
+      -Duser.language=en -Duser.country= -Duser.language.format=en -Duser.country.format=
       -Drepetitions=${repetitions} ${test.long.runs}
     </argLine>
     <!-- A test that waits for ever fails by name, with the stacks of all threads. -->

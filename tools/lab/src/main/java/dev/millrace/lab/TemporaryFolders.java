@@ -1,6 +1,8 @@
 package dev.millrace.lab;
 
+import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.regex.Matcher;
@@ -14,14 +16,13 @@ public final class TemporaryFolders {
   private static final Path MEMORY = Path.of("/dev/shm");
   private static final long PLENTY_BYTES = 8L << 30;
   private static final Pattern AVAILABLE = Pattern.compile("MemAvailable:\\s*(\\d+) kB");
-  private static final boolean IN_MEMORY = Boolean.getBoolean("test.in.memory") && hasPlenty();
+  private static final boolean IN_MEMORY =
+      Boolean.getBoolean("test.in.memory") && hasPlenty() && canRunScriptsIn(MEMORY);
 
   private TemporaryFolders() {}
 
   public static Path create(String prefix) throws IOException {
-    return IN_MEMORY
-        ? Files.createTempDirectory(MEMORY, prefix)
-        : Files.createTempDirectory(prefix);
+    return Files.createTempDirectory(parent(), prefix);
   }
 
   private static boolean hasPlenty() {
@@ -29,9 +30,35 @@ public final class TemporaryFolders {
       Matcher available = AVAILABLE.matcher(Files.readString(Path.of("/proc/meminfo")));
       return available.find()
           && Long.parseLong(available.group(1)) * 1024 > PLENTY_BYTES
-          && Files.isWritable(MEMORY)
+          && memoryLimitBytes() > PLENTY_BYTES
           && Files.getFileStore(MEMORY).getUsableSpace() > PLENTY_BYTES;
     } catch (IOException notLinux) {
+      return false;
+    }
+  }
+
+  /** In a container, {@code /proc/meminfo} describes the host, but the JVM knows the limit. */
+  private static long memoryLimitBytes() {
+    return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
+  }
+
+  /** The folder in which {@link #create} makes its folders. */
+  static Path parent() {
+    return IN_MEMORY ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
+  }
+
+  /** Tests write scripts and run them, which fails in a folder that is mounted with noexec. */
+  static boolean canRunScriptsIn(Path folder) {
+    try {
+      Path script = Files.createTempFile(folder, "millrace-", ".sh");
+      try {
+        Files.writeString(script, "#!/bin/sh\n");
+        return script.toFile().setExecutable(true)
+            && new ProcessBuilder(script.toString()).start().onExit().join().exitValue() == 0;
+      } finally {
+        Files.delete(script);
+      }
+    } catch (IOException refused) {
       return false;
     }
   }
