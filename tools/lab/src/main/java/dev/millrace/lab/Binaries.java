@@ -106,8 +106,8 @@ public final class Binaries {
   }
 
   /**
-   * A nats-server: {@code NATS_SERVER}, else one on {@code PATH}, else built by Go, else the copy
-   * in a Python wheel.
+   * A nats-server: {@code NATS_SERVER}, else one on {@code PATH}, else built by Go. Only if that
+   * fails, it is a third party's copy in a Python wheel.
    *
    * @param version such as {@code 2.14.0}; no other is returned. If empty, any with atomic batches.
    * @throws ServerUnavailable when there is none

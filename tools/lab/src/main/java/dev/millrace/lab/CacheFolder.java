@@ -6,16 +6,20 @@ import java.nio.channels.FileLock;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The folder of downloaded programs. A lock lets one process at a time add to it.
+ * The folder of downloaded programs. Each has its own lock, so a slow one delays no other.
  *
  * @param progress gets a line when something is fetched, on the calling thread
  */
 record CacheFolder(Path folder, Consumer<String> progress) {
   /** Written last: a folder without it is left from an interrupted installation. */
   private static final String READY = "millrace-ready";
+
+  private static final Map<String, Object> MONITORS = new ConcurrentHashMap<>();
 
   /** Fills an empty folder. */
   @FunctionalInterface
@@ -41,15 +45,17 @@ record CacheFolder(Path folder, Consumer<String> progress) {
     Path home = folder.resolve(name);
     Path binary = home.resolve(program);
     if (!has(name, program)) {
-      locked(() -> {
-        if (!has(name, program)) {
-          report(announcement);
-          Folders.delete(home);
-          installation.into(Files.createDirectory(home));
-          Files.createFile(home.resolve(READY));
-          report("ready: " + binary);
-        }
-      });
+      locked(
+          name,
+          () -> {
+            if (!has(name, program)) {
+              report(announcement);
+              Folders.delete(home);
+              installation.into(Files.createDirectory(home));
+              Files.createFile(home.resolve(READY));
+              report("ready: " + binary);
+            }
+          });
     }
     return binary;
   }
@@ -67,15 +73,18 @@ record CacheFolder(Path folder, Consumer<String> progress) {
   /**
    * Runs the addition under a lock that excludes other threads and processes.
    *
+   * @param name of the lock; additions with other names can run at the same time
    * @throws IOException if the folder cannot be created or locked, or the addition fails
    */
-  void locked(Addition addition) throws IOException {
+  void locked(String name, Addition addition) throws IOException {
     Files.createDirectories(folder);
     // A file lock excludes other processes only; within this one it would throw instead of waiting.
-    synchronized (CacheFolder.class) {
+    synchronized (MONITORS.computeIfAbsent(name, any -> new Object())) {
       try (FileChannel channel =
               FileChannel.open(
-                  folder.resolve(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+                  folder.resolve(name + ".lock"),
+                  StandardOpenOption.CREATE,
+                  StandardOpenOption.WRITE);
           FileLock lock = channel.lock()) {
         if (!lock.isValid()) {
           throw new IOException("Cannot lock " + folder);

@@ -8,35 +8,22 @@ import java.util.List;
 import java.util.Objects;
 
 /**
- * One build of a conda-forge package, for Linux on x86-64.
+ * One build of a conda-forge package, for Linux on x86-64. A lock file in the resource folder
+ * {@code conda} pins it and its libraries by checksum; {@code conda_install.py} writes such a file.
  *
  * @param title its name in messages
- * @param sha256 of the package file, lower-case hex
  */
-record CondaPackage(String name, String title, String version, String build, String sha256) {
+record CondaPackage(String name, String title, String version, String build) {
   static final CondaPackage SEAWEEDFS =
-      new CondaPackage(
-          "seaweedfs",
-          "SeaweedFS",
-          "4.18",
-          "hfc2019e_0",
-          "9267bfd6eaa3b3c0fd8278f28cca98b8f63c8593b1ab02b309aad26043445288");
+      new CondaPackage("seaweedfs", "SeaweedFS", "4.18", "hfc2019e_0");
 
   static final CondaPackage OPENSEARCH =
-      new CondaPackage(
-          "opensearch",
-          "OpenSearch",
-          "3.5.0",
-          "hd8ed1ab_0",
-          "e53a821b1dde61e93effdc9db32baa3e9d567d8523c31ef9ec74740aef85f740");
+      new CondaPackage("opensearch", "OpenSearch", "3.5.0", "hd8ed1ab_0");
 
   static final CondaPackage JDK_21 =
-      new CondaPackage(
-          "openjdk",
-          "OpenJDK",
-          "21.0.10",
-          "ha668962_0",
-          "87126a0022812fb81df02f6807a6c844bf43bffbf51a1320fbc41647cae0fcb2");
+      new CondaPackage("openjdk", "OpenJDK", "21.0.10", "ha668962_0");
+
+  static final CondaPackage GO = new CondaPackage("go", "Go", "1.26.3", "h1a1113d_0");
 
   /** A library that installs conda packages, so that users need no conda. */
   private static final String INSTALLER = "py-rattler==0.30.0";
@@ -49,10 +36,21 @@ record CondaPackage(String name, String title, String version, String build, Str
     host.requirePinnedPlatform();
     return host.cache()
         .installed(
-            name + "-" + version + "-" + build,
+            fullName(),
             "bin/" + program,
             "fetching " + title + " " + version + " from conda-forge",
             folder -> install(host.tool("python3").toString(), folder));
+  }
+
+  private String fullName() {
+    return name + "-" + version + "-" + build;
+  }
+
+  private static String extract(String resource, Path file) throws IOException {
+    try (InputStream text = CondaPackage.class.getResourceAsStream(resource)) {
+      Files.copy(Objects.requireNonNull(text, resource), file);
+    }
+    return file.toString();
   }
 
   private void install(String python, Path folder) throws IOException {
@@ -74,20 +72,17 @@ record CondaPackage(String name, String title, String version, String build, Str
                 INSTALLER),
             PackageCache.FETCH_DEADLINE)
         .requireSuccess("pip, which needs Python 3.10 or newer for " + INSTALLER + ",");
-    Path script = work.resolve(SCRIPT);
-    try (InputStream text =
-        Objects.requireNonNull(CondaPackage.class.getResourceAsStream(SCRIPT))) {
-      Files.copy(text, script);
-    }
+    String script = extract(SCRIPT, work.resolve(SCRIPT));
+    String lock = extract("conda/" + fullName() + ".sha256", work.resolve("lock"));
     Processes.Result result =
         Processes.run(
-            List.of(python, script.toString(), name, version, build, sha256, folder.toString()),
+            List.of(python, script, "install", lock, folder.toString()),
             PackageCache.FETCH_DEADLINE);
     if (result.status() == WRONG_CHECKSUM_STATUS) {
       throw new ServerUnavailable(
           ServerUnavailable.WRONG_CHECKSUM,
-          "The package of %s %s has SHA-256 %s, but %s is expected. Find out why your package index serves another file."
-              .formatted(title, version, result.lastLine(), sha256));
+          "A package for %s %s has another SHA-256 than expected (%s). Find out why your package index serves another file."
+              .formatted(title, version, result.lastLine()));
     }
     result.requireSuccess("the download from conda-forge");
     Folders.delete(work);

@@ -75,8 +75,12 @@ record Host(Map<String, String> environment, String platform, Consumer<String> p
     return new CacheFolder(folder.resolve("millrace").toAbsolutePath(), progress);
   }
 
+  boolean hasPinnedPlatform() {
+    return platform.equals(PINNED_PLATFORM);
+  }
+
   void requirePinnedPlatform() throws IOException {
-    if (!platform.equals(PINNED_PLATFORM)) {
+    if (!hasPinnedPlatform()) {
       throw new IOException("there is no package for " + platform);
     }
   }

@@ -59,18 +59,20 @@ public record MavenJars(String name, List<String> artifacts, String sha256) {
    */
   Path fetch(Path maven, CacheFolder cache) throws IOException {
     Path folder = folderIn(cache.folder());
-    cache.locked(() -> {
-      if (!Files.isDirectory(folder)) {
-        cache.report("fetching %s %s".formatted(name, version()));
-        Path work = Files.createTempDirectory(cache.folder(), ".fetch-");
-        try {
-          Files.move(download(maven, work), folder, StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-          Folders.delete(work);
-        }
-        cache.report("ready: " + folder);
-      }
-    });
+    cache.locked(
+        PackageCache.LOCK,
+        () -> {
+          if (!Files.isDirectory(folder)) {
+            cache.report("fetching %s %s".formatted(name, version()));
+            Path work = Files.createTempDirectory(cache.folder(), ".fetch-");
+            try {
+              Files.move(download(maven, work), folder, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+              Folders.delete(work);
+            }
+            cache.report("ready: " + folder);
+          }
+        });
     return folder;
   }
 

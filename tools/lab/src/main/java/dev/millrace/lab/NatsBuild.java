@@ -16,7 +16,7 @@ final class NatsBuild {
 
   /** Whether asking for the default version would start the compiler. */
   static boolean wouldCompile(Host host) {
-    return host.onPath("go").findAny().isPresent()
+    return (host.onPath("go").findAny().isPresent() || host.hasPinnedPlatform())
         && !host.cache().has("nats-server-" + DEFAULT_VERSION, "nats-server");
   }
 
@@ -25,23 +25,39 @@ final class NatsBuild {
     if (!version.matches("\\d+\\.\\d+\\.\\d+")) {
       throw new IOException("Go needs a whole version, such as " + DEFAULT_VERSION);
     }
-    Path go = host.tool("go");
     return host.cache()
         .installed(
             "nats-server-" + version,
             "nats-server",
             "building nats-server " + version + " with Go, which takes a minute or two",
-            folder ->
-                Processes.run(
-                        List.of(
-                            "env",
-                            "GOBIN=" + folder,
-                            "CGO_ENABLED=0",
-                            go.toString(),
-                            "install",
-                            MODULE + "@v" + version),
-                        folder,
-                        PackageCache.FETCH_DEADLINE)
-                    .requireSuccess("go install"));
+            folder -> build(host, version, folder));
+  }
+
+  /** The Go of this machine may be missing or too old. conda-forge's is the second choice. */
+  private static void build(Host host, String version, Path folder) throws IOException {
+    try {
+      compile(host.tool("go"), version, folder);
+    } catch (IOException failed) {
+      if (!host.hasPinnedPlatform()) {
+        throw failed;
+      }
+      compile(CondaPackage.GO.program(host, "go"), version, folder);
+    }
+  }
+
+  private static void compile(Path go, String version, Path folder) throws IOException {
+    Processes.run(
+            List.of(
+                "env",
+                // It may name the files of another Go. Without it, each Go finds its own.
+                "GOROOT=",
+                "GOBIN=" + folder,
+                "CGO_ENABLED=0",
+                go.toString(),
+                "install",
+                MODULE + "@v" + version),
+            folder,
+            PackageCache.FETCH_DEADLINE)
+        .requireSuccess("go install");
   }
 }

@@ -23,6 +23,9 @@ final class PackageCache {
   /** The time limit for one download or one unpacking. */
   static final Duration FETCH_DEADLINE = Duration.ofMinutes(20);
 
+  /** Maven cannot safely fill its repository from two processes, so its downloads share a lock. */
+  static final String LOCK = "";
+
   private static final String UNFINISHED = ".fetch-";
 
   private final CacheFolder cache;
@@ -40,13 +43,15 @@ final class PackageCache {
    */
   Path fetch(PinnedPackage wanted, PinnedPackage.Download download) throws IOException {
     Path binary = wanted.binaryIn(cache.folder());
-    cache.locked(() -> {
-      if (!Files.isExecutable(binary)) {
-        // This process has the lock, so unfinished downloads are those of a killed process.
-        removeUnfinished();
-        fetchLocked(wanted, download);
-      }
-    });
+    cache.locked(
+        LOCK,
+        () -> {
+          if (!Files.isExecutable(binary)) {
+            // This process has the lock, so unfinished downloads are those of a killed process.
+            removeUnfinished();
+            fetchLocked(wanted, download);
+          }
+        });
     return binary;
   }
 

@@ -46,11 +46,13 @@ public record PythonProgram(String project, String version, List<String> more, S
     Path folder = cache.folder().resolve(folderName());
     try {
       if (!isReady(folder)) {
-        cache.locked(() -> {
-          if (!isReady(folder)) {
-            make(python, folder, cache);
-          }
-        });
+        cache.locked(
+            folderName(),
+            () -> {
+              if (!isReady(folder)) {
+                make(python, folder, cache);
+              }
+            });
       }
     } catch (IOException e) {
       throw new ServerUnavailable(

@@ -81,6 +81,24 @@ class ChoiceOfServersTest {
     assertThat(on(MAC).mustCompileNatsServer()).as("with one in the cache").isFalse();
   }
 
+  @Test
+  void buildsNatsWithCondaForgesGoIfTheInstalledOneIsMissingOrFails() throws IOException {
+    Path cached =
+        Files.createDirectories(
+            folder.resolve(
+                "millrace/go-%s-%s/bin"
+                    .formatted(CondaPackage.GO.version(), CondaPackage.GO.build())));
+    goThatEndsWith(0);
+    Files.move(folder.resolve("go"), cached.resolve("go"));
+    Files.createFile(cached.resolveSibling("millrace-ready"));
+    Binaries linux = on(Host.PINNED_PLATFORM);
+
+    assertThat(linux.mustCompileNatsServer()).isTrue();
+    assertThat(Binaries.version(linux.natsServer("2.14.1"))).isEqualTo(new Version(2, 14, 1));
+    goThatEndsWith(1);
+    assertThat(Binaries.version(linux.natsServer("2.14.2"))).isEqualTo(new Version(2, 14, 2));
+  }
+
   private void goThatEndsWith(int status) throws IOException {
     program(
         "go",
