@@ -74,6 +74,7 @@
     <test.order>reversealphabetical</test.order>
     <!-- Surefire runs the first tier. Failsafe runs the tests with @SystemTest, in the profiles system and full. -->
     <surefire.version>3.6.1</surefire.version>
+    <test.tier>quick</test.tier>
     <first.tier.skip>false</first.tier.skip>
     <first.tier.excludes>system</first.tier.excludes>
     <!-- The rest applies to both. Logs go to target/*-reports/*-output.txt. -->
@@ -85,7 +86,7 @@
       -Xmx${test.heap} ${test.jvm.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16
       -Dservers=${servers} -Dservers.small=true -Dtest.in.memory=${test.in.memory}
       -Duser.language=en -Duser.country= -Duser.language.format=en -Duser.country.format=
-      -Drepetitions=${repetitions} ${test.long.runs}
+      -Dtest.tier=${test.tier} -Drepetitions=${repetitions} ${test.long.runs}
     </argLine>
     <!-- A test that waits for ever fails by name, with the stacks of all threads. -->
     <test.junit.parameters>
@@ -647,6 +648,7 @@
     <profile>
       <id>system</id>
       <properties>
+        <test.tier>system</test.tier>
         <first.tier.skip>true</first.tier.skip>
       </properties>
       <build>
@@ -662,6 +664,7 @@
     <profile>
       <id>all</id>
       <properties>
+        <test.tier>all</test.tier>
         <first.tier.excludes/>
       </properties>
     </profile>
@@ -669,6 +672,7 @@
     <profile>
       <id>full</id>
       <properties>
+        <test.tier>full</test.tier>
         <first.tier.skip>false</first.tier.skip>
         <repetitions>run</repetitions>
         <test.long.runs>-Dfull=true -Dchange.over=true -Dworkers.minutes=2 -Dsim.minutes=1</test.long.runs>

@@ -54,4 +54,43 @@
       <scope>provided</scope>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- Tests that are run by name fetch only what they use. -->
+    <profile>
+      <id>prepare-machine</id>
+      <activation>
+        <property>
+          <name>!test</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-surefire-plugin</artifactId>
+            <executions>
+              <!-- It runs in every tier, and its failure always stops the build. -->
+              <execution>
+                <id>prepare-machine</id>
+                <phase>process-test-classes</phase>
+                <goals>
+                  <goal>test</goal>
+                </goals>
+                <configuration>
+                  <test>PrepareMachine</test>
+                  <skip>${maven.test.skip}</skip>
+                  <groups>none()</groups>
+                  <excludedGroups combine.self="override"/>
+                  <forkCount>1</forkCount>
+                  <redirectTestOutputToFile>false</redirectTestOutputToFile>
+                  <testFailureIgnore>false</testFailureIgnore>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
