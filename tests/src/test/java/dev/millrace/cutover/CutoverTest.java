@@ -12,12 +12,12 @@ import dev.millrace.harness.Relay;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.testing.BackgroundWriter;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -231,22 +231,16 @@ class CutoverTest {
     Relay relay = move.run();
     awaitDocuments("users");
 
-    AtomicBoolean writing = new AtomicBoolean(true);
-    Thread writer =
-        Thread.ofPlatform()
-            .start(() -> {
-              while (writing.get()) {
-                move.inSource(
-                    "{update: 'users', updates: [{q: {_id: 1}, u: {$inc: {n: 1}}}], writeConcern: {w: 'majority'}}");
-              }
-            });
+    BackgroundWriter writer =
+        BackgroundWriter.start(round ->
+            move.inSource(
+                "{update: 'users', updates: [{q: {_id: 1}, u: {$inc: {n: 1}}}], writeConcern: {w: 'majority'}}"));
     try {
-      // The first write ends this wait, however long the writer stalls.
+      // The next write ends this wait, however long the writer stalls.
       Ran refused = Ran.of(List.of("cutover", move.file(), "--quiet-for", "2m"));
       assertRefused(refused, "MR-CUTOVER-WRITES", "users");
     } finally {
-      writing.set(false);
-      writer.join();
+      writer.stop();
     }
 
     move.inTarget("{insert: 'users', documents: [{_id: 'stray'}]}");

@@ -14,14 +14,13 @@ import dev.millrace.harness.Relay;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.ShardedCluster;
+import dev.millrace.testing.BackgroundWriter;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.bson.BsonDocument;
@@ -64,11 +63,8 @@ class MoveToShardsTest {
           new MongoNamespace(move.target.getName(), "orders"), "region", List.of("m"));
       move.configure("", "definitions: true,");
 
-      AtomicBoolean writing = new AtomicBoolean(true);
       AtomicInteger written = new AtomicInteger();
-      CompletableFuture<Void> writer =
-          CompletableFuture.runAsync(
-              () -> write(move.source.getCollection("orders"), writing, written));
+      BackgroundWriter writer = startWriting(move.source.getCollection("orders"), written);
       Relay relay = move.program("run", move.file());
       try {
         relay.run();
@@ -83,8 +79,7 @@ class MoveToShardsTest {
         int atKill = written.get();
         await().until(() -> written.get() > atKill + 50);
       } finally {
-        writing.set(false);
-        writer.get();
+        writer.stop();
       }
 
       // The capped collection needs a rename, so the command stops there with half of its work
@@ -122,10 +117,10 @@ class MoveToShardsTest {
   }
 
   /** Inserts, deletes, and changes shard keys so that documents move between the shards. */
-  private static void write(
-      MongoCollection<Document> orders, AtomicBoolean writing, AtomicInteger written) {
+  private static BackgroundWriter startWriting(
+      MongoCollection<Document> orders, AtomicInteger written) {
     Random random = new Random(1);
-    while (writing.get()) {
+    return BackgroundWriter.start(round -> {
       int id = random.nextInt(200);
       if (random.nextInt(10) == 0) {
         orders.deleteOne(Filters.eq("_id", id));
@@ -137,7 +132,7 @@ class MoveToShardsTest {
       }
       written.incrementAndGet();
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(10));
-    }
+    });
   }
 
   @Test

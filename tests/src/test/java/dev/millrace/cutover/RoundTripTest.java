@@ -16,14 +16,13 @@ import dev.millrace.cli.Ran;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.BackgroundWriter;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -117,16 +116,14 @@ class RoundTripTest {
     crm.runCommand(
         BsonDocument.parse(
             "{createIndexes: 'people', indexes: [{name: 'n', key: {n: 1}, unique: true}]}"));
-    AtomicBoolean writing = new AtomicBoolean(true);
-    CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> write(crm, writing));
+    BackgroundWriter writer = startWriting(crm);
     try (Relay relay = program("run", file).inThisJvm()) {
       try {
         relay.run();
         release.run();
         relay.awaitEvents(100);
       } finally {
-        writing.set(false);
-        writer.join();
+        writer.stop();
       }
       relay.until(
           "consistent", true, () -> relay.pipeline(0).at("/copy/commit/consistent").asBoolean());
@@ -142,16 +139,16 @@ class RoundTripTest {
   }
 
   /** Passes unique values from one document to another. */
-  private static void write(MongoDatabase crm, AtomicBoolean writing) {
+  private static BackgroundWriter startWriting(MongoDatabase crm) {
     MongoCollection<Document> people = crm.getCollection("people");
     Random random = new Random(1);
-    while (writing.get()) {
+    return BackgroundWriter.start(round -> {
       Document value = new Document("n", random.nextInt(20));
       people.deleteOne(value);
       people.replaceOne(
           Filters.eq("_id", random.nextInt(20)), value, new ReplaceOptions().upsert(true));
       LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(20));
-    }
+    });
   }
 
   /** The capped collection needs a rename. If the kill is late, the error ends the same step. */

@@ -11,6 +11,7 @@ import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.lab.CollectionWorkload;
 import dev.millrace.lab.Lab;
 import dev.millrace.targets.crate.NeedsCrate;
+import dev.millrace.testing.BackgroundWriter;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.SystemTest;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -57,11 +57,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** In every target, {@code verify} finds exactly the manual changes while the source is busy. */
 class VerifyUnderLoadTest extends VerifyFixture {
-  private final List<HotDocument> hotDocuments = new ArrayList<>();
+  private final List<BackgroundWriter> hotDocuments = new ArrayList<>();
 
   @AfterEach
   void stopWriters() {
-    hotDocuments.forEach(HotDocument::stop);
+    hotDocuments.forEach(BackgroundWriter::stop);
   }
 
   @Test
@@ -86,8 +86,8 @@ class VerifyUnderLoadTest extends VerifyFixture {
     ids();
     CollectionWorkload orders = workload("orders", 1);
     CollectionWorkload edges = workload("edges", 2);
-    hotDocuments.add(new HotDocument(i -> new Document("_id", "counter").append("n", i)));
-    hotDocuments.add(new HotDocument(i -> new Document("_id", "toggle").append("on", i % 2 == 0)));
+    hotDocuments.add(hotDocument(i -> new Document("_id", "counter").append("n", i)));
+    hotDocuments.add(hotDocument(i -> new Document("_id", "toggle").append("on", i % 2 == 0)));
     try (RunningProgram running = start()) {
       List<CompletableFuture<Void>> load = List.of(orders.start(), edges.start());
       awaitCopied(running);
@@ -111,7 +111,7 @@ class VerifyUnderLoadTest extends VerifyFixture {
       assertThat(again.err()).doesNotContain("missing").doesNotContain("different");
 
       change(target);
-      hotDocuments.forEach(HotDocument::stop);
+      hotDocuments.forEach(BackgroundWriter::stop);
       orders.stop();
       edges.stop();
       load.forEach(CompletableFuture::join);
@@ -152,31 +152,13 @@ class VerifyUnderLoadTest extends VerifyFixture {
   }
 
   /** Replaces one document as fast as it can. */
-  private final class HotDocument {
-    private final AtomicBoolean over = new AtomicBoolean();
-    private final CompletableFuture<Void> end;
-
-    HotDocument(IntFunction<Document> state) {
-      MongoCollection<Document> collection = source.getCollection("restless");
-      // Not on the common pool: the JDK's HTTP client needs it, and it may have one thread.
-      end =
-          CompletableFuture.runAsync(
-              () -> {
-                for (int i = 0; !over.get(); i++) {
-                  Document next = state.apply(i);
-                  collection.replaceOne(
-                      new Document("_id", next.get("_id")),
-                      next,
-                      new ReplaceOptions().upsert(true));
-                }
-              },
-              Thread.ofVirtual()::start);
-    }
-
-    void stop() {
-      over.set(true);
-      end.join();
-    }
+  private BackgroundWriter hotDocument(IntFunction<Document> state) {
+    MongoCollection<Document> collection = source.getCollection("restless");
+    return BackgroundWriter.start(round -> {
+      Document next = state.apply(round);
+      collection.replaceOne(
+          new Document("_id", next.get("_id")), next, new ReplaceOptions().upsert(true));
+    });
   }
 
   private static void assertNineDifferences(Outcome found) {
