@@ -11,10 +11,11 @@ FROM debian:stable-slim
 COPY --from=build /millrace /opt/millrace
 RUN groupadd --system --gid 999 millrace \
  && useradd --system --uid 999 --gid 999 --create-home --home-dir /var/lib/millrace millrace \
+ && chmod 1777 /var/lib/millrace \
  && ln -s /opt/millrace/millrace /usr/local/bin/millrace
 # Kubernetes can check runAsNonRoot only for a number.
 USER 999:999
-# Also if the platform chooses another user.
+# The platform may choose another user, so every user can write to this home.
 ENV HOME=/var/lib/millrace
 WORKDIR /var/lib/millrace
 VOLUME /var/lib/millrace

@@ -7,6 +7,8 @@ import dev.millrace.testing.SystemTest;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,38 @@ class LauncherTest {
           ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
               .getVMOption(arguments[1])
               .getValue());
+    }
+  }
+
+  public static final class PrintFolder {
+    private PrintFolder() {}
+
+    public static void main(String[] arguments) {
+      System.out.print(Path.of("").toAbsolutePath());
+    }
+  }
+
+  @Test
+  void staysInAFolderThatTheUserCannotRead() throws Exception {
+    Path unreadable = Files.createDirectory(folder.resolve("private")).toRealPath();
+    try (Installation installed = new Installation(folder, PrintFolder.class)) {
+      installed.keepOnly(PrintFolder.class);
+      List<String> command =
+          new ArrayList<>(
+              List.of(
+                  "sh", "-c", "cd \"$0\" && chmod 300 . && exec \"$@\"", unreadable.toString()));
+      if (System.getProperty("user.name").equals("root")) {
+        // Without these capabilities, the permissions of a folder apply to root too.
+        String dropped = "=-dac_override,-dac_read_search";
+        command.addAll(List.of("setpriv", "--bounding-set" + dropped, "--inh-caps" + dropped));
+      }
+      command.addAll(installed.command("copy"));
+
+      installed.launch(Map.of(), command).waitFor();
+
+      assertThat(installed.stdout()).as(installed.stderr()).isEqualTo(unreadable.toString());
+    } finally {
+      Files.delete(unreadable);
     }
   }
 
