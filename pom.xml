@@ -752,9 +752,11 @@
             <configuration>
               <showWarnings>true</showWarnings>
               <compilerArgs combine.children="append">
-                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path,-restricted</arg>
+                <arg>-Xlint:all,-processing,-serial,-classfile,-options,-path</arg>
                 <arg>${warnings}</arg>
                 <arg>-XDcompilePolicy=simple</arg>
+                <!-- Error Prone requires this on JDK 21. Later JDKs do it by default. -->
+                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
               </compilerArgs>
               <annotationProcessorPaths>
