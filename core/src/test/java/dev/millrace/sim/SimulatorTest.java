@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Operation;
 import dev.millrace.testing.Repeats;
+import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,42 +24,18 @@ class SimulatorTest {
 
   private static final int SEEDS_FOR_MUTANTS = 3_000;
 
-  /** Seeds that find rare faults. If one finds nothing, the test tries all others. */
-  private static final Map<Mutant, Integer> TRIED_FIRST =
-      Map.of(
-          Mutant.RENEWALS_NEVER_GIVE_WAY,
-          557,
-          Mutant.UNCONFIRMED_SAVE,
-          1_187,
-          Mutant.NO_FENCE_AT_THE_SINK,
-          111,
-          Mutant.NO_UUID,
-          483,
-          Mutant.TIME_ONCE_PER_TERM,
-          1_995,
-          Mutant.FIRST_ANSWER_EMPTY,
-          192,
-          Mutant.POSITION_INSIDE_AN_EVENT,
-          298,
-          Mutant.DELIVERED_AGAIN,
-          222,
-          Mutant.SIDE_WITHOUT_BATCH,
-          131,
-          Mutant.SUSPENSION_FORGOTTEN,
-          250);
-
   @BeforeAll
   static void quietly() {
     Simulator.quietly();
   }
 
   @Test
-  void holdsEveryInvariantAndFindsEveryMutant() {
+  void holdsEveryInvariantAndFindsEveryMutant() throws IOException {
     List<Simulator.Found> failing = Simulator.failing(1, SEEDS, 1);
     failing.forEach(found -> {
       throw new AssertionError(found.text(), found.fault());
     });
-    Map<Mutant, Integer> mutants = Simulator.mutants(TRIED_FIRST, SEEDS_FOR_MUTANTS);
+    Map<Mutant, Integer> mutants = Simulator.mutants(MutantSeeds.read(), SEEDS_FOR_MUTANTS);
     System.out.println(
         "simulator: "
             + SEEDS
@@ -67,6 +44,11 @@ class SimulatorTest {
                 .map(entry -> entry.getKey().words() + " " + entry.getValue())
                 .collect(Collectors.joining(", ")));
     assertThat(mutants).doesNotContainValue(0);
+    if (Boolean.getBoolean("write.seeds")) {
+      MutantSeeds.write(mutants);
+    } else if (!mutants.equals(MutantSeeds.read())) {
+      System.out.println("simulator: stale seeds slow this test; run " + MutantSeeds.HOW_TO_WRITE);
+    }
   }
 
   @Test
