@@ -80,10 +80,12 @@
     <!-- The rest applies to both. Logs go to target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
     <test.long.runs/>
+    <!-- ./try shake attaches its debugger with this option. -->
+    <test.agent/>
     <!-- With two cores the JDK's common pool has one thread: a task that waits would hold up all others for ever.
          The locale is the one that Main sets. -->
     <argLine>
-      -Xmx${test.heap} ${test.jvm.args} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16
+      -Xmx${test.heap} ${test.jvm.args} ${test.agent} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16
       -Dservers=${servers} -Dservers.small=true -Dtest.in.memory=${test.in.memory}
       -Duser.language=en -Duser.country= -Duser.language.format=en -Duser.country.format=
       -Dtest.tier=${test.tier} -Drepetitions=${repetitions} ${test.long.runs}
