@@ -64,15 +64,17 @@
     <!-- Whether tests and their servers keep their files in memory, if there is plenty. -->
     <test.in.memory>true</test.in.memory>
     <test.temp.dirs>dev.millrace.testing.TempDirs</test.temp.dirs>
-    <!-- JVMs that share the tests of a module. Each starts servers of its own, and often waits for them.
-         Most modules run beside others. One that runs alone needs more. -->
-    <test.forks>2</test.forks>
+    <!-- JVMs that share the tests of a module. Most modules run beside others; one that runs alone needs more.
+         System tests often wait for their servers, so their profiles raise both numbers. -->
+    <forks.beside>1</forks.beside>
+    <forks.alone>2</forks.alone>
+    <test.forks>${forks.beside}</test.forks>
     <!-- Flags for JVMs that end before compiling for speed pays; QuickJvm in lab explains them. -->
     <quick.jvm>${maven.multiModuleProjectDirectory}/.mvn/quick-jvm.options</quick.jvm>
     <test.jvm.args>"-XX:VMOptionsFile=${quick.jvm}"</test.jvm.args>
     <!-- The same everywhere, and with this module's short classes last: no fork waits long for the other. -->
     <test.order>reversealphabetical</test.order>
-    <!-- Surefire runs the first tier. Failsafe runs the tests with @SystemTest, in the profiles system and full. -->
+    <!-- Surefire runs the tests whose tags a tier does not exclude. Failsafe runs the tests with @SystemTest, in the profiles system and full. -->
     <surefire.version>3.6.1</surefire.version>
     <test.tier>quick</test.tier>
     <first.tier.skip>false</first.tier.skip>
@@ -366,7 +368,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>${surefire.version}</version>
           <configuration>
-            <!-- The tag selects, not the name: one class can have tests of both tiers. -->
+            <!-- The tag selects, not the name: one class can have tests of several tiers. -->
             <groups>system</groups>
             <includes>
               <include>**/*Test.java</include>
@@ -584,6 +586,9 @@
           <compilerArgs>
             <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
             <arg>-J-Xms256m</arg>
+            <!-- The lab is compiled first and alone, and leaves the compiler's classes for the other 45 starts. -->
+            <arg>-J-XX:+AutoCreateSharedArchive</arg>
+            <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/tools/lab/target/javac.jsa</arg>
           </compilerArgs>
         </configuration>
       </plugin>
@@ -646,11 +651,33 @@
   </build>
 
   <profiles>
-    <!-- The system tests alone. -->
+    <!-- .ci/run: the quick tests, and those with @GuardsData. -->
+    <profile>
+      <id>guards</id>
+      <properties>
+        <test.tier>guards</test.tier>
+        <forks.beside>2</forks.beside>
+        <forks.alone>4</forks.alone>
+        <first.tier.excludes>system &amp; !guards</first.tier.excludes>
+      </properties>
+    </profile>
+    <!-- .ci/run rest: exactly the tests that the profile above leaves out. -->
+    <profile>
+      <id>rest</id>
+      <properties>
+        <test.tier>rest</test.tier>
+        <forks.beside>2</forks.beside>
+        <forks.alone>4</forks.alone>
+        <first.tier.excludes>!system | guards</first.tier.excludes>
+      </properties>
+    </profile>
+    <!-- All but the quick tests. -->
     <profile>
       <id>system</id>
       <properties>
         <test.tier>system</test.tier>
+        <forks.beside>2</forks.beside>
+        <forks.alone>4</forks.alone>
         <first.tier.skip>true</first.tier.skip>
       </properties>
       <build>
@@ -662,19 +689,23 @@
         </plugins>
       </build>
     </profile>
-    <!-- Both tiers in Surefire's JVMs, so that they share servers and warmed-up code. -->
+    <!-- All tiers in Surefire's JVMs, so that they share servers and warmed-up code. -->
     <profile>
       <id>all</id>
       <properties>
         <test.tier>all</test.tier>
+        <forks.beside>2</forks.beside>
+        <forks.alone>4</forks.alone>
         <first.tier.excludes/>
       </properties>
     </profile>
-    <!-- Both tiers, with long and repeated runs. core adds the other versions of MongoDB. -->
+    <!-- All tiers, with long and repeated runs. core adds the other versions of MongoDB. -->
     <profile>
       <id>full</id>
       <properties>
         <test.tier>full</test.tier>
+        <forks.beside>2</forks.beside>
+        <forks.alone>4</forks.alone>
         <first.tier.skip>false</first.tier.skip>
         <repetitions>run</repetitions>
         <test.long.runs>-Dfull=true -Dchange.over=true -Dworkers.minutes=2 -Dsim.minutes=1</test.long.runs>
@@ -702,6 +733,8 @@
         <first.tier.excludes/>
         <repetitions>run</repetitions>
         <skipITs>true</skipITs>
+        <forks.beside>2</forks.beside>
+        <forks.alone>4</forks.alone>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
       </properties>
     </profile>

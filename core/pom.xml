@@ -14,7 +14,7 @@
 
   <properties>
     <!-- All other modules wait for this one. -->
-    <test.forks>4</test.forks>
+    <test.forks>${forks.alone}</test.forks>
   </properties>
 
   <dependencies>
@@ -600,7 +600,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- Repeats the tests with @NeedsServers, of both tiers, on the other versions of MongoDB. -->
+    <!-- Repeats the tests with @NeedsServers, of all tiers, on the other versions of MongoDB. -->
     <profile>
       <id>full</id>
       <build>

@@ -17,7 +17,7 @@
     <commit/>
     <test.order>alphabetical</test.order>
     <!-- Most tests wait for elections and timeouts. -->
-    <test.forks>4</test.forks>
+    <test.forks>${forks.alone}</test.forks>
   </properties>
 
   <dependencies>

@@ -16,7 +16,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Most tests wait for elections and timeouts. -->
-    <test.forks>4</test.forks>
+    <test.forks>${forks.alone}</test.forks>
     <shipped.jar.phase>integration-test</shipped.jar.phase>
   </properties>
 

@@ -17,7 +17,7 @@
     <!-- The default factory is in the tests of core, which depend on this module. -->
     <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
     <!-- All other modules wait for this one. -->
-    <test.forks>3</test.forks>
+    <test.forks>${forks.alone}</test.forks>
   </properties>
 
   <dependencies>

@@ -10,8 +10,8 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>millrace-skips</artifactId>
-  <name>Millrace: skipped tests</name>
-  <description>Ends the build with the tests that it skipped, and fails if a skip is not expected.</description>
+  <name>Millrace: test report</name>
+  <description>Ends the build with its failures, skips and cost, and fails if a test failed or a skip is not expected.</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -19,7 +19,7 @@
     <!-- The usual one is among the tests of core. -->
     <test.temp.dirs>org.junit.jupiter.api.io.TempDirFactory$Standard</test.temp.dirs>
     <test.forks>1</test.forks>
-    <!-- The report ends either tier, on the console. -->
+    <!-- The report ends every tier, on the console. -->
     <first.tier.skip>${maven.test.skip}</first.tier.skip>
     <maven.test.skip>false</maven.test.skip>
     <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>
@@ -63,6 +63,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <excludedGroups combine.self="override"/>
+          <testFailureIgnore>false</testFailureIgnore>
           <systemPropertyVariables>
             <build.root>${maven.multiModuleProjectDirectory}</build.root>
             <build.start>${maven.build.timestamp}</build.start>

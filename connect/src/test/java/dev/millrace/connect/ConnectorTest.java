@@ -10,6 +10,7 @@ import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import java.util.ArrayList;
@@ -49,6 +50,7 @@ class ConnectorTest {
 
   @Test
   @NeedsServers
+  @GuardsData
   void findsWhatIsWrongWithMongoDb() {
     String database = Lab.freshName("validate");
     Lab.mongo().client().getDatabase(database).createCollection("orders");
@@ -83,6 +85,7 @@ class ConnectorTest {
 
   @Test
   @NeedsServers
+  @GuardsData
   void takesANewSnapshotOfOneCollectionOnRequest() throws Exception {
     String database = Lab.freshName("again");
     for (String name : List.of("orders", "users")) {
@@ -108,6 +111,7 @@ class ConnectorTest {
   /** Documents may have been deleted that consumers still have. */
   @Test
   @NeedsServers
+  @GuardsData
   void takesANewSnapshotOfTheOnlyCollectionOfATask() throws Exception {
     String database = Lab.freshName("again");
     Namespace orders = new Namespace(database, "orders");
@@ -150,6 +154,7 @@ class ConnectorTest {
 
   @Test
   @NeedsServers
+  @GuardsData
   void dividesALargeCollectionOnce() throws Exception {
     String database = Lab.freshName("large");
     Lab.mongo()
@@ -192,6 +197,7 @@ class ConnectorTest {
 
   @Test
   @NeedsServers
+  @GuardsData
   void keepsTheSchemaOverARestart() throws Exception {
     String database = Lab.freshName("struct");
     MongoCollection<Document> orders =
@@ -214,6 +220,7 @@ class ConnectorTest {
 
   @Test
   @NeedsServers
+  @GuardsData
   void writesEventsWithASchema() throws Exception {
     String database = Lab.freshName("struct");
     MongoCollection<Document> orders =

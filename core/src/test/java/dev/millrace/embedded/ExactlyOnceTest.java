@@ -10,10 +10,10 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -48,6 +48,7 @@ import org.junit.jupiter.api.io.TempDir;
  * in a snapshot, between two batches, before and after its own commit.
  */
 @NeedsServers
+@GuardsData
 class ExactlyOnceTest {
   private static final List<String> COLLECTIONS = List.of("a", "b", "c");
   private static final int DOCUMENTS = 3_000;
@@ -165,7 +166,6 @@ class ExactlyOnceTest {
   }
 
   @Test
-  @SystemTest
   void everyChangeTakesEffectOnceOverManyDeaths() throws Exception {
     Random random = new Random(20_261_220);
     fill();

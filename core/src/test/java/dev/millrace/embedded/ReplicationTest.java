@@ -17,10 +17,10 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Oplog;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -40,6 +40,7 @@ import org.slf4j.LoggerFactory;
 
 /** What a program gets from a real MongoDB. */
 @NeedsServers
+@GuardsData
 class ReplicationTest {
   private final String database = Lab.freshName("lib");
   private final MongoDatabase source = Lab.mongo().client().getDatabase(database);
@@ -241,7 +242,6 @@ class ReplicationTest {
   }
 
   @Test
-  @SystemTest
   void takesANewSnapshotWhenTheOplogDoesNotReachBack() {
     try (MongoServers servers =
         MongoServers.builder().oplogMegabytes(1).arguments("--syncdelay", "1").start()) {

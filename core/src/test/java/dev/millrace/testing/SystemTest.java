@@ -8,9 +8,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Puts a test in the second tier: {@code mvn verify} leaves it out, and {@code mvn verify -Psystem}
- * runs it. It is for tests that take many seconds, because they start whole programs or clusters,
- * or wait for elections and outages. It does not imply {@link NeedsServers}.
+ * A test that starts a server or takes seconds. {@code mvn verify} leaves it out. {@code .ci/run
+ * rest} runs it, unless it or its class {@link GuardsData}. It does not imply {@link NeedsServers}.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
-import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Program;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The projects in this folder, built and run as their users do it. */
 @DisabledIfSystemProperty(named = "servers", matches = "skip")
-@Peripheral
+@SystemTest
 class ExampleProjectsTest {
   private final String database = Lab.freshName("shop");
   private final String uri = Lab.mongo().uri(database);

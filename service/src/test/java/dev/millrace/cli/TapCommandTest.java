@@ -7,6 +7,7 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.StandardCharsets;
@@ -64,6 +65,7 @@ class TapCommandTest {
 
   @Test
   @NeedsServers
+  @SystemTest
   void discoversCollectionsAndReadsTheSelectedOnes() throws Exception {
     String database = Lab.freshName("tap_cli");
     MongoCollection<BsonDocument> orders =

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Promtool;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Repository;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** Evaluates the alerts and the dashboard with Prometheus's own engine. */
 @NeedsServers
-@Peripheral
+@SystemTest
 class PrometheusTest {
   private static final Path PACKAGE = Repository.root().resolve("package");
   private static final Pattern SERIES = Pattern.compile("(?m)^(\\w+)(?:\\{(.*)})? ");

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.model.Updates;
 import dev.millrace.json.SingerColumns;
 import dev.millrace.source.Subset;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -19,6 +20,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** What targets that make columns are told of a stream, run after run. */
+@GuardsData
 class TapColumnsTest extends TapFixture {
   @Override
   TapStream.Fields fields() {

@@ -8,6 +8,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import dev.millrace.source.Secondaries;
 import dev.millrace.source.Tables;
+import dev.millrace.testing.GuardsData;
 import java.lang.reflect.Proxy;
 import java.util.List;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Which fields of a discovered catalog arrive, and what the tap says about their values. */
+@GuardsData
 class TapFieldsTest extends TapFixture {
   private final Logger logger = (Logger) LoggerFactory.getLogger(Tap.class.getPackageName());
   private final ListAppender<ILoggingEvent> log = new ListAppender<>();

@@ -11,7 +11,6 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.Tables;
 import dev.millrace.tap.TapStream.Method;
-import dev.millrace.testing.SystemTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +38,6 @@ import org.junit.jupiter.api.Test;
  * idle session, and kills its cursors, when it is told to. {@code repro/session-timeout} does the
  * same with processes and a server that takes longer.
  */
-@SystemTest
 class TapSessionTest extends TapFixture {
   private static final int DOCUMENTS = 25;
   private static final int MEGABYTE = 1_000_000;

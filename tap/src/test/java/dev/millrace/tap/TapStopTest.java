@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.source.Tables;
+import dev.millrace.testing.GuardsData;
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 /** A tap that follows changes is meant to be stopped. */
+@GuardsData
 class TapStopTest extends TapFixture {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 

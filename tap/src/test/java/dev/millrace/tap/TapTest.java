@@ -14,6 +14,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
+import dev.millrace.testing.GuardsData;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -35,6 +36,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Runs of a tap, one after another, over a real MongoDB. */
+@GuardsData
 class TapTest extends TapFixture {
   private void insertMany(String name, int from, int to) {
     insert(

@@ -8,6 +8,7 @@ import dev.millrace.cli.lab.PipelineProcess;
 import dev.millrace.harness.ClassArchive;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.QuickJvm;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.Repetition;
@@ -52,8 +53,7 @@ class DemoTest {
 
   /** For long by {@code ./bench/soak anything}. */
   @ParameterizedTest
-  @CsvSource({"nats, 2", "sqlite, 2", "postgres, 1", "mongodb, 1", "kafka, 1", "iceberg, 2"})
-  @Repetition(except = {"nats", "mongodb"})
+  @CsvSource({"nats, 2", "postgres, 1", "sqlite, 2"})
   void noDocumentIsMissingAfterRepeatedKills(String sink, String kills) {
     assertZeros(
         "--sink",
@@ -68,9 +68,17 @@ class DemoTest {
     assertThat(report().getNumber("kills").longValue()).isEqualTo(Long.parseLong(kills));
   }
 
+  @ParameterizedTest
+  @CsvSource({"mongodb, 1", "kafka, 1", "iceberg, 2"})
+  @Repetition(except = "mongodb")
+  @GuardsData
+  void noDocumentIsMissingInTheOtherTargets(String sink, String kills) {
+    noDocumentIsMissingAfterRepeatedKills(sink, kills);
+  }
+
   /** For long by {@code ./bench/soak cluster}. */
   @Test
-  @SystemTest
+  @GuardsData
   void followerTakesOverWhenTheLeaderIsKilled() {
     assertZeros("--instances", "3", "--documents", DOCUMENTS, "--kill", "1", "--exit");
     assertThat(report().getNumber("kills").longValue()).isEqualTo(1);
@@ -111,6 +119,7 @@ class DemoTest {
   }
 
   @Test
+  @GuardsData
   void demoRemovesItsDataFromTheGivenServers() throws Exception {
     List<String> before = schemas();
     assertZeros(

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
@@ -43,7 +42,6 @@ class ShopDemoTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"postgres", "sqlite", "mongodb", "kafka", "iceberg"})
-  @Peripheral
   void everyTargetHasTheSameBestSellers(String sink) {
     assertThat(runToTheEnd(300, "--sink", sink)).endsWith(BEST_SELLERS);
   }
@@ -64,7 +62,6 @@ class ShopDemoTest {
   }
 
   @Test
-  @Peripheral
   void theDemoOfASearchIndexEndsWithASearch() {
     assertThat(runToTheEnd(300, "--sink", "opensearch", "--kill", "2"))
         .containsSubsequence("expresso grindr", "Hand grinder", "House espresso");
@@ -78,7 +75,6 @@ class ShopDemoTest {
   }
 
   @Test
-  @Peripheral
   void aShopWithoutOrdersHasNoQuery() {
     assertThat(runToTheEnd(1, "--sink", "sqlite")).doesNotContain("best sellers");
   }
@@ -86,7 +82,6 @@ class ShopDemoTest {
   @ParameterizedTest
   @ValueSource(strings = {"nats", "iceberg"})
   @Repetition(except = "nats")
-  @Peripheral
   void ctrlCShowsTheBestSellersAndRemovesTheData(String sink) {
     List<String> before = demoDatabases();
     try (Relay demo =

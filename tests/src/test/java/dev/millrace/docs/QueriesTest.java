@@ -15,6 +15,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repository;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.math.BigDecimal;
 import java.nio.file.Files;
@@ -93,6 +94,7 @@ class QueriesTest {
   }
 
   @NeedsServers
+  @SystemTest
   @Test
   void postgresAnswersEachQuestion() throws Exception {
     String schema = Lab.freshName("shop");

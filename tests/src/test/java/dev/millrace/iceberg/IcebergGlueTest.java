@@ -18,7 +18,7 @@ import dev.millrace.lab.MotoServer;
 import dev.millrace.lab.Ports;
 import dev.millrace.lab.PythonProgram;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The whole program with moto as Glue and S3, and the logins that only a process can have. */
 @NeedsServers
-@Peripheral
+@SystemTest
 class IcebergGlueTest {
   private static final PythonProgram PYICEBERG =
       new PythonProgram("pyiceberg", "0.12.0", List.of("pyiceberg[pyarrow,glue]"), "python");

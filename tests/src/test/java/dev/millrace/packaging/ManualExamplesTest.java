@@ -8,7 +8,6 @@ import dev.millrace.lab.SearchServer;
 import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Program;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
@@ -29,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @NeedsServers
 @SystemTest
-@Peripheral
 class ManualExamplesTest {
   @TempDir Path folder;
   @TempDir Path tools;

@@ -32,8 +32,8 @@ import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.testing.Authority;
 import dev.millrace.testing.Authority.Issued;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Program;
+import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.TlsMongo;
 import dev.millrace.testing.TlsPostgres;
 import io.nats.client.Connection;
@@ -67,7 +67,7 @@ import org.junit.jupiter.api.io.TempDir;
  * the libraries as separate jars, and a whole JDK. {@code package/test} runs these on the archive.
  */
 @NeedsServers
-@Peripheral
+@SystemTest
 class ShippedProgramTest {
   private final String database = Lab.freshName("shipped");
   private final MongoCollection<Document> orders =

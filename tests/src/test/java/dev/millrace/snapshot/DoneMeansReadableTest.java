@@ -8,6 +8,7 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
@@ -15,6 +16,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /** Scripts wait until a snapshot is done, and then read the target. */
+@GuardsData
 class DoneMeansReadableTest extends Scenario {
   @OnTableAndLog
   void aSnapshotIsDoneOnlyAfterTheTargetHasConfirmedItsRows(Pipe.Target target) throws Exception {

@@ -11,6 +11,7 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Origin;
 import java.util.List;
 import org.bson.BsonArray;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 
 /** Collections that may not, or cannot, be copied. */
+@GuardsData
 class RefusedCollectionsTest extends Scenario {
   @AfterEach
   void refuseNothing() {

@@ -13,6 +13,7 @@ import dev.millrace.harness.OnTableAndLog;
 import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.source.Subset;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
 /** What a user who watches the log learns about snapshots. */
+@GuardsData
 class SnapshotLogTest extends Scenario {
   private final Logger logger = (Logger) LoggerFactory.getLogger(SnapshotLog.class);
   private final List<String> lines = new CopyOnWriteArrayList<>();

@@ -9,11 +9,13 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.harness.PublishedPoints;
 import dev.millrace.harness.Scenario;
 import dev.millrace.model.Change;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.DisplayName;
 
 /** A pipeline that copies and then ends. */
+@GuardsData
 class SnapshotOnlyTest extends Scenario {
   @OnTableAndLog
   @DisplayName("snapshot: only ends the pipeline after the snapshot, with a commit point")

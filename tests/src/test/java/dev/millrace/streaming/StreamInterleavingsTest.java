@@ -8,6 +8,7 @@ import dev.millrace.harness.Scenario;
 import dev.millrace.model.Change;
 import dev.millrace.model.Position;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Oplog;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DisplayName;
 
 /** A stream of which little, or nothing, is for this pipeline. */
+@GuardsData
 class StreamInterleavingsTest extends Scenario {
   @AfterEach
   void refuseNothing() {

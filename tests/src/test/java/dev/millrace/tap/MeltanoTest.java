@@ -11,8 +11,8 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Repository;
+import dev.millrace.testing.SystemTest;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the {@code meltano.yml} of the tap's guide with Meltano and its PostgreSQL loader. */
 @NeedsServers
-@Peripheral
+@SystemTest
 // The first run installs Meltano, which can take ten minutes on a busy machine.
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
 class MeltanoTest {

@@ -10,7 +10,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PythonProgram;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -51,7 +51,7 @@ import tools.jackson.databind.node.ObjectNode;
  * </ul>
  */
 @NeedsServers
-@Peripheral
+@SystemTest
 class TapMongodbTest {
   private static final int SEVERAL_STATES = 2_500;
 

@@ -9,7 +9,7 @@ import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.PythonProgram;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.URI;
@@ -37,7 +37,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /** What the tap writes, piped into targets that other people wrote. */
 @NeedsServers
-@Peripheral
+@SystemTest
 class TapTargetTest {
   private final String database = Lab.freshName("target");
 

@@ -8,6 +8,7 @@ import dev.millrace.lab.Comparison;
 import dev.millrace.model.Change;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
@@ -26,6 +27,7 @@ import org.junit.jupiter.api.Test;
  * of a copy which simply runs beside it: its rows are as of the time when the copy was begun, and
  * are written whenever it gets to that.
  */
+@GuardsData
 class OlderTableTest extends Scenario {
   /**
    * @param ghost a document that is in the table and not in the source; empty for none

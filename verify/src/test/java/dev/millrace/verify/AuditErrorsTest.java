@@ -50,6 +50,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The audit of a target that shows single rows, but fails to list its keys, or keeps growing. */
 @NeedsServers
+@SystemTest
 class AuditErrorsTest implements AuditedPipeline {
   private final String database = Lab.freshName("audit_errors");
   private final MongoDatabase source = Lab.mongo().client().getDatabase(database);
@@ -95,7 +96,6 @@ class AuditErrorsTest implements AuditedPipeline {
 
   /** The ids are strings, which only the server can compare, so the end needs a live connection. */
   @Test
-  @SystemTest
   void aPassKeepsItsEndWhileDocumentsArriveAndConnectionsChange() {
     AtomicInteger ids = new AtomicInteger(100_000);
     Runnable append =

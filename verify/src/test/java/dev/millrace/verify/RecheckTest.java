@@ -33,6 +33,7 @@ import dev.millrace.source.mongo.Scope;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.sqlite.SqliteTarget;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import java.lang.reflect.Proxy;
@@ -58,6 +59,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A document that changes all the time, and a sink that is behind by very many of its states. */
 @NeedsServers
+@GuardsData
 class RecheckTest {
   private static final int STATES = 400;
 

@@ -1,9 +1,9 @@
 package dev.millrace.bench.connectors;
 
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.lab.ConnectServer;
 import dev.millrace.lab.KafkaServer;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.ProcStat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

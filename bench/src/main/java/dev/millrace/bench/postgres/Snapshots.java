@@ -2,9 +2,9 @@ package dev.millrace.bench.postgres;
 
 import dev.millrace.bench.process.Cost;
 import dev.millrace.bench.process.Jvm;
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.bench.process.Program;
 import dev.millrace.lab.Ports;
+import dev.millrace.lab.ProcStat;
 import dev.millrace.lab.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -2,7 +2,6 @@ package dev.millrace.bench.postgres;
 
 import dev.millrace.bench.postgres.MillraceFollower.Build;
 import dev.millrace.bench.postgres.SteadyReport.Figure;
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.bench.process.Program;
 import dev.millrace.bench.report.Report;
 import dev.millrace.bench.report.Results;
@@ -14,6 +13,7 @@ import dev.millrace.bench.setup.UsageException;
 import dev.millrace.lab.Folders;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PostgresServer;
+import dev.millrace.lab.ProcStat;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

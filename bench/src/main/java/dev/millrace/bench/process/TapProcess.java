@@ -1,5 +1,6 @@
 package dev.millrace.bench.process;
 
+import dev.millrace.lab.ProcStat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

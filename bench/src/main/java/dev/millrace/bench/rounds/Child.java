@@ -2,8 +2,8 @@ package dev.millrace.bench.rounds;
 
 import dev.millrace.bench.contenders.Contender;
 import dev.millrace.bench.contenders.Contenders;
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.bench.setup.Scenario;
+import dev.millrace.lab.ProcStat;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;

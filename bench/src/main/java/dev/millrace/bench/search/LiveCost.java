@@ -2,9 +2,9 @@ package dev.millrace.bench.search;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.bench.process.Program;
 import dev.millrace.bench.setup.Orders;
+import dev.millrace.lab.ProcStat;
 import dev.millrace.lab.SearchServer;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,7 +1,6 @@
 package dev.millrace.bench.search;
 
 import dev.millrace.bench.process.Cost;
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.bench.process.Program;
 import dev.millrace.bench.report.Bar;
 import dev.millrace.bench.report.Report;
@@ -14,6 +13,7 @@ import dev.millrace.bench.setup.UsageException;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.Folders;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.lab.ProcStat;
 import dev.millrace.lab.SearchServer;
 import java.io.IOException;
 import java.nio.file.Files;

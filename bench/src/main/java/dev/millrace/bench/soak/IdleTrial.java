@@ -2,7 +2,6 @@ package dev.millrace.bench.soak;
 
 import com.mongodb.client.MongoClient;
 import dev.millrace.bench.process.Jvm;
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.bench.process.Program;
 import dev.millrace.bench.setup.Broker;
 import dev.millrace.bench.setup.Orders;
@@ -10,6 +9,7 @@ import dev.millrace.bench.soak.Soak.Outcome;
 import dev.millrace.bench.soak.Soak.TrialRequest;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
+import dev.millrace.lab.ProcStat;
 import io.nats.client.api.StreamState;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;

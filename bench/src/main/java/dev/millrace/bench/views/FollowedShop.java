@@ -2,9 +2,9 @@ package dev.millrace.bench.views;
 
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.bench.process.ComparedPipeline;
-import dev.millrace.bench.process.ProcStat;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PostgresServer;
+import dev.millrace.lab.ProcStat;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;

@@ -8,13 +8,13 @@ import com.mongodb.MongoNamespace;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.SinkImage;
+import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +23,7 @@ class TesterTest {
   /** On the build's version of MongoDB. For long: {@code ./bench/soak anything --minutes 20}. */
   @ParameterizedTest
   @CsvSource({"1, replica-set, postgres", "2, replica-set, nats", "3, shards, sqlite"})
-  @Tag("system")
+  @SystemTest
   void aShortWalkEndsWithEqualData(long seed, String topology, String sink) {
     assumeFalse(Lab.serversSkipped(), "servers=skip");
     String version = Binaries.version(Binaries.system().mongod()).toString();

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 class LeakSearchTest {
   /** For thousands of rounds: {@code ./bench/soak leaks}. */
   @Test
-  @Tag("system")
+  @SystemTest
   @Timeout(value = 10, unit = TimeUnit.MINUTES)
   @EnabledOnOs(value = OS.LINUX, disabledReason = "only Linux shows the machine in /proc")
   void nothingGrowsInAShortRun() throws Exception {

@@ -6,6 +6,7 @@ import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.Test;
 
 /** Compares what a snapshot delivers with what MongoDB finds among the inserts of its documents. */
 @NeedsServers
+@SystemTest
 class EventMatchTest {
   @Test
   void aSnapshotHasTheDocumentsWhoseInsertsMatch() {

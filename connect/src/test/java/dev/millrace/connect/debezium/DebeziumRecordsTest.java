@@ -14,7 +14,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares records with Debezium's, for the same writes and configuration. */
 @NeedsServers
-@Peripheral
+@SystemTest
 class DebeziumRecordsTest {
   private static final String DATABASE = "shop";
   private static final long YEAR_2020 = 1_577_836_800_000L;

@@ -12,7 +12,7 @@ import dev.millrace.lab.OtherConnector;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Compares records with those of MongoDB's own connector, for the same writes and configuration.
  */
 @NeedsServers
-@Peripheral
+@SystemTest
 class MongoKafkaRecordsTest {
   private static final String DATABASE = "shop";
   private static final String FORMATTERS = "com.mongodb.kafka.connect.source.json.formatter.";

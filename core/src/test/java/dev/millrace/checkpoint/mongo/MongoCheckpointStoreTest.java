@@ -16,6 +16,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.testing.CheckpointCostContractTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.OplogBytes;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@GuardsData
 class MongoCheckpointStoreTest extends CheckpointCostContractTest {
   private static final String IMPATIENT = "impatient";
 

@@ -6,11 +6,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@GuardsData
 class MongoRosterStoreTest {
   private static final Document ID = new Document("_id", new Document("cluster", "club"));
 

@@ -16,8 +16,8 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.connection.KeepAlive;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.Optional;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -28,9 +28,9 @@ import org.junit.jupiter.api.Test;
 
 /** Reading from servers that lose their history, their primary or our session. */
 @NeedsServers
+@GuardsData
 class BrokenSourceTest {
   @Test
-  @SystemTest
   void reportsAPositionThatTheOplogNoLongerHas() {
     try (MongoServers servers =
         MongoServers.builder().oplogMegabytes(1).arguments("--syncdelay", "1").start()) {
@@ -67,7 +67,6 @@ class BrokenSourceTest {
   }
 
   @Test
-  @SystemTest
   void resumesOnTheNewPrimaryWhereTheOldOneDied() {
     try (MongoServers servers = MongoServers.builder().nodes(3).quickElections().start()) {
       Reading r = new Reading(servers, "shop");
@@ -94,7 +93,6 @@ class BrokenSourceTest {
   }
 
   @Test
-  @SystemTest
   void keepsAnIdleCursorAliveByRefreshingItsSession() {
     // A minute is the shortest life a server grants; the refresh is then due every twelve seconds.
     assertThat(KeepAlive.refreshEvery(java.time.Duration.ofMinutes(1)))

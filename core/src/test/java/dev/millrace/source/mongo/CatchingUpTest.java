@@ -8,6 +8,7 @@ import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.protocol.QueryExpression;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,6 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a stream asks of the server so that waiting changes arrive soon. */
 @NeedsServers
+@GuardsData
 class CatchingUpTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("catching_up"));
 

@@ -10,6 +10,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.MongoFault;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Which collections a copy finds. */
 @NeedsServers
+@GuardsData
 class CollectionListTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("list"));
 

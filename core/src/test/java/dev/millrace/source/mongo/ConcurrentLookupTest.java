@@ -18,8 +18,8 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Requests for many collections share their round trips, and run ahead of the delivery. */
 @NeedsServers
+@GuardsData
 class ConcurrentLookupTest {
   private static final int COLLECTIONS = 24;
 
@@ -104,7 +105,6 @@ class ConcurrentLookupTest {
 
   /** If the backlog needed a second lookup, the first one would have found {@code n: 1}. */
   @Test
-  @SystemTest
   void aBacklogOfVeryManyCollectionsIsLookedUpAsOfOneTime() {
     List<MongoCollection<BsonDocument>> collections =
         IntStream.range(0, 110)

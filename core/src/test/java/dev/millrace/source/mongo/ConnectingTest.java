@@ -15,6 +15,7 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener.Connecting;
 import dev.millrace.source.StartFrom;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Optional;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@SystemTest
 class ConnectingTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("connecting"));
 

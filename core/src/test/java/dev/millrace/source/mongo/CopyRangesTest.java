@@ -9,6 +9,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Span;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
 import java.util.List;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ranges and chunks of collections as a real server has them. */
 @NeedsServers
+@GuardsData
 class CopyRangesTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("copy"));
   private final CopySource source = r.copying();

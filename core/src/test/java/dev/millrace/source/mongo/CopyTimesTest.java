@@ -23,9 +23,9 @@ import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /** Reading as of a time, and what comes of it when collection, time or server are not to be had. */
 @NeedsServers
+@GuardsData
 class CopyTimesTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("copy"));
   private final CopySource source = r.copying();
@@ -233,7 +234,6 @@ class CopyTimesTest {
   }
 
   @Test
-  @SystemTest
   void measuresTheOplogAsFarAsThePrivilegesAllow() {
     try (MongoServers servers = MongoServers.builder().auth().start()) {
       servers.runOnPrimary(doc("{replSetResizeOplog: 1, size: 1000, minRetentionHours: 1.5}"));

@@ -4,12 +4,14 @@ import static dev.millrace.source.mongo.Reading.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@GuardsData
 class EmptyFilterTest {
   @Test
   void checkWarnsOfAFilledCollectionThatTheFilterLeavesEmpty() {

@@ -10,6 +10,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.lookup.DocumentLookup;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterEach;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
+@GuardsData
 class EventRulesTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("rules"));
 

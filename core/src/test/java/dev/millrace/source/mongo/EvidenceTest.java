@@ -16,6 +16,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.Replica.Mode;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -35,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Events and lookups of a replica set that seem to say that documents do not exist. */
 @NeedsServers
+@GuardsData
 class EvidenceTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("evidence"));
 

@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.source.CopySource;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** An excluded collection reaches the target by no way. */
 @NeedsServers
+@GuardsData
 class ExclusionTest {
   private final Reading r =
       new Reading(Lab.mongo(), Lab.freshName("exclude")).excluding("sessions", "tmp_*");

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Finding;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Optional;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
+@GuardsData
 class FilterTypesTest {
   private static final Reading SHOP = new Reading(Lab.mongo(), Lab.freshName("types"));
 

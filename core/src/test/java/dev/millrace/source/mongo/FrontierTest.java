@@ -12,6 +12,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.Source;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import java.util.ArrayList;
@@ -28,6 +29,7 @@ import org.junit.jupiter.api.Test;
 
 /** What a real server's stream says beyond its events. */
 @NeedsServers
+@GuardsData
 class FrontierTest {
   private static final int TRANSACTIONS = 150;
   private static final int SIZE = 6;

@@ -11,6 +11,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,6 +43,7 @@ class IdRangeTest {
 
   /** The snapshot and the stream of a range have the same documents, whatever their types. */
   @NeedsServers
+  @GuardsData
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void eachDocumentIsInOneRange(int seed) {

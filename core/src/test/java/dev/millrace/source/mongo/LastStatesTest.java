@@ -13,6 +13,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.source.LastStates;
 import dev.millrace.source.mongo.internal.lookup.DocumentLookup;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -23,6 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /** Updates of documents that have left MongoDB, for a target that keeps their rows. */
 @NeedsServers
+@GuardsData
 class LastStatesTest {
   private final Reading r =
       new Reading(Lab.mongo(), Lab.freshName("last"))

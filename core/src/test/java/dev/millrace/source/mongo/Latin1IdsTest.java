@@ -12,6 +12,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.ExactBson;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** Documents whose ids differ only in bytes that are not UTF-8. */
 @NeedsServers
+@GuardsData
 class Latin1IdsTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("latin"));
   private final List<String> keys = new ArrayList<>();

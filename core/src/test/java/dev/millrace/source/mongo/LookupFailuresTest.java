@@ -10,6 +10,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.Source;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Servers that refuse to look up the documents of updates, or fail while they do. */
 @NeedsServers
+@GuardsData
 class LookupFailuresTest {
   private static MongoServers servers;
 

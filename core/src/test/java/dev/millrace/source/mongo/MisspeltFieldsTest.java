@@ -10,6 +10,7 @@ import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
 import dev.millrace.source.Scanning;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
+@SystemTest
 class MisspeltFieldsTest {
   private static final String DATABASE = Lab.freshName("fields");
 

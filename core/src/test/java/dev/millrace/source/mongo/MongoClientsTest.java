@@ -14,6 +14,7 @@ import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -38,6 +39,7 @@ class MongoClientsTest {
   @ParameterizedTest
   @ValueSource(strings = {"zstd", "snappy", "zlib"})
   @NeedsServers
+  @SystemTest
   void readsWithCompressorsAndATimeout(String compressor) {
     String uri = Lab.mongo().uri() + "&timeoutMS=20000&compressors=" + compressor;
     MongoSourceOptions options =

@@ -25,6 +25,7 @@ import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -187,6 +188,7 @@ class MongoFailuresTest {
    */
   @Test
   @NeedsServers
+  @SystemTest
   void tellsABrokenLoginFromAWrongPassword() {
     try (MongoServers servers = MongoServers.builder().auth().start()) {
       MongoSourceOpener opener =

@@ -36,6 +36,7 @@ import dev.millrace.source.mongo.internal.protocol.StreamCommands;
 import dev.millrace.source.mongo.internal.stream.ChangeDecoder;
 import dev.millrace.source.mongo.internal.stream.MajorityWatch;
 import dev.millrace.source.mongo.internal.stream.MongoSource;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.Arrays;
 import java.util.List;
@@ -51,6 +52,7 @@ import org.junit.jupiter.api.Test;
 
 /** What comes out of a real server's change stream. */
 @NeedsServers
+@GuardsData
 class MongoSourceTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("src"));
 

@@ -6,6 +6,7 @@ import com.mongodb.MongoNamespace;
 import com.mongodb.client.ChangeStreamIterable;
 import dev.millrace.lab.Lab;
 import dev.millrace.source.mongo.internal.protocol.NameFilter;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a real server lets through. */
 @NeedsServers
+@GuardsData
 class NameFilterTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("names"));
 

@@ -10,6 +10,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Filters and projections that belong to single collections. */
 @NeedsServers
+@GuardsData
 class PerCollectionTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("rules"));
 

@@ -13,6 +13,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.DocumentReads;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Positions of other processes are no data, and a user's own collection of that name is. */
 @NeedsServers
+@GuardsData
 class PositionCollectionsTest {
   private static final String TOKEN = "826B018A88000000012B0229296E04";
 

@@ -21,6 +21,7 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.Members.Condition;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.EnumSet;
@@ -35,6 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What `check` says of a source, in front of real servers in every condition. */
 @NeedsServers
+@SystemTest
 class PreflightTest {
   private static MongoSourceOptions options(String uri, String database, String... collections) {
     return new MongoSourceOptions(

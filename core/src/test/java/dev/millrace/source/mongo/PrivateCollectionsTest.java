@@ -9,6 +9,7 @@ import dev.millrace.model.Change;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Optional;
@@ -16,6 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** Private fields that belong to single collections, while collections change their names. */
 @NeedsServers
+@GuardsData
 class PrivateCollectionsTest {
   private final Reading r =
       new Reading(Lab.mongo(), Lab.freshName("private"))

@@ -19,6 +19,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
 import dev.millrace.source.Source;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -32,6 +33,7 @@ import org.junit.jupiter.api.Test;
 
 /** What leaves a source on a real server, whichever way a document came. */
 @NeedsServers
+@GuardsData
 class PrivateFieldsTest {
   private static final String CANARY = "canary";
   private static final String KEY = "a key of the tests";

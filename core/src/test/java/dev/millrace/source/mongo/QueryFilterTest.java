@@ -12,6 +12,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.protocol.QueryExpression;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A filter selects what {@code find} returns on the same server. */
 @NeedsServers
+@GuardsData
 class QueryFilterTest {
   private static final long SEED = Long.getLong("filter.seed", 1);
   private static final int QUERIES = Integer.getInteger("filter.queries", 400);

@@ -35,8 +35,8 @@ import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -59,6 +59,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
+@GuardsData
 class ScanningOpenerTest {
   private static final CopyState.Edits NO_EDITS = CopyState.Edits.NONE;
 
@@ -296,7 +297,6 @@ class ScanningOpenerTest {
   }
 
   @Test
-  @SystemTest
   void waitsUntilAScannedServerIsInitiated() {
     Optional<Checkpoint> scanned = Optional.of(start(opener(When.AUTO), Optional.empty()));
     try (MongoServers converted =

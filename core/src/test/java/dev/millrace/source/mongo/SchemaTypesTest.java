@@ -17,6 +17,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.table.ColumnType;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 @NeedsServers
+@GuardsData
 class SchemaTypesTest {
   private final String database = Lab.freshName("schema");
 

@@ -14,6 +14,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.Arrays;
 import java.util.List;
@@ -115,6 +116,7 @@ class ScopeTest {
 
   @Test
   @NeedsServers
+  @GuardsData
   void streamAndListingAreOfTheEditedScope() {
     for (boolean deployment : new boolean[] {false, true}) {
       for (String pattern : List.of("*", "a,b,c")) {
@@ -177,6 +179,7 @@ class ScopeTest {
 
   @Test
   @NeedsServers
+  @GuardsData
   void aCheckpointOfTheEditedScopeIsResumedByToken() {
     Reading r = new Reading(Lab.mongo(), Lab.freshName("scope")).collections("a");
     CopyState.Edits edits = edits(List.of("b"), List.of());

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 /** A slow server is waited for, a frozen one is not, and neither keeps a cursor. */
 @NeedsServers
+@SystemTest
 class SlowSourceTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("slow"));
 
@@ -53,7 +54,6 @@ class SlowSourceTest {
   }
 
   @Test
-  @SystemTest
   void waitsForAStreamThatTheServerWorksOn() {
     r.db().createCollection("a");
     try (Source source = stream(3_000)) {
@@ -64,7 +64,6 @@ class SlowSourceTest {
   }
 
   @Test
-  @SystemTest
   void givesUpOnAFrozenServer() {
     try (Source source = stream(3_000)) {
       r.servers.pause(0);
@@ -77,7 +76,6 @@ class SlowSourceTest {
   }
 
   @Test
-  @SystemTest
   void aRequestThatIsSlowerThanItsTimeoutSucceedsInTheEnd() {
     r.db().createCollection("a");
     MongoSourceOpener opener = opener(500);

@@ -18,6 +18,7 @@ import dev.millrace.source.CopySource.Wanted;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Filters and projections as a real server has them: copy and stream bring the same. */
 @NeedsServers
+@GuardsData
 class SubsetTest {
   private static final String ACTIVE = "{$expr: {$eq: ['$status', 'active']}}";
 

@@ -13,6 +13,7 @@ import dev.millrace.model.Term;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /** A resume position that does not record its collections, as at the first start of a way back. */
 @NeedsServers
+@SystemTest
 class UnknownScopeTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("unknown"));
 

@@ -22,6 +22,7 @@ import dev.millrace.source.mongo.internal.protocol.QueryExpression;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -36,6 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Documents of updates are looked up together, and are what the server would look up. */
 @NeedsServers
+@GuardsData
 class UpdateLookupTest {
   private final Reading r = new Reading(Lab.mongo(), Lab.freshName("lookup"));
 

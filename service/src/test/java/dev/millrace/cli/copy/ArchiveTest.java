@@ -15,6 +15,7 @@ import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What renames, {@code $out} and short-lived documents do to a target that keeps rows. */
 @NeedsServers
+@GuardsData
 class ArchiveTest extends CopyFixture {
   private static final String WRITES = "operations: [insert, update, replace]";
   private static final String ALL_BUT_DELETE =

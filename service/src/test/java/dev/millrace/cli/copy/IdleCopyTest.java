@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.model.Filters;
 import dev.millrace.cli.Ran;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.sql.SQLException;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A copy with nothing to do reads neither documents nor rows, and still reports all it should. */
 @NeedsServers
+@SystemTest
 class IdleCopyTest extends CopyFixture {
   @Test
   void readsOnlyNewCollectionsOfTheSource() {

@@ -8,6 +8,7 @@ import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.Ports;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What commands do to a target whose settings keep rows without documents. */
 @NeedsServers
+@GuardsData
 class KeptRowsCommandsTest extends CopyFixture {
   private static final String NO_DELETES = "insert update replace";
   private static final String ALL = "insert update replace delete create drop rename dropDatabase";

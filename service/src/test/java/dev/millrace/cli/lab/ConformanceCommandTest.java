@@ -10,8 +10,8 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
 import dev.millrace.testing.Repeats;
+import dev.millrace.testing.SystemTest;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -29,7 +29,6 @@ import org.w3c.dom.Element;
 
 /** On a real set of three, as a user runs it. */
 @NeedsServers
-@Peripheral
 class ConformanceCommandTest {
   private static final String SUITE = "RETRYABLE_WRITES_TESTS";
 
@@ -67,6 +66,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void withoutRetryableWritesTestsFailAndListTheCommandsSent() {
     Ran ran = run(servers.uri() + "&retryWrites=false", "--only", "updateOne: ");
 
@@ -82,6 +82,7 @@ class ConformanceCommandTest {
    * the fail point off by then they would be there, once in ten times.
    */
   @Test
+  @SystemTest
   void writeStoppedBeforeCommitIsNotCommittedWhenItsCaseEnds() throws Exception {
     StringBuilder file = new StringBuilder("data: []\ntests:\n");
     int cases = Repeats.of(15, 60);
@@ -105,6 +106,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void failPointsAreOffAfterAFailedCase() throws Exception {
     Files.writeString(
         folder.resolve("wrong.yml"),
@@ -128,6 +130,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void failPointsAreOffWhenTheProcessIsStopped() throws Exception {
     Files.writeString(
         folder.resolve("hangs.yml"),
@@ -175,6 +178,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void refusesADeploymentWithOtherDatabases() {
     MongoDatabase shop = servers.client().getDatabase("shop");
     shop.getCollection("orders").insertOne(new Document());
@@ -192,6 +196,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void refusesAnInvalidUri() {
     Ran none = run("mongo://u:hunter2@h");
     Ran timed = run(servers.uri() + "&timeoutMS=1000");
@@ -202,6 +207,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void refusesAServerWithoutTestCommands() {
     try (MongoServers plain = MongoServers.builder().parameter("enableTestCommands", "0").start()) {
       Ran ran = run(plain.uri());
@@ -212,6 +218,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void runWithoutTestsFails() {
     Ran none = run(servers.uri(), "--only", "no such test");
     Ran skipped = run(servers.uri(), "--only", "MMAPv1");
@@ -222,6 +229,7 @@ class ConformanceCommandTest {
   }
 
   @Test
+  @SystemTest
   void junitFormatIsJUnitXml() throws Exception {
     Ran ran = run(servers.uri(), "--only", "MMAPv1|deleteOne: its", "--format", "junit");
 
@@ -241,6 +249,7 @@ class ConformanceCommandTest {
       named = SUITE,
       matches = ".+",
       disabledReason = "needs a folder with test files of retryable writes in " + SUITE)
+  @SystemTest
   void applicableTestsOfTheSpecificationPass() {
     try (MongoServers withLogin = MongoServers.builder().nodes(3).quickElections().auth().start()) {
       Ran ran = run(withLogin.uri(), "--tests", System.getenv(SUITE));

@@ -13,7 +13,7 @@ import dev.millrace.lab.Ports;
 import dev.millrace.lab.QuickJvm;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The command as somebody types it; on real servers, where it needs any. */
-@Peripheral
+@SystemTest
 class DbWorkloadTest {
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();

@@ -12,6 +12,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -34,6 +35,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** "Ready to run" means that a document inserted now arrives; and nothing is left of the check. */
 @NeedsServers
+@SystemTest
 class CheckCommandTest {
   private static final String SQLITE = "{type: sqlite, file: \"%s\"}";
 

@@ -12,6 +12,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The whole of it against real servers, in this process. */
 @NeedsServers
+@SystemTest
 class RunningProgramTest {
   private final String database = Lab.freshName("cli");
   @TempDir Path folder;

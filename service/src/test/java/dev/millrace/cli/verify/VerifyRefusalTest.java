@@ -2,10 +2,12 @@ package dev.millrace.cli.verify;
 
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.lab.Ports;
+import dev.millrace.testing.SystemTest;
 import java.nio.file.Files;
 import org.junit.jupiter.api.Test;
 
 /** How {@code verify} reports that it cannot compare. */
+@SystemTest
 class VerifyRefusalTest extends VerifyFixture {
   @Test
   void refusesPipelinesThatCannotBeCompared() throws Exception {

@@ -15,7 +15,7 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.lab.Ports;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.wiring.Wiring;
 import java.nio.file.Files;
 import java.util.List;
@@ -27,6 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code verify --repair}, with and without a running instance. */
+@GuardsData
 class VerifyRepairTest extends VerifyFixture {
   @Test
   void repairsWithoutAConfiguredToken() throws Exception {
@@ -93,7 +94,6 @@ class VerifyRepairTest extends VerifyFixture {
 
   /** The instance is on another machine, so that only its saved positions show that it runs. */
   @Test
-  @SystemTest
   void repairDoesNotFenceAnInstanceThatItCannotReach() throws Exception {
     configure(Target.SQLITE);
     MillraceConfig config = ((ConfigResult.Valid) new ConfigReader(Map.of()).file(file())).config();

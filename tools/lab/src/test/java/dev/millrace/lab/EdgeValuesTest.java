@@ -12,6 +12,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonType;
 import org.bson.BsonValue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EdgeValuesTest {
@@ -23,6 +24,7 @@ class EdgeValuesTest {
   }
 
   @Test
+  @Tag("system")
   void aServerTakesThemAllAndGivesThemBack() {
     assumeFalse(Lab.serversSkipped(), "servers=skip");
     MongoCollection<BsonDocument> collection =

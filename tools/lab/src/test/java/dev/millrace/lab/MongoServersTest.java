@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("system")
 class MongoServersTest {
   @BeforeAll
   static void needsServers() {
@@ -51,7 +52,6 @@ class MongoServersTest {
   }
 
   @Test
-  @Tag("system")
   void threeNodesElectAnotherPrimaryWhenTheirsIsKilled() {
     try (MongoServers servers = MongoServers.builder().nodes(3).quickElections().start()) {
       MongoCollection<Document> collection =
@@ -100,7 +100,6 @@ class MongoServersTest {
 
   /** The fail point keeps the server in the moment between its election and its first snapshot. */
   @Test
-  @Tag("system")
   void aRestartedNodeIsNotPrimaryUntilItAcceptsTheClientsOfItsLastStart(@TempDir Path folder)
       throws IOException {
     Path settings = Files.writeString(folder.resolve("mongod.yaml"), "setParameter: {}");

@@ -27,11 +27,13 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 // Connection.close may be interrupted; then the test fails, as it should.
 @SuppressWarnings("try")
+@Tag("system")
 class NatsServerTest {
   @TempDir private Path folder;
 

@@ -34,11 +34,13 @@ class ServerProcessTest {
 
   @Tag("system")
   @Test
+  @Tag("system")
   void aServerDiesWithAJvmThatIsKilled() throws Exception {
     assertThatTheServerEnds(true);
   }
 
   @Test
+  @Tag("system")
   void aServerDiesWithAJvmThatForgetsIt() throws Exception {
     assertThatTheServerEnds(false);
   }

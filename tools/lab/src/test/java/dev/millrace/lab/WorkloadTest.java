@@ -25,6 +25,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("system")
 class WorkloadTest {
   @BeforeAll
   static void needsServers() {
@@ -134,7 +135,6 @@ class WorkloadTest {
     assertThat(workload.documentsTouched()).isEqualTo(10);
   }
 
-  @Tag("system")
   @Test
   void writesDocumentsOfTheRequestedSize() {
     MongoCollection<BsonDocument> collection =
@@ -153,7 +153,6 @@ class WorkloadTest {
   }
 
   @Test
-  @Tag("system")
   void continuesAfterAFailover() throws Exception {
     try (MongoServers servers = MongoServers.builder().nodes(3).quickElections().start()) {
       Workload workload =

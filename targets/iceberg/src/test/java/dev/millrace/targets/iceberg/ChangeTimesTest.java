@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.GuardsData;
 import java.time.OffsetDateTime;
 import java.util.List;
 import org.apache.iceberg.data.Record;
@@ -10,6 +11,7 @@ import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 
 /** A reader that asks for rows above its highest {@code changed_at} misses no change. */
+@GuardsData
 class ChangeTimesTest extends LakeFixture {
   private OffsetDateTime highest = OffsetDateTime.MIN;
 

@@ -9,6 +9,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.iceberg.table.TableLabel;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@GuardsData
 class ColumnChangesTest extends LakeFixture {
   private List<Object> column(String name) {
     return lake.column("orders", name);

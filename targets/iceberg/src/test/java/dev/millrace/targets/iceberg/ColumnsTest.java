@@ -10,6 +10,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.MissingValues;
 import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.testing.GuardsData;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@GuardsData
 class ColumnsTest extends LakeFixture {
   private List<String> columns() {
     return lake.table("orders").schema().columns().stream()

@@ -8,7 +8,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.List;
@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** What differs with Glue's own API. */
 @NeedsServers
-@Peripheral
+@SystemTest
 class GlueCatalogTest extends LakeFixture {
   @AutoClose private static MotoServer aws;
 

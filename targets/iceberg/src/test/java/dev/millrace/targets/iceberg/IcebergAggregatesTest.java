@@ -3,6 +3,7 @@ package dev.millrace.targets.iceberg;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.QueryContractTest;
+import dev.millrace.testing.SystemTest;
 import java.math.BigDecimal;
 import java.nio.file.Path;
 import java.time.OffsetDateTime;
@@ -13,6 +14,7 @@ import org.apache.iceberg.data.Record;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.io.TempDir;
 
+@SystemTest
 class IcebergAggregatesTest extends QueryContractTest {
   @TempDir Path folder;
   private TestLake lake;

@@ -11,6 +11,7 @@ import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.targets.iceberg.catalog.AnswerLimit;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.storage.CheckedFileIO;
+import dev.millrace.testing.GuardsData;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 
 /** Errors that last longer than one request, and waits. */
+@GuardsData
 class IcebergRecoveryTest extends LakeFixture {
   private void fail(String requests, Fate fate) {
     rest.onRequest(

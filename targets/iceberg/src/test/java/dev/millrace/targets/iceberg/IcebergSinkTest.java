@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.SinkContractTest;
 import java.io.IOException;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@link IcebergRestSinkTest}, whose catalog can also stall.
  */
 @Repetition
+@GuardsData
 class IcebergSinkTest extends SinkContractTest {
   @TempDir Path folder;
   TestLake lake;

@@ -11,7 +11,7 @@ import dev.millrace.targets.iceberg.HttpStub.Request;
 import dev.millrace.targets.iceberg.storage.StorageClients;
 import dev.millrace.targets.iceberg.storage.TableFileIO;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -90,7 +90,7 @@ class StorageBundleTest {
     assertThat(storage.seen(".*")).isEmpty();
   }
 
-  @Peripheral
+  @SystemTest
   @NeedsServers
   @ParameterizedTest
   @ValueSource(strings = {GOOGLE, AZURE})

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import dev.millrace.targets.kafka.client.Clients;
+import dev.millrace.testing.GuardsData;
 import java.lang.reflect.Field;
 import java.util.HashSet;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** A transaction ends after all of its records, whenever the producer's thread runs. */
+@GuardsData
 class KafkaCommitOrderTest extends PipelineFixture {
   private final Clients clients = new Clients(config, "test");
   private final Producer<byte[], byte[]> producer = clients.producer(config.stateTopic());

@@ -18,8 +18,8 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,6 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Who has the transactional id, and what the state topic says. */
 @NeedsServers
+@GuardsData
 class KafkaFenceTest {
   private static final Term TERM = new Term(1);
   private static final Namespace ORDERS = new Namespace("shop", "orders");
@@ -124,7 +125,6 @@ class KafkaFenceTest {
   }
 
   /** What hundreds of collections are at is large, and rarely changes. */
-  @SystemTest
   @Test
   void writesALargeSnapshotStateOnceAndReturnsItWhole() {
     Map<Namespace, CollectionCopy> collections = new TreeMap<>();

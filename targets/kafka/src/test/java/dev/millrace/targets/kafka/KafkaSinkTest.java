@@ -6,6 +6,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.lab.Lab;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.DeliveryCost;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;
 import java.io.IOException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** What every sink keeps to, by Kafka with change events in one topic. */
 @NeedsServers
+@GuardsData
 class KafkaSinkTest extends SinkContractTest {
   private final String topic = Lab.freshName("contract");
   private final KafkaTarget config = Topics.config(Lab.kafka(), topic, MisfitPolicy.DEAD_LETTER);

@@ -13,7 +13,7 @@ import dev.millrace.targets.kafka.settings.Compression;
 import dev.millrace.targets.kafka.settings.HeaderForm;
 import dev.millrace.targets.kafka.settings.TopicNames;
 import dev.millrace.targets.kafka.settings.ValueForm;
-import dev.millrace.testing.Peripheral;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A cloud's login is a jar in the folder of plugins, which a JVM reads once. */
-@Peripheral
+@SystemTest
 class LoginJarTest {
   private static final String USUAL_HANDLER =
       "org.apache.kafka.common.security.authenticator.SaslClientCallbackHandler";

@@ -4,11 +4,13 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.DeadLetterStoreCases;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 
 @NeedsServers
+@GuardsData
 class MongoDeadLetterStoreTest extends DeadLetterStoreCases {
   private final MongoPlace place = new MongoPlace();
 

@@ -12,6 +12,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.mongodb.client.TargetNames;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.Map;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** Entries of {@code sink.namespaces} in the form of mongorestore. */
 @NeedsServers
+@GuardsData
 class MongoNamesTest extends MongoFixture {
   private final Namespace old = new Namespace(Lab.freshName("old"), "orders");
   private final Namespace moved = new Namespace(Lab.freshName("moved"), "orders");

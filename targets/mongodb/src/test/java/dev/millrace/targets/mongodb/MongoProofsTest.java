@@ -17,9 +17,9 @@ import dev.millrace.table.Proof;
 import dev.millrace.table.Proofs;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.mongodb.comparison.HistoryMark;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Oplog;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Whatever happens to either side after a mark must come out as a changed id or as a doubt. */
 @NeedsServers
+@GuardsData
 class MongoProofsTest {
   /** A collection and its copy, in two databases of one deployment. */
   private static final class Sides implements AutoCloseable {
@@ -146,7 +147,6 @@ class MongoProofsTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"source", "target"})
-  @SystemTest
   void doubtsACollectionThatWasReplacedOrHadAnotherName(String side) {
     try (Sides sides = new Sides(Lab.mongo())) {
       MongoDatabase database = sides.named(side);
@@ -171,7 +171,6 @@ class MongoProofsTest {
   }
 
   @Test
-  @SystemTest
   void reportsExpiryAndDoubtsAfterALostOplogARestartOrWithoutThePrivilege() {
     try (MongoServers servers =
             MongoServers.builder()

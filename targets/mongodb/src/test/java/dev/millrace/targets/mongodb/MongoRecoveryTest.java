@@ -13,6 +13,7 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.SocketFaults;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Errors that last, and waits that only the engine ends. */
 @NeedsServers
+@GuardsData
 class MongoRecoveryTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);

@@ -14,6 +14,7 @@ import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batches with many collections. */
 @NeedsServers
+@SystemTest
 class MongoRoundTripsTest {
   private static final Term TERM = new Term(1);
   private static final List<Namespace> COLLECTIONS =

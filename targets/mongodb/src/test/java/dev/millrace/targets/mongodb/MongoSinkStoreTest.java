@@ -3,6 +3,7 @@ package dev.millrace.targets.mongodb;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.OplogBytes;
 import dev.millrace.testing.TargetStoreContractTest;
@@ -12,6 +13,7 @@ import org.bson.BsonInt32;
 
 /** What every checkpoint store keeps to, by the document that the sink writes as well. */
 @NeedsServers
+@GuardsData
 class MongoSinkStoreTest extends TargetStoreContractTest {
   private final MongoPlace place = new MongoPlace();
 

@@ -13,6 +13,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.mongodb.definitions.DocumentCopy;
 import dev.millrace.testing.DeliveryCost;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;
 import java.io.IOException;
@@ -30,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** What every sink keeps to, by collections of another MongoDB. */
 @NeedsServers
+@GuardsData
 class MongoSinkTest extends SinkContractTest {
   private final MongoPlace place = new MongoPlace();
 

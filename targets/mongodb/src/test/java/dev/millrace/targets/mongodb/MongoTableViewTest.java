@@ -8,6 +8,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.TableView;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
+@GuardsData
 class MongoTableViewTest {
   private final MongoDatabase database = Lab.mongo().client().getDatabase(Lab.freshName("view"));
   private final Namespace name = new Namespace(database.getName(), "items");

@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import dev.millrace.targets.mongodb.definitions.Definition;
 import dev.millrace.targets.mongodb.definitions.DefinitionWriter;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Optional;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 
 /** Millrace drops or replaces a time series only if it has created that very one. */
 @NeedsServers
+@GuardsData
 class OwnTimeSeriesTest {
   private static final Namespace SOURCE = new Namespace("shop", "weather");
 

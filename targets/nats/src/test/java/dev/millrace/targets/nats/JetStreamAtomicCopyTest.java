@@ -3,10 +3,12 @@ package dev.millrace.targets.nats;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Checkpoint;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+@GuardsData
 class JetStreamAtomicCopyTest extends JetStreamCopyCases {
   JetStreamAtomicCopyTest() {
     super(NatsKind.ATOMIC);

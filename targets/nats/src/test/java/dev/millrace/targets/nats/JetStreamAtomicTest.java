@@ -8,6 +8,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import io.nats.client.api.StreamConfiguration;
 import java.time.Duration;
@@ -17,6 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** Atomic batches. */
+@GuardsData
 class JetStreamAtomicTest extends JetStreamDeliveryCases {
   JetStreamAtomicTest() {
     super(NatsKind.ATOMIC);

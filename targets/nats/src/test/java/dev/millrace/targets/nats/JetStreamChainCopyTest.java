@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
+@GuardsData
 class JetStreamChainCopyTest extends JetStreamCopyCases {
   JetStreamChainCopyTest() {
     super(NatsKind.CHAIN);

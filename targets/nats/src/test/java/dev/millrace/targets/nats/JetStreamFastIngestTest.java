@@ -14,6 +14,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
 import io.nats.client.api.DiscardPolicy;
 import io.nats.client.api.StreamConfiguration;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Batches of a backlog, which the server stores message by message. */
+@GuardsData
 class JetStreamFastIngestTest extends JetStreamFixture {
   private static final Checkpoint COPIED = JetStreamCopyCases.copying(1);
 

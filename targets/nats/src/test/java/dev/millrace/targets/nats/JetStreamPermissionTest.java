@@ -14,6 +14,7 @@ import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
 import io.nats.client.Message;
 import io.nats.client.Options;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Users with few rights, and accounts with limits. */
 @NeedsServers
+@SystemTest
 class JetStreamPermissionTest {
   private static final Term FIRST = new Term(1);
   private static final String ACCOUNTS =

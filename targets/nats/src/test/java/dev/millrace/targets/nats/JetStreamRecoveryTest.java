@@ -8,6 +8,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.nats.stream.StreamAdmin;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.SocketFaults;
 import io.nats.client.api.StreamConfiguration;
@@ -20,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Errors of the JetStream API that last, or that meet a stream which exists. */
+@GuardsData
 class JetStreamRecoveryTest extends JetStreamFixture {
   JetStreamRecoveryTest() {
     super(NatsKind.ATOMIC);

@@ -9,6 +9,7 @@ import dev.millrace.lab.NatsServer;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.DeliveryCost;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SinkContractTest;
 import io.nats.client.api.MessageInfo;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** What every sink keeps to, by JetStream with atomic batches. */
 @NeedsServers
+@GuardsData
 class JetStreamSinkTest extends SinkContractTest {
   private final String stream = Lab.freshName("contract");
 

@@ -8,6 +8,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultTrigger;
@@ -16,6 +17,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@GuardsData
 class FailedBeginTest {
   @Test
   void nothingIsStoredIfBeginIsCancelled() throws IOException {

@@ -7,6 +7,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.settings.Secret;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,7 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@SystemTest
 class KeepAliveSocketsTest {
   private static final Path SOCKETS = Path.of("/proc/net/tcp");
   private static final Path DUAL_SOCKETS = Path.of("/proc/net/tcp6");

@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.testing.GuardsData;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
@@ -12,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A value that is stored outside its row gets a new chunk id each time that it is written. */
+@GuardsData
 class LargeValuesTest extends ConstraintFixture {
   private static final String LARGE = incompressible();
   private static final String CHILDREN = "{child_tables: ['items']}";

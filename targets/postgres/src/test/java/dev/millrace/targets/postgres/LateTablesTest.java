@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.FreshDatabase;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -13,6 +14,7 @@ import org.junit.jupiter.api.Test;
  * A logical replica gets no DDL, so it needs Millrace's tables in the schema that it begins with.
  */
 @NeedsServers
+@GuardsData
 class LateTablesTest extends ColumnFixture {
   private final PostgresSchema place = new PostgresSchema();
 

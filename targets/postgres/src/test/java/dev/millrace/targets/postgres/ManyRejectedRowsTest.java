@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
+import dev.millrace.testing.GuardsData;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -11,6 +12,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The round trips of a batch do not grow with its rejected documents. */
+@GuardsData
 class ManyRejectedRowsTest extends ConstraintFixture {
   private final AtomicLong roundTrips = CountingSockets.counter(schema.name());
 

@@ -7,6 +7,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.TimeZone;
@@ -17,6 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
+@GuardsData
 class PartitionedTablesTest extends ColumnFixture {
   private final FreshDatabase place = new PostgresSchema();
 

@@ -5,7 +5,9 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.Reading;
 import dev.millrace.testing.QueryContractTest;
+import dev.millrace.testing.SystemTest;
 
+@SystemTest
 class PostgresAggregatesTest extends QueryContractTest {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -4,11 +4,13 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.Reading;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.TargetStoreContractTest;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 
 @NeedsServers
+@GuardsData
 class PostgresCheckpointStoreTest extends TargetStoreContractTest {
   private final PostgresSchema schema = new PostgresSchema();
 

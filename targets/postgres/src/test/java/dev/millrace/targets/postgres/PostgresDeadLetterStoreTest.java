@@ -2,9 +2,11 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.SqlDeadLetterStoreCases;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 
 @NeedsServers
+@GuardsData
 class PostgresDeadLetterStoreTest extends SqlDeadLetterStoreCases {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -4,10 +4,12 @@ import dev.millrace.model.Finding;
 import dev.millrace.sql.ExistingRowsCases;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.TableOptions;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.Optional;
 
 @NeedsServers
+@GuardsData
 class PostgresExistingRowsTest extends ExistingRowsCases {
   private final PostgresSchema schema = new PostgresSchema();
 

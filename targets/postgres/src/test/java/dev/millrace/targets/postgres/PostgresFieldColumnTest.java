@@ -9,6 +9,7 @@ import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@GuardsData
 class PostgresFieldColumnTest extends FieldColumnCases {
   private final PostgresSchema schema = new PostgresSchema();
 

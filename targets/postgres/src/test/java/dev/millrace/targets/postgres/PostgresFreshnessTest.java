@@ -2,9 +2,11 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.FreshnessCases;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 
 @NeedsServers
+@GuardsData
 class PostgresFreshnessTest extends FreshnessCases {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -2,9 +2,11 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.LostRecordCases;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 
 @NeedsServers
+@GuardsData
 class PostgresLostRecordsTest extends LostRecordCases {
   private final FreshDatabase place = new PostgresSchema();
 

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.RecoveryCases;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
+@GuardsData
 class PostgresRecoveryTest extends RecoveryCases {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -10,6 +10,7 @@ import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.postgres.transaction.LockBudget;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.Test;
 
 /** Publications, locks, and the size of the lock table. */
 @NeedsServers
+@GuardsData
 class PostgresServerSettingsTest extends ColumnFixture {
   private final PostgresSchema schema = new PostgresSchema();
 

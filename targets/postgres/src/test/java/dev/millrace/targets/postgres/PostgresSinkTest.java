@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.SqlSinkCases;
 import dev.millrace.testing.DeliveryCost;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@GuardsData
 class PostgresSinkTest extends SqlSinkCases {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -2,9 +2,11 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.SuspendedTableCases;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 
 @NeedsServers
+@GuardsData
 class PostgresSuspendedTablesTest extends SuspendedTableCases {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Finding;
 import dev.millrace.targets.Trial;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,6 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Millrace warns of tables that strangers can use, with commands that end the warning. */
+@GuardsData
 class PublicAccessTest extends ConstraintFixture {
   private PostgresTarget target;
 

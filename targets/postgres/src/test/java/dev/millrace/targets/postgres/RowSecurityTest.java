@@ -6,6 +6,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.targets.Trial;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -14,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A policy that hides rows from Millrace suspends the collection instead of losing its change. */
+@GuardsData
 class RowSecurityTest extends ConstraintFixture {
   private static final String WRITES = "FOR SELECT USING (true); FOR INSERT WITH CHECK (true)";
   private static final String NO_DELETES = WRITES + "; FOR UPDATE USING (true)";

@@ -9,12 +9,14 @@ import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.table.TableOptions;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@SystemTest
 class StaleStatisticsTest extends ColumnFixture {
   private static final int ROWS = 600;
 

@@ -3,10 +3,12 @@ package dev.millrace.targets.postgres;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An administrator has created the table. No grant lets Millrace add its columns. */
+@GuardsData
 class TableOwnerTest extends ConstraintFixture {
   @ParameterizedTest
   @ValueSource(

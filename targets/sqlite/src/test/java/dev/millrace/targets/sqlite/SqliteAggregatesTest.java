@@ -4,10 +4,12 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.Reading;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.QueryContractTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
+@GuardsData
 class SqliteAggregatesTest extends QueryContractTest {
   @TempDir Path folder;
 

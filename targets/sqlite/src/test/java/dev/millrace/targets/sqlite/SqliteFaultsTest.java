@@ -15,6 +15,7 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.TransactionalTarget;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
@@ -28,6 +29,7 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.io.TempDir;
 
+@GuardsData
 class SqliteFaultsTest extends FaultContractTest {
   @TempDir Path folder;
 

@@ -2,9 +2,11 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.OlderTableCases;
+import dev.millrace.testing.GuardsData;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
 
+@GuardsData
 class SqliteOlderTableTest extends OlderTableCases {
   @TempDir Path folder;
 

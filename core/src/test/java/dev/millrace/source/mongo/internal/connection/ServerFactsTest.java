@@ -8,10 +8,12 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
+@SystemTest
 class ServerFactsTest {
   private static final int UNAUTHORIZED = 13;
   private static final int INTERRUPTED_BY_ELECTION = 11602;

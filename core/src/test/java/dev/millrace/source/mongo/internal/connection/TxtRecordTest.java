@@ -11,6 +11,7 @@ import com.mongodb.spi.dns.DnsWithResponseCodeException;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.testing.NeedsServers;
+import dev.millrace.testing.SystemTest;
 import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** DNS lacks a cluster's name while the client is created, and has it at the login. */
 @NeedsServers
+@SystemTest
 class TxtRecordTest {
   private static final int NO_SUCH_NAME = 3;
   private static final DnsClient PAUSED =

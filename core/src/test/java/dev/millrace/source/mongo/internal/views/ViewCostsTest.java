@@ -10,6 +10,7 @@ import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.ViewOpener;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** How many documents MongoDB reads for a change, according to its profiler. */
 @NeedsServers
+@SystemTest
 class ViewCostsTest {
   private static final String PAID = "{$match: {status: 'paid'}}, ";
   private static final String SUM = "{$group: {_id: '$k', n: {$sum: '$n'}}}";

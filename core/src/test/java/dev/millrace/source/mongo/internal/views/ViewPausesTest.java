@@ -20,6 +20,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Repeated and slow work. The test moves the clock, and all work has a short pause. */
 @NeedsServers
+@SystemTest
 class ViewPausesTest {
   private static final String LIKES =
       "{$lookup: {from: 'likes', localField: '_id', foreignField: 'post', as: 'n'}}, {$set: {n: {$size: '$n'}}}";
@@ -129,7 +130,6 @@ class ViewPausesTest {
   }
 
   @Test
-  @SystemTest
   void aSlowRowFailsAloneWhileTheOtherViewGoesOn() {
     ViewRules impatient =
         new ViewRules.WithoutPauses() {

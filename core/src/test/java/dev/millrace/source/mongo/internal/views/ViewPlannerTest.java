@@ -8,6 +8,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.PrivateFields.Field;
 import dev.millrace.source.PrivateFields.Treatment;
 import dev.millrace.source.Views;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import java.util.List;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Which way Millrace chooses for a view, and what it finds that they depend on. */
 @NeedsServers
+@GuardsData
 class ViewPlannerTest {
   private static final String BUYER =
       "{$lookup: {from: 'customers', localField: 'customer', foreignField: '_id', as: 'buyer'}}";

@@ -7,6 +7,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import java.util.List;
@@ -22,6 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the stream of a view does in the situations that random writes do not reach. */
 @NeedsServers
+@GuardsData
 class ViewSourceTest {
   private static final String BUYER =
       "{$lookup: {from: 'customers', localField: 'customer', foreignField: '_id', as: 'buyer'}}, {$unwind: '$buyer'}";

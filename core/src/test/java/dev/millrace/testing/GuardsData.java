@@ -8,13 +8,12 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.Tag;
 
 /**
- * A slow {@link SystemTest} of packaging, of a tool, or with another maker's program. Plain {@code
- * .ci/run} leaves it out, and {@code .ci/run system} runs it. It must not be the only test that
- * guards a target against the loss of data.
+ * A {@link SystemTest} that every run of CI includes, because it shows that no data is lost, wrong
+ * or exposed: a contract, a fence, a kill, a failover, owners, an upgrade, private values.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)
 @Target({ElementType.TYPE, ElementType.METHOD})
 @SystemTest
-@Tag("peripheral")
-public @interface Peripheral {}
+@Tag("guards")
+public @interface GuardsData {}

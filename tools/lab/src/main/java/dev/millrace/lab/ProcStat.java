@@ -1,4 +1,4 @@
-package dev.millrace.bench.process;
+package dev.millrace.lab;
 
 import java.io.IOException;
 import java.nio.file.Files;
