@@ -81,6 +81,8 @@
     <first.tier.excludes>system</first.tier.excludes>
     <!-- The rest applies to both. Logs go to target/*-reports/*-output.txt. -->
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
+    <!-- CpuMeter shows the progress with fewer lines. -->
+    <surefire.printSummary>false</surefire.printSummary>
     <test.long.runs/>
     <!-- ./try shake attaches its debugger with this option. -->
     <test.agent/>
@@ -88,7 +90,7 @@
          The locale is the one that Main sets. -->
     <argLine>
       -Xmx${test.heap} ${test.jvm.args} ${test.agent} -Djava.util.concurrent.ForkJoinPool.common.parallelism=16
-      -Dservers=${servers} -Dservers.small=true -Dtest.in.memory=${test.in.memory}
+      --enable-native-access=ALL-UNNAMED -Dservers=${servers} -Dservers.small=true -Dtest.in.memory=${test.in.memory}
       -Duser.language=en -Duser.country= -Duser.language.format=en -Duser.country.format=
       -Dtest.tier=${test.tier} -Drepetitions=${repetitions} ${test.long.runs}
     </argLine>
@@ -561,7 +563,8 @@
           </execution>
         </executions>
       </plugin>
-      <!-- Finds any JDK of 21 or newer on this machine, also when Maven itself runs on 17. -->
+      <!-- Finds any JDK of 21 or newer on this machine, also when Maven itself runs on 17.
+           It is not marked as thread-safe, and .mvn/jvm.config hides Maven's banner about that. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
@@ -733,6 +736,7 @@
         <first.tier.excludes/>
         <repetitions>run</repetitions>
         <skipITs>true</skipITs>
+        <surefire.printSummary>true</surefire.printSummary>
         <forks.beside>2</forks.beside>
         <forks.alone>4</forks.alone>
         <maven.test.redirectTestOutputToFile>false</maven.test.redirectTestOutputToFile>

@@ -19,7 +19,8 @@ short_commit() {
 quiet_maven() {
   local log=$1
   mkdir -p "${log%/*}"
-  if ! mvn -B -Dstyle.color=never "${@:2}" 2>&1 | tee "$log" | show_progress; then
+  # .mvn/jvm.config hides the names of the modules, which show_progress needs.
+  if ! mvn -B -Dstyle.color=never -Dorg.slf4j.simpleLogger.log.org.apache.maven.cli.event=info "${@:2}" 2>&1 | tee "$log" | show_progress; then
     grep -v -e '^\[INFO\]' -e 'JAR will be empty' "$log" >&2 || true
     say "MR-BUILD: the build failed: see the errors of Maven above, or its whole output in $log"
     return 1

@@ -71,6 +71,29 @@
           </systemPropertyVariables>
         </configuration>
       </plugin>
+      <!-- The summary follows Surefire's own lines, which count only the tests of this module. -->
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <version>3.6.4</version>
+        <executions>
+          <execution>
+            <id>print-summary</id>
+            <phase>verify</phase>
+            <goals>
+              <goal>exec</goal>
+            </goals>
+            <configuration>
+              <executable>sh</executable>
+              <arguments>
+                <argument>-c</argument>
+                <argument>if [ -f "$0" ]; then cat "$0"; rm "$0"; fi</argument>
+                <argument>${project.build.directory}/summary.txt</argument>
+              </arguments>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 </project>

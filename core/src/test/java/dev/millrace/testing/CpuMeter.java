@@ -1,7 +1,11 @@
 package dev.millrace.testing;
 
 import dev.millrace.lab.ProcStat;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
 import java.io.IOException;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.extension.AfterAllCallback;
@@ -10,11 +14,15 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
  * Records the CPU seconds of each test class, with its servers and child processes, for the report
- * at the end of the build. The first class that uses a shared server pays for its start. JUnit
- * detects this extension.
+ * at the end of the build. It prints those from one second up, as progress. The first class that
+ * uses a shared server pays for its start. JUnit detects this extension.
  */
 public final class CpuMeter implements BeforeAllCallback, AfterAllCallback {
   private static final Path FOLDER = Path.of("target", "cpu-reports");
+
+  /** Surefire sends {@link System#err} to a file, but shows what the process itself writes. */
+  private static final PrintStream CONSOLE =
+      new PrintStream(new FileOutputStream(FileDescriptor.err), true, StandardCharsets.UTF_8);
 
   /** A JVM runs one class at a time. */
   private double secondsAtStart;
@@ -29,9 +37,13 @@ public final class CpuMeter implements BeforeAllCallback, AfterAllCallback {
   @Override
   public void afterAll(ExtensionContext context) throws IOException {
     if (isMeasured(context)) {
-      Files.writeString(
-          Files.createDirectories(FOLDER).resolve(context.getRequiredTestClass().getSimpleName()),
-          Double.toString(seconds() - secondsAtStart));
+      String name = context.getRequiredTestClass().getSimpleName();
+      double cost = seconds() - secondsAtStart;
+      Files.writeString(Files.createDirectories(FOLDER).resolve(name), Double.toString(cost));
+      if (cost >= 1) {
+        Path module = Path.of("").toAbsolutePath().getFileName();
+        CONSOLE.println("%5.0f CPU s  %s: %s".formatted(cost, module, name));
+      }
     }
   }
 

@@ -29,12 +29,14 @@ class SkippedTestsTest {
             Boolean.getBoolean("full"),
             !"skip".equals(System.getProperty("servers")));
     System.out.println(report.text());
-    System.out.println(Summary.of(results, System.getProperty("test.tier"), cpuSecondsOfMaven()));
+    String summary = Summary.of(results, System.getProperty("test.tier"), cpuSecondsOfMaven());
     // .ci/run lets Maven continue after failed tests, so that all modules run.
-    assertThat(results.failures).as("Failed tests").isEmpty();
+    assertThat(results.failures).withFailMessage(() -> "Tests have failed.\n" + summary).isEmpty();
     assertThat(report.unexpected())
         .as("Unexpected skips: make these tests run, or give the reason in SkipReport")
         .isEmpty();
+    // The last step of the build prints this file.
+    Files.writeString(Path.of("target/summary.txt"), "\n" + summary + "\n");
   }
 
   /** Maven starts this JVM through a shell. */
