@@ -13,13 +13,19 @@ permissions:
 
 jobs:
   tiers:
-    name: ${{ matrix.tier }}
+    name: ${{ matrix.name }}
     if: github.event_name == 'push' || github.event_name == 'pull_request'
     strategy:
       fail-fast: false
       matrix:
-        # The second job includes the peripheral tests, which plain .ci/run leaves out.
-        tier: [verify, system]
+        # The first job and the parts together run every test but the repetitions, which the nightly job adds.
+        include:
+          - {name: guards, java: "25", arguments: ""}
+          - {name: java-21, java: "21", arguments: verify}
+          - {name: rest-1, java: "25", arguments: rest 1/4}
+          - {name: rest-2, java: "25", arguments: rest 2/4}
+          - {name: rest-3, java: "25", arguments: rest 3/4}
+          - {name: rest-4, java: "25", arguments: rest 4/4}
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -27,13 +33,13 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "25"
+          java-version: ${{ matrix.java }}
           cache: maven
-      - run: bash .ci/run ${{ matrix.tier }}
+      - run: bash .ci/run ${{ matrix.arguments }}
       - uses: actions/upload-artifact@v4
         if: failure()
         with:
-          name: test-reports-${{ matrix.tier }}
+          name: test-reports-${{ matrix.name }}
           path: "**/target/*-reports"
 
   cratedb:
