@@ -589,9 +589,10 @@
           <compilerArgs>
             <arg>-J-XX:VMOptionsFile=${quick.jvm}</arg>
             <arg>-J-Xms256m</arg>
-            <!-- The lab is compiled first and alone, and leaves the compiler's classes for the other 45 starts. -->
+            <!-- The lab is compiled first and alone, and leaves the compiler's classes for the other 45 starts.
+                 javac fails if the folder of this file is missing, so it is not in target. -->
             <arg>-J-XX:+AutoCreateSharedArchive</arg>
-            <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/tools/lab/target/javac.jsa</arg>
+            <arg>-J-XX:SharedArchiveFile=${maven.multiModuleProjectDirectory}/.mvn/javac.jsa</arg>
           </compilerArgs>
         </configuration>
       </plugin>
