@@ -59,8 +59,8 @@ public final class Supervisor implements AutoCloseable {
   private final Thread thread;
   private final TargetWatchdog watchdog;
 
-  /** Only the supervising thread replaces it. */
-  private volatile SupervisorStatus status = SupervisorStatus.waiting();
+  /** After {@link #start}, only the supervising thread replaces it. */
+  private volatile SupervisorStatus status = SupervisorStatus.waiting(0);
 
   private volatile boolean stopping;
   private volatile Predicate<Failure> retriesDeniedAccess = failure -> false;
@@ -104,6 +104,7 @@ public final class Supervisor implements AutoCloseable {
     metrics.recorder.interruptions.restartedOnRequest();
     Supervisor successor = new Supervisor(next, leadership, owner, metrics, System::nanoTime);
     successor.hasAppliedOverwrite = hasAppliedOverwrite;
+    successor.status = SupervisorStatus.waiting(runs());
     return successor;
   }
 
@@ -120,7 +121,10 @@ public final class Supervisor implements AutoCloseable {
     return status.since();
   }
 
-  /** How many runs have begun. Once it has grown, {@link #copy} shows no earlier run. */
+  /**
+   * How many runs have begun, also under earlier supervisors of this pipeline. Once it has grown,
+   * {@link #copy} shows no earlier run.
+   */
   @Internal
   public long runs() {
     return status.runs();

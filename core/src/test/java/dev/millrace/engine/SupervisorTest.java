@@ -342,6 +342,19 @@ class SupervisorTest {
   }
 
   @Test
+  void aSuccessorContinuesToCountTheRuns() {
+    Stream stream = new Stream(0, 1);
+    Supervisor first = run(stream);
+    first.close();
+    try (Supervisor second = first.successor(Fakes.plan(stream, sink, store))) {
+      assertThat(second.runs()).isEqualTo(1);
+      second.start();
+      second.begun().join();
+      assertThat(second.runs()).isEqualTo(2);
+    }
+  }
+
+  @Test
   void keepsItsTermWhileTheSinkIsDown() {
     AtomicInteger refused = new AtomicInteger();
     sink.beforeFence =

@@ -102,10 +102,9 @@ class CopyCommandsTest {
       awaitSame("orders", "users");
 
       configure("orders, events", "");
-      long run = running.supervisors().getFirst().runs();
       assertThat(execute("reload").out()).contains("rows uses the changed settings");
       // Until the pipeline has restarted, it can show its state from before the reload's request.
-      await().until(() -> running.supervisors().getFirst().runs() > run);
+      await().until(() -> running.supervisors().getFirst().copy().edits().added().isEmpty());
       awaitCopied(running, "orders", "events");
       awaitSame("orders", "events");
       assertThat(execute("status").out()).doesNotContain("while running");

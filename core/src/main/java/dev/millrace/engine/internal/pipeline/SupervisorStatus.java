@@ -6,12 +6,13 @@ import java.time.Instant;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a supervisor shows to other threads. It is one value, so that a run's state, number and
+ * What a supervisor shows to other threads. It is one value, so that a new run's state, number and
  * snapshot progress appear together.
  *
  * @param since when the state began
  * @param runs how many runs have begun
- * @param running the present run; null between two runs
+ * @param running the present run; null from its end, which precedes the next state, until the next
+ *     run
  * @param lastCopyView the snapshot progress at the end of the last run. It is cleared when this
  *     instance loses leadership or the supervisor is closed, because another instance may then
  *     advance the snapshots.
@@ -23,9 +24,9 @@ public record SupervisorStatus(
     @Nullable Pipeline running,
     CopyView lastCopyView) {
 
-  public static SupervisorStatus waiting() {
+  public static SupervisorStatus waiting(long earlierRuns) {
     return new SupervisorStatus(
-        new PipelineState.Waiting(""), Instant.now(), 0, null, CopyView.NONE);
+        new PipelineState.Waiting(""), Instant.now(), earlierRuns, null, CopyView.NONE);
   }
 
   public SupervisorStatus withState(PipelineState next) {
