@@ -84,8 +84,9 @@
     <!-- CpuMeter shows the progress with fewer lines. -->
     <surefire.printSummary>false</surefire.printSummary>
     <test.long.runs/>
-    <!-- ./try shake attaches its debugger with this option. -->
+    <!-- ./try shake attaches its debugger with this option, and keeps the timeouts. -->
     <test.agent/>
+    <test.timeouts>disabled_on_debug</test.timeouts>
     <!-- With two cores the JDK's common pool has one thread: a task that waits would hold up all others for ever.
          The locale is the one that Main sets. -->
     <argLine>
@@ -99,7 +100,7 @@
       junit.jupiter.execution.timeout.default = 10 m
       junit.jupiter.execution.timeout.thread.mode.default = SEPARATE_THREAD
       junit.jupiter.execution.timeout.threaddump.enabled = true
-      junit.jupiter.execution.timeout.mode = disabled_on_debug
+      junit.jupiter.execution.timeout.mode = ${test.timeouts}
       junit.jupiter.extensions.autodetection.enabled = true
       junit.jupiter.tempdir.factory.default = ${test.temp.dirs}
     </test.junit.parameters>

@@ -66,6 +66,7 @@ public final class Shake implements AutoCloseable {
       try (Shake shake = new Shake(new Random())) {
         List<String> command = new ArrayList<>(List.of(arguments).subList(1, arguments.length));
         command.add("-Dtest.agent=" + shake.jvmOption());
+        command.add("-Dtest.timeouts=enabled");
         int status = new ProcessBuilder(command).inheritIO().start().waitFor();
         String outcome = status != 0 ? "FAILED" : shake.delays() == 0 ? "ran no test" : "passed";
         System.out.printf(
