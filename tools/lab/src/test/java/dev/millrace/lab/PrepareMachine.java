@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Timeout;
 
 /**
  * The build runs this before all tests. It stops the build if the machine lacks something, and
- * fetches the servers, so that no download counts against the time limit of a test.
+ * fetches the servers, so that their downloads do not count against the time limit of a test.
  */
 class PrepareMachine {
   @Test
@@ -17,8 +17,15 @@ class PrepareMachine {
         new Prerequisites(
             new Host(System.getenv(), Host.thisPlatform(), it -> System.out.println("lab: " + it)));
     stopAt(needs.missingTools(!Lab.serversSkipped()));
-    if (!Lab.serversSkipped()) {
-      stopAt(needs.fetchServers(!"quick".equals(System.getProperty("test.tier"))));
+    if (Lab.serversSkipped()) {
+      return;
+    }
+    stopAt(needs.fetchServersOfQuickTests());
+    if (!"quick".equals(System.getProperty("test.tier"))) {
+      // The modules of this build may not need them.
+      needs
+          .fetchOtherServers()
+          .forEach(it -> System.out.println("lab: the tests of one server will fail. " + it));
     }
   }
 
