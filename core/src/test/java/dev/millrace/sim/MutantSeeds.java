@@ -1,10 +1,12 @@
 package dev.millrace.sim;
 
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Collectors;
 
 /**
@@ -20,10 +22,11 @@ final class MutantSeeds {
 
   static Map<Mutant, Integer> read() throws IOException {
     Map<Mutant, Integer> seeds = new EnumMap<>(Mutant.class);
-    for (String line : Files.readAllLines(FILE)) {
-      if (!line.startsWith("#")) {
-        String[] words = line.split(" ");
-        seeds.put(Mutant.valueOf(words[0]), Integer.valueOf(words[1]));
+    Properties stored = new Properties();
+    stored.load(new StringReader(Files.readString(FILE)));
+    for (Mutant mutant : Mutant.values()) {
+      if (stored.containsKey(mutant.name())) {
+        seeds.put(mutant, Integer.valueOf(stored.getProperty(mutant.name())));
       }
     }
     return seeds;
