@@ -13,6 +13,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -50,7 +51,7 @@ class ConnectorTest {
 
   @Test
   @NeedsServers
-  @GuardsData
+  @SystemTest
   void findsWhatIsWrongWithMongoDb() {
     String database = Lab.freshName("validate");
     Lab.mongo().client().getDatabase(database).createCollection("orders");

@@ -9,7 +9,8 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * A test that starts a server or takes seconds. {@code mvn verify} leaves it out. {@code .ci/run
- * rest} runs it, unless it or its class {@link GuardsData}. It does not imply {@link NeedsServers}.
+ * rest} runs it, unless it or its class has {@link GuardsData}. It does not imply {@link
+ * NeedsServers}.
  */
 @Inherited
 @Retention(RetentionPolicy.RUNTIME)

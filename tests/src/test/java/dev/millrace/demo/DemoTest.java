@@ -119,7 +119,7 @@ class DemoTest {
   }
 
   @Test
-  @GuardsData
+  @SystemTest
   void demoRemovesItsDataFromTheGivenServers() throws Exception {
     List<String> before = schemas();
     assertZeros(
