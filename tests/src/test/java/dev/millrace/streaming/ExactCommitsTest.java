@@ -138,11 +138,7 @@ class ExactCommitsTest extends Scenario {
     // Use them up one by one. The snapshot makes the reader finish a round, even if it pauses.
     for (int round = 0; round < 3; round++) {
       bank.transfer(1);
-      long rows = pipe.delivered(Change.Read.class, "savings");
-      pipe.request(new CopyRequest.Again(List.of()));
-      // Right after the request, the status can still show the previous commit point.
-      pipe.until("new rows", () -> pipe.delivered(Change.Read.class, "savings") > rows);
-      pipe.await("the snapshot", view -> view.commit().consistent());
+      snapshotAgain();
     }
     // The snapshot's last poll would begin a fourth round if it found a transaction.
     pipe.until("the end of the last poll", () -> !isPolling.get());
@@ -153,8 +149,19 @@ class ExactCommitsTest extends Scenario {
     long last = origin.update("savings", 1, "last").time();
     pipe.request(new CopyRequest.Again(List.of()));
     pipe.awaitCommit(last);
+    // Without a change, only the next commit point needs the stream.
+    snapshotAgain();
+    snapshotAgain();
     pipe.stop();
     assertThat(pipe.compare().exactlyOnceInOrder()).isTrue();
+  }
+
+  private void snapshotAgain() throws Exception {
+    long rows = pipe.delivered(Change.Read.class, "savings");
+    pipe.request(new CopyRequest.Again(List.of()));
+    // Right after the request, the status can still show the previous commit point.
+    pipe.until("new rows", () -> pipe.delivered(Change.Read.class, "savings") > rows);
+    pipe.await("the snapshot", view -> view.commit().consistent());
   }
 
   @Test

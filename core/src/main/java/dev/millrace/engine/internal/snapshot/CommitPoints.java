@@ -183,8 +183,12 @@ final class CommitPoints {
 
   /** Whether the next point waits for the stream to advance. */
   boolean waitsForStream(long covered) {
+    // A point must be later than a withdrawn one, even if the source has not changed since.
+    boolean needsLaterTime = !progress.isConsistent() && covered == progress.committed();
     return isDue()
-        && ClusterTime.isAfter(ClusterTime.later(newestEventTime, progress.barrier()), covered);
+        && (needsLaterTime
+            || ClusterTime.isAfter(
+                ClusterTime.later(newestEventTime, progress.barrier()), covered));
   }
 
   /** Whether the next point waits for the checkpoint store to save the position. */
