@@ -8,6 +8,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -63,6 +64,24 @@ class LauncherTest {
       assertThat(installed.stdout()).as(installed.stderr()).isEqualTo(unreadable.toString());
     } finally {
       Files.delete(unreadable);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"LANG", "LC_TIME"})
+  void findsAFolderWithAnAccentIfALocaleIsNotInstalled(String variable) throws Exception {
+    Map<String, String> variables = new HashMap<>(Map.of("LANG", "C.UTF-8"));
+    variables.put(variable, "xx_XX.UTF-8");
+    // The shell spells and removes the name, because this JVM may have no locale itself.
+    String inFolder =
+        "f=$0/$(printf 'M\\303\\272sica'); mkdir \"$f\"; cd \"$f\"; \"$@\"; rmdir \"$f\"";
+    try (Installation installed = new Installation(folder, PrintFolder.class)) {
+      List<String> command = new ArrayList<>(List.of("sh", "-c", inFolder, folder.toString()));
+      command.addAll(installed.command("copy"));
+
+      installed.launch(variables, command).waitFor();
+
+      assertThat(installed.stdout()).as(installed.stderr()).endsWith("/Música");
     }
   }
 
