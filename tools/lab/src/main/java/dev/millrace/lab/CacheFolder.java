@@ -77,7 +77,12 @@ record CacheFolder(Path folder, Consumer<String> progress) {
    * @throws IOException if the folder cannot be created or locked, or the addition fails
    */
   void locked(String name, Addition addition) throws IOException {
-    Files.createDirectories(folder);
+    boolean exists = folder.toFile().mkdirs() || Files.isDirectory(folder);
+    if (!exists || !TemporaryFolders.canRunScriptsIn(folder)) {
+      throw new IOException(
+          "%s is not writable, or is mounted with noexec; set XDG_CACHE_HOME to another folder"
+              .formatted(folder));
+    }
     // A file lock excludes other processes only; within this one it would throw instead of waiting.
     synchronized (MONITORS.computeIfAbsent(name, any -> new Object())) {
       try (FileChannel channel =

@@ -57,7 +57,7 @@ public final class OrdinaryUser {
     }
     throw new ServerUnavailable(
         ServerUnavailable.NOT_STARTED,
-        "%s refuses to run as root, and Millrace cannot start it as another user (%s). Run this as an ordinary user, or install util-linux and give the container the capabilities SETUID, SETGID, SETPCAP and DAC_OVERRIDE."
+        "%s refuses to run as root, and Millrace cannot start it as another user (%s). Run this as an ordinary user, or install util-linux and give the container the capabilities SETUID, SETGID, SETPCAP, KILL and DAC_OVERRIDE."
             .formatted(server, String.join("; ", reasons)));
   }
 }

@@ -47,14 +47,13 @@ public final class TemporaryFolders {
     return IN_MEMORY ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
   }
 
-  /** Tests write scripts and run them, which fails in a folder that is mounted with noexec. */
+  /** False if the folder is not writable, or is mounted with noexec. */
   static boolean canRunScriptsIn(Path folder) {
     try {
       Path script = Files.createTempFile(folder, "millrace-", ".sh");
       try {
-        Files.writeString(script, "#!/bin/sh\n");
-        return script.toFile().setExecutable(true)
-            && new ProcessBuilder(script.toString()).start().onExit().join().exitValue() == 0;
+        // On such a mount, the system reports no file as executable.
+        return script.toFile().setExecutable(true) && Files.isExecutable(script);
       } finally {
         Files.delete(script);
       }

@@ -99,6 +99,14 @@ class ChoiceOfServersTest {
     assertThat(Binaries.version(linux.natsServer("2.14.2"))).isEqualTo(new Version(2, 14, 2));
   }
 
+  @Test
+  void namesTheVariableIfTheCacheCannotBeUsed() throws IOException {
+    Files.createFile(folder.resolve("millrace"));
+
+    assertThatThrownBy(() -> on(Host.PINNED_PLATFORM).mongod(""))
+        .hasMessageContainingAll("is not writable", "XDG_CACHE_HOME");
+  }
+
   private void goThatEndsWith(int status) throws IOException {
     program(
         "go",
