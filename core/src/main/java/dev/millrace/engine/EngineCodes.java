@@ -217,6 +217,11 @@ public final class EngineCodes implements CodeSection {
             "A server refuses a command, an option or a setting that Millrace only prefers. The message says what it costs to do without.",
             "Nothing, or allow what the message names."),
         new Code(
+            "MR-NATIVE-LIBRARY",
+            Reaction.STOPS,
+            "A library, such as one for compression, needs native code, but the temporary, cache and state folders cannot run it, or it does not exist for this platform.",
+            "Restart with a writable folder that is not mounted with `noexec`: `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
+        new Code(
             "MR-OUT-OF-MEMORY",
             Reaction.STOPS,
             "The Java heap is too small, or the system allows no more threads or direct memory. The process ends; in the connector and the library, only the pipeline stops.",

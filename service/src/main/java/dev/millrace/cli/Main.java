@@ -12,6 +12,7 @@ import dev.millrace.cli.common.Version;
 import dev.millrace.cli.log.LineEncoder;
 import dev.millrace.cli.run.RunCommand;
 import dev.millrace.codes.Codes;
+import dev.millrace.internal.NativeLibraries;
 import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.MillraceException;
 import dev.millrace.progress.Terminal;
@@ -20,6 +21,7 @@ import java.io.PrintStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -62,6 +64,11 @@ public final class Main implements Runnable {
     HeapTrimmer.install();
     ClassArchiveRenewal.install();
     Terminal.install();
+    for (String property : List.of("millrace.cache", "millrace.state")) {
+      Optional.ofNullable(System.getProperty(property))
+          .map(Path::of)
+          .ifPresent(NativeLibraries::fallBackTo);
+    }
     int code = execute(Console.system(), args);
     System.out.flush();
     System.exit(code);

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.internal.NativeLibraries;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.table.ColumnOptions;
@@ -57,6 +58,8 @@ public final class IcebergType implements TargetType {
     ColumnOptions columns = ColumnOptions.withoutRelatedTables(settings);
     CatalogSettings catalog = CatalogSettings.in(settings, pipeline.pipeline());
     LakeOptions lake = LakeOptions.in(settings, catalog.vendor());
+    NativeLibraries.fallBackTo(lake.indexFolder());
+    NativeLibraries.redirect("org.sqlite.tmpdir");
     TemporaryFolder.replaceIfReadOnly(lake.indexFolder());
     return new IcebergTarget(catalog, lake, TableOptions.in(settings).with(columns));
   }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.sqlite;
 
+import dev.millrace.internal.NativeLibraries;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.database.TableError;
@@ -76,6 +77,9 @@ final class SqliteFailures {
   }
 
   static MillraceException of(SQLException e, String doing, Path file) {
+    if (NativeLibraries.isCauseOf(e)) {
+      return NativeLibraries.failure(e);
+    }
     String failed = "%s %s failed: ".formatted(doing, file);
     String answer = " (%s)".formatted(e.getMessage());
     return switch (code(e)) {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.sqlite;
 
+import dev.millrace.internal.NativeLibraries;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.database.Database;
@@ -57,6 +58,7 @@ final class SqliteFile implements Database {
 
   static {
     SqliteLibrary.useCached();
+    NativeLibraries.redirect("org.sqlite.tmpdir");
   }
 
   private final Path file;

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.catalog;
 
+import dev.millrace.internal.NativeLibraries;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -84,6 +85,9 @@ public final class IcebergFailures {
     if (e.getCause() instanceof MillraceException known
         && known.failure().code().equals(StorageClients.UNSUPPORTED)) {
       return known;
+    }
+    if (NativeLibraries.isCauseOf(e)) {
+      return NativeLibraries.failure(e);
     }
     if (e instanceof TableException) {
       return Failure.fatal(TableException.CODE, reason(e));

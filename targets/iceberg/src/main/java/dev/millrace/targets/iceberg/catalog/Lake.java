@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.catalog;
 
+import dev.millrace.internal.NativeLibraries;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
@@ -123,6 +124,11 @@ public final class Lake implements AutoCloseable {
     } catch (RuntimeException e) {
       requireOpen();
       throw failed(e);
+    } catch (LinkageError e) {
+      if (NativeLibraries.isCauseOf(e)) {
+        throw NativeLibraries.failure(e);
+      }
+      throw e;
     }
   }
 

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * SQLite and Zstandard unpack their native libraries into the temporary folder, and S3's client
- * puts each upload there. A container with a read-only root has no such folder.
+ * S3's client puts each upload into the temporary folder. A container with a read-only root has no
+ * such folder.
  */
 public final class TemporaryFolder {
   private static final Logger LOG = LoggerFactory.getLogger(TemporaryFolder.class);
@@ -22,7 +22,7 @@ public final class TemporaryFolder {
 
   private TemporaryFolder() {}
 
-  /** It affects the whole process, and must precede the first use of those libraries. */
+  /** It affects the whole process, and must precede the first use of that client. */
   public static synchronized void replaceIfReadOnly(Path indexFolder) {
     if (isWritable(Path.of(System.getProperty(PROPERTY)))) {
       return;
@@ -31,8 +31,6 @@ public final class TemporaryFolder {
     try {
       if (isWritable(Files.createDirectories(folder))) {
         System.setProperty(PROPERTY, folder.toString());
-        // Zstandard would ask the JDK, which reads the other property only at its start.
-        System.getProperties().putIfAbsent("ZstdTempFolder", folder.toString());
         isReplaced = true;
         removeLeftovers(folder);
       }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka.client;
 
+import dev.millrace.internal.NativeLibraries;
 import dev.millrace.internal.Refusal;
 import dev.millrace.internal.net.ConnectionProblem;
 import dev.millrace.internal.tls.TlsProblem;
@@ -136,6 +137,9 @@ public final class KafkaErrors {
    * @param action what failed, such as {@code writing to}
    */
   public static MillraceException failure(KafkaSettings config, String action, Throwable e) {
+    if (NativeLibraries.isCauseOf(e)) {
+      return NativeLibraries.failure(e);
+    }
     String where = config.where();
     Throwable cause = e instanceof ExecutionException && e.getCause() != null ? e.getCause() : e;
     String reason = reason(config, cause);
