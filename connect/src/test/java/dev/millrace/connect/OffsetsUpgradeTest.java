@@ -6,9 +6,9 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.RestoredMongo;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -34,7 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * connector. The fixtures are those of {@code UpgradeTest}.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class OffsetsUpgradeTest {
   private static final Path FIXTURES = Path.of("../tests/src/test/resources/fixtures/b2a37788");
 

@@ -10,10 +10,10 @@ import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** Collections move between tasks that end at any time, while they are copied and written to. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class RebalanceTest {
   private static final int ROUNDS = 12;
   private static final int DOCUMENTS = 3_000;

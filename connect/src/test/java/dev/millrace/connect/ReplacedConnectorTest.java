@@ -12,9 +12,9 @@ import dev.millrace.connect.mongokafka.MongoKafkaSourceConnector;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a real worker and the other connectors: {@link ChangeOverTest}. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class ReplacedConnectorTest {
   private final String database = Lab.freshName("replaced");
   private final MongoCollection<Document> items =

@@ -9,8 +9,8 @@ import com.mongodb.client.model.ReplaceOneModel;
 import com.mongodb.client.model.WriteModel;
 import dev.millrace.lab.ConnectServer;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A real worker is killed while it takes the snapshot, and again while it streams. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class WorkerKilledTest {
   private static final int DOCUMENTS = 20_000;
   private static final int CHANGED = 50;

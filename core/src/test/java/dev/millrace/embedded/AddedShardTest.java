@@ -9,16 +9,16 @@ import dev.millrace.lab.Binaries;
 import dev.millrace.lab.ShardedCluster;
 import dev.millrace.lab.Version;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 
 /** A replica set that becomes a shard brings its databases along, and no event reports them. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class AddedShardTest {
   private static final Version ADDS_ONLY_EMPTY_SHARDS = new Version(8, 3, 0);
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.tap.TapStream.Method;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Oplog;
-import dev.millrace.testing.SystemTest;
 import java.util.Objects;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /** The oplog no longer reaches back to where a state stands. */
-@SystemTest
+@GuardsData
 class TapHistoryTest extends TapFixture {
   private static @Nullable MongoServers servers;
 

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.millrace.source.Subset;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -18,7 +18,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /** Runs without a state into a table that has rows, and states that are merged into older ones. */
-@SystemTest
+@GuardsData
 class TapRefreshTest extends TapFixture {
   private static final int DOCUMENTS = 1_500;
 

@@ -13,8 +13,8 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.testing.BackgroundWriter;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Definitions and {@code millrace cutover}, between two databases of one replica set. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class CutoverTest {
   private static final String ALL = "definitions: true,";
 

@@ -7,8 +7,8 @@ import dev.millrace.harness.Relay;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.S3Server;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A signal also runs the shutdown hooks of Iceberg's library, so this needs a real process. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class IcebergStopTest {
   @Test
   void aSignalLetsThePipelineCommitOnceMore(@TempDir Path folder) throws Exception {

@@ -6,7 +6,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.millrace.harness.Relay;
 import dev.millrace.harness.RelayFixture;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -15,7 +15,7 @@ import java.util.List;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
-@SystemTest
+@GuardsData
 class HistoryAfterAStopTest extends RelayFixture {
   @Test
   void hasEachStateIfTheCollectionStoresPostImages() throws Exception {

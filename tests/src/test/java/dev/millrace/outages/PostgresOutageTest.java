@@ -8,12 +8,12 @@ import dev.millrace.harness.Scenario;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PostgresServer;
 import dev.millrace.model.Change;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Oplog;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
 /** A PostgreSQL that dies or stands still in mid-delivery, and the pipeline goes on behind that. */
-@SystemTest
+@GuardsData
 class PostgresOutageTest extends Scenario {
   private PostgresServer server() {
     // It dies with its processes only, and recovers faster.

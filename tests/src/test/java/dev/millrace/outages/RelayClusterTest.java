@@ -6,8 +6,8 @@ import static org.awaitility.Awaitility.await;
 import dev.millrace.harness.Relay;
 import dev.millrace.harness.RelayFixture;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
  * Three processes that are told the same. On a busy machine the lead may change at any time, so
  * they are looked at together. For long by {@code ./bench/soak cluster}.
  */
-@SystemTest
+@GuardsData
 class RelayClusterTest extends RelayFixture {
   private Relay instance(String name) {
     Map<String, String> variables = variables();

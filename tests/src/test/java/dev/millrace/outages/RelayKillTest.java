@@ -10,8 +10,8 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
 /** Millrace itself ends, in every way, in the middle of a workload. */
-@SystemTest
+@GuardsData
 class RelayKillTest extends RelayFixture {
   private static final int KILLS = 3;
   private static final long EVENTS = Repeats.of(50, 150);

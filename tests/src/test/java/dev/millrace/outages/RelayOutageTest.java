@@ -9,8 +9,8 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.NatsServer;
 import dev.millrace.lab.TcpProxy;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.util.concurrent.CompletableFuture;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
  * lasts until Millrace has said so and tried again, whatever time that takes.
  */
 @SuppressWarnings("NullAway.Init") // made before all trials
-@SystemTest
+@GuardsData
 class RelayOutageTest extends RelayFixture {
   private static MongoServers three;
   private static NatsServer ownNats;

@@ -6,8 +6,8 @@ import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Two pipelines write one Iceberg namespace. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class IcebergNeighboursTest {
   private final String database = Lab.freshName("owners");
   private final MongoDatabase source = Lab.mongo().client().getDatabase(database);

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterEach;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
  * pipeline may remove.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class KafkaNeighboursTest {
   private final String database = Lab.freshName("owners");
   private final MongoDatabase source = Lab.mongo().client().getDatabase(database);

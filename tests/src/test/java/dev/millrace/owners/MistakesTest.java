@@ -2,10 +2,10 @@ package dev.millrace.owners;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.Repetition;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs pipelines from two sources into one target, with the steps of a {@link CarelessUser}. A seed
  * repeats its steps, but not their timing.
  */
-@SystemTest
+@GuardsData
 @NeedsServers
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class MistakesTest {

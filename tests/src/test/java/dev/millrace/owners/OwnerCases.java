@@ -10,8 +10,8 @@ import com.mongodb.client.model.RenameCollectionOptions;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What must hold for every target in which several pipelines can meet. */
 @NeedsServers
-@SystemTest
+@GuardsData
 abstract class OwnerCases {
   final String database = Lab.freshName("owners");
   private final MongoClient productionClient = MongoClients.create(Lab.mongo().uri());

@@ -6,7 +6,7 @@ import dev.millrace.harness.Relay;
 import dev.millrace.harness.RelayFixture;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Ports;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Arbitrary passwords in each place that takes one; most servers refuse them, which makes messages.
  */
-@SystemTest
+@GuardsData
 class PasswordsTest extends RelayFixture {
   private static final List<String> WORDS = List.of("Zq8xK", "v3Tn0w", "Kp7eY");
   private static final String SPECIAL = "/?#@:,&=;%+[]$!*' \"\\ä";

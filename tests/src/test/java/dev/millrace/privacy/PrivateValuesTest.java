@@ -11,7 +11,7 @@ import dev.millrace.harness.RelayFixture;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.Ports;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import io.nats.client.Connection;
 import io.nats.client.JetStreamManagement;
 import io.nats.client.api.MessageInfo;
@@ -41,7 +41,7 @@ import tools.jackson.databind.JsonNode;
  * Looks for one word in everything that a process writes anywhere: first without private fields,
  * when it is everywhere, then with them.
  */
-@SystemTest
+@GuardsData
 class PrivateValuesTest extends RelayFixture {
   private static final String CANARY = "canary";
   private static final String PRIVATE =

@@ -9,12 +9,12 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.Repetition;
-import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A person's change makes one table reject writes, and another one mends it. */
-@SystemTest
+@GuardsData
 class SuspendedCollectionTest extends Scenario {
   private void execute(Pipe pipe, String sql) throws Exception {
     boolean isFile = pipe.target == Pipe.Target.SQLITE;

@@ -8,14 +8,14 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.model.Change;
 import dev.millrace.source.Subset;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-@SystemTest
+@GuardsData
 class ChangedFilterTest extends Scenario {
   private static final String TYPO = "{id: {$lt: 5}}";
 

@@ -14,11 +14,11 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Journal.Note;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
-import dev.millrace.testing.SystemTest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Collections that come, go and change their names while they are copied, on real servers. */
-@SystemTest
+@GuardsData
 class CollectionInterleavingsTest extends Scenario {
   @OnTableAndLog
   @DisplayName("no commit point from the creation of a collection until its snapshot is complete")

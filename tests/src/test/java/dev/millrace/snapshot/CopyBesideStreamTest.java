@@ -8,9 +8,9 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.Workload;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Copies beside writes, on real servers: nothing missing, stale, extra or twice. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class CopyBesideStreamTest {
   private final String database = Lab.freshName("copy");
   @TempDir Path folder;

@@ -11,10 +11,10 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -22,7 +22,7 @@ import org.bson.BsonValue;
 import org.junit.jupiter.api.DisplayName;
 
 /** What dies, breaks, or comes too late in mid-copy, on real servers. */
-@SystemTest
+@GuardsData
 class CrashInterleavingsTest extends Scenario {
   @OnEveryTarget
   @DisplayName("after a kill during the second collection, no completed chunk is read again")

@@ -14,10 +14,10 @@ import dev.millrace.lab.EdgeValues;
 import dev.millrace.model.Change;
 import dev.millrace.source.FullDocument;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
-import dev.millrace.testing.SystemTest;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What happens to single documents while their collection is copied, on real servers. */
-@SystemTest
+@GuardsData
 class DocumentInterleavingsTest extends Scenario {
   @OnTableAndLog
   @DisplayName("a document deleted between the read and the delivery of its chunk is absent")

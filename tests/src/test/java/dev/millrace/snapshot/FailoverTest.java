@@ -12,11 +12,11 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.Workload;
 import dev.millrace.model.Change;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
  * Copies from a replica set of three nodes that lose their primary on the way. {@code
  * -Dcopy.failovers} says how often each test has it, once by default.
  */
-@SystemTest
+@GuardsData
 class FailoverTest extends Scenario {
   private static final int FAILOVERS = Integer.getInteger("copy.failovers", 1);
   private static @Nullable MongoServers servers;

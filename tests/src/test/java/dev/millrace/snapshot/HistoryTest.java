@@ -16,11 +16,11 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Oplog;
 import dev.millrace.testing.Origin;
-import dev.millrace.testing.SystemTest;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DisplayName;
 
 /** What the server forgets: changes that are not in its oplog any more, and how things were. */
-@SystemTest
+@GuardsData
 class HistoryTest extends Scenario {
   private static final int DELETED = Integer.getInteger("copy.deleted", 1_000);
   private static @Nullable MongoServers servers;

@@ -8,12 +8,12 @@ import dev.millrace.harness.Scenario;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Journal;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -49,7 +49,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  *
  * <p>{@code -Dcopy.documents} says how many, 100,000 by default.
  */
-@SystemTest
+@GuardsData
 class MixedIdsTest extends Scenario {
   private static final int DOCUMENTS = Integer.getInteger("copy.documents", 100_000);
   private static final int KILLS = 5;

@@ -10,11 +10,11 @@ import dev.millrace.lab.Comparison;
 import dev.millrace.model.Change;
 import dev.millrace.model.MillraceException;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.DisplayName;
 import org.junit.jupiter.api.Test;
 
 /** Documents that are told again on request. */
-@SystemTest
+@GuardsData
 class RenewalTest extends Scenario {
   private CopyRequest.Renew renew(Pipe pipe, BsonValue... ids) {
     return new CopyRequest.Renew(pipe.named("a"), List.of(ids));

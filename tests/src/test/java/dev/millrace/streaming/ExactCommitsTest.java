@@ -15,12 +15,12 @@ import dev.millrace.model.Change;
 import dev.millrace.source.Subset;
 import dev.millrace.streaming.Bank.Seen;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.Repetition;
-import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.slf4j.LoggerFactory;
 
 /** Reads the target after each commit while money moves. {@code -Dmoney.seed} varies the runs. */
-@SystemTest
+@GuardsData
 @SuppressWarnings("NullAway.Init") // Each test calls begin first.
 class ExactCommitsTest extends Scenario {
   private static final int SNAPSHOT_TOO_OLD = 239;

@@ -7,10 +7,10 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.harness.Scenario;
 import dev.millrace.model.Change;
 import dev.millrace.testing.Gate;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A transaction of the source is one unit in a sink that has units. */
-@SystemTest
+@GuardsData
 class WholeTransactionsTest extends Scenario {
   private static final int DOCUMENTS = 400;
   private static final int EVENTS_PER_READ = 7;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoCollection;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 
 /** The program itself, ended by a signal. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class TapKillTest {
   private static final int DOCUMENTS = 4_000;
 

@@ -10,8 +10,8 @@ import dev.millrace.demo.targets.IcebergImage;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Comparison;
 import dev.millrace.lab.S3Server;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +33,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** As {@link UpgradeTest}, for Iceberg's tables and state, the audit's progress and cut-overs. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class UpgradeFrom34b6bd55Test extends UpgradeFixture {
   /** The rows of the table {@code orders} before the upgrade, by pipeline and id. */
   private final Map<String, Map<String, Record>> ordersBefore = new HashMap<>();

@@ -13,8 +13,8 @@ import dev.millrace.lab.PostgresImage;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.SqliteImage;
 import dev.millrace.targets.kafka.CommittedRecords;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * columns, proofs and the records of moved collections.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class UpgradeFrom55c51bb6Test extends UpgradeFixture {
   private static final String VERSIONS =
       "SELECT id || ' ' || version FROM items WHERE id <> 'stray'";

@@ -11,8 +11,8 @@ import dev.millrace.lab.SearchApi;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.SqliteImage;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -39,7 +39,7 @@ import tools.jackson.databind.json.JsonMapper;
  * or limit, and native search indexes.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class UpgradeFrom88459b29Test extends UpgradeFixture {
   static final List<String> TARGETS = List.of("postgres", "sqlite");
 

@@ -15,9 +15,9 @@ import dev.millrace.lab.SearchApi;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.lab.SinkImage;
 import dev.millrace.lab.SqliteImage;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.RestoredMongo;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -38,7 +38,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** As {@link UpgradeTest}, for live views, scans, search indexes and the table writer's records. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class UpgradeFromC7fd6c4bTest extends UpgradeFixture {
   private static final String PREFIX = "c7fd6c4b_";
   private static final String NO_SNAPSHOT = "Copied 0 documents";

@@ -7,8 +7,8 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import dev.millrace.lab.MongoImage;
 import dev.millrace.targets.kafka.CommittedRecords;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.ResultSet;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * with what the source has. {@code OffsetsUpgradeTest} does the same for Kafka Connect.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class UpgradeTest {
   @Nested
   class From53cccbb extends UpgradeCases {

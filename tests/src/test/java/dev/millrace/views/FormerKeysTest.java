@@ -3,9 +3,9 @@ package dev.millrace.views;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Oplog;
 import dev.millrace.testing.Origin;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A line is deleted while the pipeline is stopped, and MongoDB forgets how it was. */
-@SystemTest
+@GuardsData
 class FormerKeysTest extends ViewScenario {
   private static MongoServers forgetful;
 

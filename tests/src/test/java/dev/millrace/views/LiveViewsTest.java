@@ -9,9 +9,9 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Views with the engine, into SQLite. */
-@SystemTest
+@GuardsData
 class LiveViewsTest extends ViewScenario {
   @BeforeEach
   void prepare() throws Exception {

@@ -12,9 +12,9 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.MongoFault;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What is kept in MongoDB is written once, or not, whatever becomes of a write on its way. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class FaultyWritesTest {
   private static final Owner OWNER = new Owner("instance-1", "");
   private static final Owner OTHER = new Owner("instance-2", "");

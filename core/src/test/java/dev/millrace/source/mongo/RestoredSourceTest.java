@@ -16,9 +16,9 @@ import dev.millrace.model.Term;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.Replica.Mode;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Oplog;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A checkpoint's landmark shows a restore, and nothing else. */
-@SystemTest
+@GuardsData
 @NeedsServers
 class RestoredSourceTest {
   private static final String RESTORED = "MR-SOURCE-RESTORED";

@@ -31,8 +31,8 @@ import dev.millrace.source.mongo.internal.stream.ChangeDecoder;
 import dev.millrace.source.mongo.internal.stream.CursorSession;
 import dev.millrace.source.mongo.internal.stream.StreamCursors;
 import dev.millrace.source.mongo.internal.stream.StreamCursors.Planner;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -55,7 +55,7 @@ import org.junit.jupiter.api.Test;
 
 /** Two cursors give the events of one, wherever the second one begins and whatever it meets. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class SecondCursorTest {
   private static final int BATCH = 7;
 

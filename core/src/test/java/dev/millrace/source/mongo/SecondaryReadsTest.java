@@ -25,9 +25,9 @@ import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,7 +47,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Three members, so that writes are committed while the one that Millrace reads from lags. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class SecondaryReadsTest {
   private static MongoServers servers;
 

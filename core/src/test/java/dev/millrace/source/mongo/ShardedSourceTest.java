@@ -32,9 +32,9 @@ import dev.millrace.source.Source;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.Replica.Mode;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -59,7 +59,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** On a sharded cluster, nothing is removed that the source still has. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class ShardedSourceTest {
   private static ShardedCluster cluster;
 

@@ -18,8 +18,8 @@ import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Source;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
@@ -37,7 +37,7 @@ import org.junit.jupiter.api.Test;
  */
 @NeedsServers
 @SuppressWarnings("NullAway.Init") // made before all tests
-@SystemTest
+@GuardsData
 class SplitEventsTest {
   private static MongoServers servers;
 

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
-@SystemTest
+@GuardsData
 class ChangedSettingsTest extends CopyFixture {
   @Test
   void warnsUntilASnapshotHasAppliedTheChange() throws Exception {

@@ -13,8 +13,8 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
 /** After exit code 0 the target is equal, whatever has happened to either side between two runs. */
-@SystemTest
+@GuardsData
 @NeedsServers
 class CopyEqualityTest extends CopyFixture {
   /** Runs the file as `run` does, until it is up to date. Returns the tables that were refilled. */

@@ -12,8 +12,8 @@ import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.slf4j.LoggerFactory;
 
-@SystemTest
+@GuardsData
 @NeedsServers
 class FilterCorrectionTest extends CopyFixture {
   /** Older builds read an unquoted {@code True} as text, so an upgrade is such a correction. */

@@ -3,8 +3,8 @@ package dev.millrace.cli.copy;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.cli.Ran;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @NeedsServers
-@SystemTest
+@GuardsData
 class ForgottenSettingsTest extends CopyFixture {
   @Test
   void noCommandRunsWithoutTheSoftDeletesOfTheCopy() throws SQLException {

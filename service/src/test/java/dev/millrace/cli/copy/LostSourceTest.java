@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** What only looks like the end of the source's data deletes no rows. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class LostSourceTest extends CopyFixture {
   private static final String NAMES = "SELECT name FROM users ORDER BY id";
 

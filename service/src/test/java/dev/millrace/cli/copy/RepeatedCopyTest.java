@@ -3,10 +3,10 @@ package dev.millrace.cli.copy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import dev.millrace.lab.MongoServers;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.Repetition;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
@@ -26,7 +26,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Runs {@code copy} again and again, with kills and with what users do between the runs. A seed
  * repeats its steps, but not their timing: {@code -Dcopies.seed=7 -Dcopies.rounds=20}.
  */
-@SystemTest
+@GuardsData
 @NeedsServers
 @Timeout(value = 1, unit = TimeUnit.HOURS)
 class RepeatedCopyTest {

@@ -22,8 +22,8 @@ import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import dev.millrace.wiring.Wiring;
 import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A snapshot that is wrong on purpose deletes nothing, and a right one then repairs the table. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class WrongSnapshotTest extends CopyFixture {
   private static final String NAMES = "SELECT name FROM users ORDER BY id";
 

@@ -11,9 +11,9 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.lab.Lab;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two pipelines each replicate one collection of the same database into the same SQL target. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class SharedTargetTest {
   @TempDir Path folder;
 

@@ -6,7 +6,7 @@ import dev.millrace.ha.Roster;
 import dev.millrace.ha.Roster.Group;
 import dev.millrace.ha.Roster.Instance;
 import dev.millrace.ha.raft.GroupFormation.Next;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -17,7 +17,7 @@ import java.util.UUID;
 import org.junit.jupiter.api.Test;
 
 /** Who is to elect, from what a roster says. */
-@SystemTest
+@GuardsData
 class GroupFormationTest {
   private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
   private static final Instant LONG_AGO = NOW.minusSeconds(3_600);

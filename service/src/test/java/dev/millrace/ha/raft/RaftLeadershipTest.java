@@ -19,8 +19,8 @@ import dev.millrace.lab.Ports;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -47,7 +47,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Three instances in one process, over a real MongoDB and real connections. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class RaftLeadershipTest {
   private final MongoServers servers = Lab.mongo();
 

@@ -7,7 +7,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.crate.client.Reply;
 import dev.millrace.targets.crate.state.CrateRecords;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
@@ -30,7 +30,7 @@ import org.junit.jupiter.api.AfterEach;
 import tools.jackson.databind.JsonNode;
 
 @NeedsCrate
-@SystemTest
+@GuardsData
 class CrateFaultsTest extends FaultContractTest implements HttpFaults.Protocol {
   private static final Pattern TABLE =
       Pattern.compile("(?:\"\\.\"|information_schema\\.)([a-z_]+)");

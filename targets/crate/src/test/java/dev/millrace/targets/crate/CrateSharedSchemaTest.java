@@ -8,8 +8,8 @@ import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.targets.crate.client.CrateHttp;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.net.http.HttpClient;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two pipelines write collections of the same name into one schema. */
-@SystemTest
+@GuardsData
 class CrateSharedSchemaTest extends CrateFixture {
   private static final Namespace RIVAL = new Namespace("archive", "orders");
 

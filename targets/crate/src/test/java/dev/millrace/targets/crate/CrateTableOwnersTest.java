@@ -12,8 +12,8 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.targets.crate.client.CrateHttp;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.Guards;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.net.http.HttpClient;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
 /** In a shared schema, a pipeline leaves the tables of the others alone. */
-@SystemTest
+@GuardsData
 class CrateTableOwnersTest extends CrateFixture {
   private Sink otherPipeline(CrateTarget config) {
     Sink sink = config.open("other");

@@ -9,7 +9,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.targets.iceberg.storage.Unchecked;
 import dev.millrace.targets.iceberg.table.Snapshots;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-@SystemTest
+@GuardsData
 class ErasureTest extends LakeFixture {
   private static final String LIMIT = "erase_within: 12h";
 

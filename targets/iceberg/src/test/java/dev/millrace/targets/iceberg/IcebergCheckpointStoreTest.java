@@ -10,7 +10,7 @@ import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.StoredJson;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.TargetStoreContractTest;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SystemTest
+@GuardsData
 class IcebergCheckpointStoreTest extends TargetStoreContractTest {
   @TempDir Path folder;
 

@@ -16,9 +16,9 @@ import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.RestServer.Fate;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.Repetition;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Files;
@@ -45,7 +45,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Crashes, second writers, and other programs that change the tables. */
-@SystemTest
+@GuardsData
 class IcebergCommitTest extends LakeFixture {
   @Test
   void showsAndKeepsNothingWithoutACommit() {

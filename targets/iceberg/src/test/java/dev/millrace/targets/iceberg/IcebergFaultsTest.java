@@ -1,7 +1,7 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.targets.iceberg.table.TableLabel;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
@@ -15,7 +15,7 @@ import java.util.Map;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Fails each request to a REST catalog. */
-@SystemTest
+@GuardsData
 class IcebergFaultsTest extends FaultContractTest implements HttpFaults.Protocol {
   @TempDir Path folders;
 

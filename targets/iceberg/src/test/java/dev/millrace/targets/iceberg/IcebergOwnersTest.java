@@ -6,7 +6,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.time.InstantSource;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Pipeline {@code production} owns table {@code orders}, and another pipeline uses the same
  * namespace.
  */
-@SystemTest
+@GuardsData
 class IcebergOwnersTest extends LakeFixture {
   private void startOwner() {
     start(

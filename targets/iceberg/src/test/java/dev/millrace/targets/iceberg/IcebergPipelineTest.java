@@ -28,9 +28,9 @@ import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.SchemaTypes;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -54,7 +54,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Whole pipelines from a real MongoDB, and readers that share no code with the writer. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class IcebergPipelineTest {
   private static final PythonProgram READERS =
       new PythonProgram(

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.SuspendedCollectionContractTest;
-import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-@SystemTest
+@GuardsData
 class IcebergSuspensionTest extends SuspendedCollectionContractTest {
   @TempDir Path folder;
   private TestLake lake;

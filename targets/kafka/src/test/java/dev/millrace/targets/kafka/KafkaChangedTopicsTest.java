@@ -11,7 +11,7 @@ import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.settings.TopicNames;
 import dev.millrace.targets.kafka.settings.ValueForm;
 import dev.millrace.targets.kafka.topics.TopicSettings;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.NullSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An administrator changes the topics of collections and of dead letters. */
-@SystemTest
+@GuardsData
 class KafkaChangedTopicsTest extends PipelineFixture {
   @Test
   void takesANewSnapshotOfTheCollectionWhoseTopicIsDeleted() throws Exception {

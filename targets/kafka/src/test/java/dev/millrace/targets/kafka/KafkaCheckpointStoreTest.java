@@ -8,8 +8,8 @@ import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.records.RecordMaker;
 import dev.millrace.targets.kafka.topics.TopicAdmin;
 import dev.millrace.targets.kafka.write.KafkaSink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import dev.millrace.testing.TargetStoreContractTest;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -21,7 +21,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
  * What every checkpoint store keeps to, by the topic that the sink's transactions write as well.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class KafkaCheckpointStoreTest extends TargetStoreContractTest {
   private final String name = Lab.freshName("store");
 

@@ -6,7 +6,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.kafka.client.Clients;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
@@ -22,7 +22,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.bson.BsonDocument;
 
-@SystemTest
+@GuardsData
 class KafkaFaultsTest extends FaultContractTest {
   @Override
   protected List<String> passingErrors() {

@@ -14,9 +14,9 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Test;
 
 /** The broker dies while it is written to. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class KafkaOutageTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);

@@ -6,7 +6,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
 import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.records.RecordMaker;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A pipeline derives no tombstone for a key whose last record is another pipeline's. */
-@SystemTest
+@GuardsData
 class KafkaOwnersTest extends PipelineFixture {
   private void become(String pipeline) {
     config =

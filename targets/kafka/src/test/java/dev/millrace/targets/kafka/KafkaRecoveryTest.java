@@ -12,7 +12,7 @@ import dev.millrace.targets.kafka.client.Clients;
 import dev.millrace.targets.kafka.client.KafkaErrors;
 import dev.millrace.targets.kafka.client.WriteTimeouts;
 import dev.millrace.targets.kafka.write.KafkaSink;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.SocketFaults;
 import java.io.IOException;
@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Failed reads, time limits, and waits that only the engine ends. */
-@SystemTest
+@GuardsData
 class KafkaRecoveryTest extends PipelineFixture {
   private final Map<String, Fault> faults = new ConcurrentHashMap<>();
   private final Set<String> requests = ConcurrentHashMap.newKeySet();

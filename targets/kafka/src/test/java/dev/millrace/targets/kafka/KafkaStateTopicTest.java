@@ -9,7 +9,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.kafka.topics.TopicSettings;
 import dev.millrace.testing.CopyStates;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -17,7 +17,7 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 /** An administrator creates, changes and deletes the state topic. */
-@SystemTest
+@GuardsData
 class KafkaStateTopicTest extends PipelineFixture {
   private final String state = config.stateTopic();
 

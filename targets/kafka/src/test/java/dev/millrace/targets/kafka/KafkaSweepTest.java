@@ -4,13 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.SourceIds;
-import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** A snapshot writes tombstones only for documents that the source does not have. */
-@SystemTest
+@GuardsData
 class KafkaSweepTest extends PipelineFixture {
   /** Writes the documents 0 to 2. */
   private void startWith(SourceIds documents) {

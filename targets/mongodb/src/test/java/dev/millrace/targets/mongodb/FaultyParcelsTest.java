@@ -16,9 +16,9 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.MongoFault;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * change stream of the target is the witness, for documents that are written twice look the same.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class FaultyParcelsTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Namespace ITEMS = new Namespace("shop", "items");

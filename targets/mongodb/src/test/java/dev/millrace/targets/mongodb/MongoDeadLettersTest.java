@@ -10,8 +10,8 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.DeadLetterContractTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 /** Documents that a user's validator or unique index rejects. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class MongoDeadLettersTest extends DeadLetterContractTest {
   private static final String VALIDATOR = "MR-MONGODB-VALIDATOR";
   private static final String DUPLICATE = "MR-MONGODB-DUPLICATE";

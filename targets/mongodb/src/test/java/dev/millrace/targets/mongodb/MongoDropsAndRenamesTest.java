@@ -10,8 +10,8 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 
 /** Renames in the source, and collections that another program drops in the target. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class MongoDropsAndRenamesTest extends MongoFixture {
   @Test
   void takesANewSnapshotOfADroppedCollection() {

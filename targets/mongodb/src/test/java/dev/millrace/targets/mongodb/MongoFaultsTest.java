@@ -5,7 +5,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.targets.Target;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
 
-@SystemTest
+@GuardsData
 class MongoFaultsTest extends FaultContractTest {
   @Override
   protected List<String> passingErrors() {

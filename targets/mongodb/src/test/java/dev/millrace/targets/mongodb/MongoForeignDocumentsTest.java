@@ -9,8 +9,8 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.testing.CopyStates;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.UUID;
 import org.bson.BsonDocument;
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 
 /** After the first start, the source gets a collection whose name the target already uses. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class MongoForeignDocumentsTest extends MongoFixture {
   private static final CopyState COPIED = CopyStates.copied(ORDERS);
 

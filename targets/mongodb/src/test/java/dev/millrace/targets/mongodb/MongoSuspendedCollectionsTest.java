@@ -14,9 +14,9 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SuspendedCollectionContractTest;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 
 /** Collections that reject every write, beside others that do not. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class MongoSuspendedCollectionsTest extends SuspendedCollectionContractTest {
   private static MongoServers servers;
 

@@ -7,8 +7,8 @@ import dev.millrace.model.Change;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /** A snapshot over existing documents deletes those that the source does not have. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class MongoSweepTest extends MongoFixture {
   /** A first copy into a collection that somebody filled: what the source does not have goes. */
   @Test

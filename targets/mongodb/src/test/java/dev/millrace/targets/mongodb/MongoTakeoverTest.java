@@ -18,9 +18,9 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** An instance takes over while the former one still has work under way. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class MongoTakeoverTest extends MongoFixture {
   /** As one that was killed in the middle leaves it: it would hold the state for a minute. */
   @Test

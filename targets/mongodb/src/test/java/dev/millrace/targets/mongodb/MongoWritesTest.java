@@ -11,8 +11,8 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 
 /** How documents and new collections are written. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class MongoWritesTest extends MongoFixture {
   /** The server would take the names for operators, and put the present in place of nothing. */
   @Test

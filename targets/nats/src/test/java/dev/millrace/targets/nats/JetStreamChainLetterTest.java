@@ -1,8 +1,8 @@
 package dev.millrace.targets.nats;
 
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 
-@SystemTest
+@GuardsData
 class JetStreamChainLetterTest extends JetStreamLetterCases {
   JetStreamChainLetterTest() {
     super(NatsKind.CHAIN);

@@ -2,12 +2,12 @@ package dev.millrace.targets.nats;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** A server of before atomic batches. */
-@SystemTest
+@GuardsData
 class JetStreamChainTest extends JetStreamDeliveryCases {
   JetStreamChainTest() {
     super(NatsKind.CHAIN);

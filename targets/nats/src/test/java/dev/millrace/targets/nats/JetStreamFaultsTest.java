@@ -9,7 +9,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.targets.Target;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
 import dev.millrace.testing.faults.FaultyTarget;
@@ -23,7 +23,7 @@ import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
-@SystemTest
+@GuardsData
 class JetStreamFaultsTest extends FaultContractTest {
   /** From the server's {@code errors.json}. */
   @Override

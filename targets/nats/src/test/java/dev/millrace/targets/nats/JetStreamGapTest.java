@@ -9,7 +9,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.sink.Delivery;
 import dev.millrace.targets.nats.message.MessageIds;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Atomic batches of which the server leaves out a message and stores later ones. */
-@SystemTest
+@GuardsData
 class JetStreamGapTest extends FullStorageFixture {
   /** The second one does not fit, and the third is a newer state of its document. */
   private static final List<Change> CHANGES =

@@ -9,9 +9,9 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Delivery;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import dev.millrace.testing.SystemTest;
 import io.nats.client.Connection;
 import io.nats.client.Dispatcher;
 import io.nats.client.Message;
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
  * is played: the server has no JetStream, and the test answers in its place.
  */
 @NeedsServers
-@SystemTest
+@GuardsData
 class JetStreamLeaderTest {
   private static final Term FIRST = new Term(1);
 

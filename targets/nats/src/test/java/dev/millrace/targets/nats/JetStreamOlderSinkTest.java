@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsServer;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The same on a server from before atomic batches. */
-@SystemTest
+@GuardsData
 class JetStreamOlderSinkTest extends JetStreamSinkTest {
   @BeforeEach
   void requiresAnOlderServer() {

@@ -8,6 +8,7 @@ import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.opensearch.index.DocumentIds;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.faults.FaultTrigger;
 import dev.millrace.testing.faults.HttpFaults;
@@ -23,6 +24,7 @@ import org.junit.jupiter.api.Test;
 
 @OnBothServers
 @Repetition(except = "OPENSEARCH")
+@GuardsData
 class LateRequestsTest extends SearchFixture implements HttpFaults.Protocol {
   private final List<HttpFaults.Request> bulks = new CopyOnWriteArrayList<>();
   @AutoClose private final HttpFaults proxy;

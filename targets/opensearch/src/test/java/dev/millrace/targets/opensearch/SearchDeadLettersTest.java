@@ -5,11 +5,13 @@ import dev.millrace.deadletters.DeadLetterStoreCases;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import org.junit.jupiter.api.AutoClose;
 
 @OnBothServers
 @Repetition(except = "OPENSEARCH")
+@GuardsData
 class SearchDeadLettersTest extends DeadLetterStoreCases {
   @AutoClose private final LiveSearch live;
 

@@ -5,6 +5,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.index.DocumentIds;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.faults.Fault;
 import dev.millrace.testing.faults.FaultContractTest;
@@ -22,6 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 @OnBothServers
 @Repetition(except = "OPENSEARCH")
+@GuardsData
 class SearchFaultsTest extends FaultContractTest implements HttpFaults.Protocol {
   private final Product product;
 

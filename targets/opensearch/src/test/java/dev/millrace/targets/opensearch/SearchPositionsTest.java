@@ -13,6 +13,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.table.RowKey;
 import dev.millrace.testing.CheckpointStoreContractTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 
 @OnBothServers
 @Repetition(except = "OPENSEARCH")
+@GuardsData
 class SearchPositionsTest extends CheckpointStoreContractTest {
   @AutoClose private final LiveSearch live;
 

@@ -3,6 +3,7 @@ package dev.millrace.targets.opensearch;
 import dev.millrace.lab.PlainValue;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Namespace;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import dev.millrace.writer.StorageContractTest;
 import dev.millrace.writer.TableTarget;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.AutoClose;
 
 @OnBothServers
 @Repetition(except = "OPENSEARCH")
+@GuardsData
 class SearchSinkTest extends StorageContractTest {
   @AutoClose private final LiveSearch live;
 

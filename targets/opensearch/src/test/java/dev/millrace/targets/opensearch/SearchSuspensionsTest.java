@@ -3,6 +3,7 @@ package dev.millrace.targets.opensearch;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repetition;
 import dev.millrace.testing.SuspendedCollectionContractTest;
 import dev.millrace.writer.StorageContractTest;
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.AutoClose;
 
 @OnBothServers
 @Repetition(except = "OPENSEARCH")
+@GuardsData
 class SearchSuspensionsTest extends SuspendedCollectionContractTest {
   @AutoClose private final LiveSearch live;
 

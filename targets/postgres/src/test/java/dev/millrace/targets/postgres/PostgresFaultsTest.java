@@ -6,7 +6,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sql.ColumnSetup;
 import dev.millrace.sql.Reading;
 import dev.millrace.targets.Target;
-import dev.millrace.testing.SystemTest;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
 import dev.millrace.testing.faults.FaultyTarget;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 
-@SystemTest
+@GuardsData
 class PostgresFaultsTest extends FaultContractTest {
   @Override
   protected List<String> passingErrors() {

@@ -2,11 +2,11 @@ package dev.millrace.targets.postgres;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.ReplacedTableCases;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 
 @NeedsServers
-@SystemTest
+@GuardsData
 class PostgresReplacedTablesTest extends ReplacedTableCases {
   private final FreshDatabase place = new PostgresSchema();
 

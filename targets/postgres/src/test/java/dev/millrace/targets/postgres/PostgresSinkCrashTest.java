@@ -12,9 +12,9 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.EndlessDelivery;
 import dev.millrace.sql.Reading;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repetition;
-import dev.millrace.testing.SystemTest;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Rows, position and the copy's progress are one, whatever happens to the process. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class PostgresSinkCrashTest {
   private final PostgresSchema schema = new PostgresSchema();
 

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.sql.SkippedWriteCases;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import org.junit.jupiter.api.Test;
 
 @NeedsServers
-@SystemTest
+@GuardsData
 class PostgresSkippedWritesTest extends SkippedWriteCases {
   private final PostgresSchema schema = new PostgresSchema();
 

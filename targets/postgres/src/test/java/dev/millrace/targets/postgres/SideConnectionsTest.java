@@ -23,8 +23,8 @@ import dev.millrace.sql.Reading;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -46,7 +46,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A batch has 16 large rows. Each row notes its session, and waits while a gate is closed. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class SideConnectionsTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);

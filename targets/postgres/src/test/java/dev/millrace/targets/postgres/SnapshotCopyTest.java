@@ -20,8 +20,8 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.testing.Changes;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.SystemTest;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.sql.Connection;
@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGConnection;
 
 @NeedsServers
-@SystemTest
+@GuardsData
 class SnapshotCopyTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
   private static final Term TERM = new Term(1);

@@ -7,8 +7,8 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.EndlessDelivery;
 import dev.millrace.sql.Reading;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Repeats;
-import dev.millrace.testing.SystemTest;
 import java.io.BufferedReader;
 import java.nio.file.Path;
 import java.util.List;
@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Rows, position and the copy's progress are one, whatever happens to the process or to the disk.
  */
-@SystemTest
+@GuardsData
 class SqliteSinkCrashTest {
   @TempDir Path folder;
 

@@ -3,9 +3,9 @@ package dev.millrace.source.mongo.internal.views;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
-import dev.millrace.testing.SystemTest;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** One story that needs each rule, also those that random writes seldom need. */
 @NeedsServers
-@SystemTest
+@GuardsData
 class ViewRulesTest {
   private static final List<String> VIEWS = List.of("v", "w");
 
