@@ -131,7 +131,15 @@ public final class Binaries {
     Predicate<Path> fits = fits(version, ATOMIC_BATCHES);
     return host.programNamedBy("NATS_SERVER")
         .filter(named -> version.isEmpty() || fits.test(named))
-        .or(() -> host.onPath("nats-server").filter(fits).findFirst());
+        .or(() -> host.onPath("nats-server").filter(fits).findFirst())
+        .or(() -> version.isEmpty() ? cachedNatsWheel() : Optional.empty());
+  }
+
+  /** A machine that once needed the wheel should not wait for a failing build at each start. */
+  private Optional<Path> cachedNatsWheel() {
+    return Optional.of(Wheel.NATS_SERVER.binaryIn(host.cache().folder()))
+        .filter(
+            it -> Files.isExecutable(it) && !NatsBuild.isBuilt(host, NatsBuild.DEFAULT_VERSION));
   }
 
   private Path fetchNatsServer(String version) throws IOException {

@@ -16,14 +16,24 @@ final class NatsBuild {
 
   /** Whether asking for the default version would start the compiler. */
   static boolean wouldCompile(Host host) {
-    return (host.onPath("go").findAny().isPresent() || host.hasPinnedPlatform())
-        && !host.cache().has("nats-server-" + DEFAULT_VERSION, "nats-server");
+    return canGetGo(host) && !isBuilt(host, DEFAULT_VERSION);
+  }
+
+  static boolean isBuilt(Host host, String version) {
+    return host.cache().has("nats-server-" + version, "nats-server");
+  }
+
+  private static boolean canGetGo(Host host) {
+    return host.onPath("go").findAny().isPresent() || host.hasPinnedPlatform();
   }
 
   /** The program, from the cache or else built into it. */
   static Path natsServer(Host host, String version) throws IOException {
     if (!version.matches("\\d+\\.\\d+\\.\\d+")) {
       throw new IOException("Go needs a whole version, such as " + DEFAULT_VERSION);
+    }
+    if (!canGetGo(host) && !isBuilt(host, version)) {
+      throw new IOException("go is not on PATH");
     }
     return host.cache()
         .installed(

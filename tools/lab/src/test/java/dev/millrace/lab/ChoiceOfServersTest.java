@@ -107,6 +107,17 @@ class ChoiceOfServersTest {
         .hasMessageContainingAll("is not writable", "XDG_CACHE_HOME");
   }
 
+  @Test
+  void triesNoBuildOnceItHasNeededTheWheel() throws IOException {
+    Path cached = Wheel.NATS_SERVER.binaryIn(folder.resolve("millrace"));
+    Files.createDirectories(cached.getParent());
+    Files.move(program("nats-server", "echo 2.14.0"), cached);
+    goThatEndsWith(0);
+
+    assertThat(on(Host.PINNED_PLATFORM).mustCompileNatsServer()).isFalse();
+    assertThat(on(Host.PINNED_PLATFORM).natsServer("")).isEqualTo(cached);
+  }
+
   private void goThatEndsWith(int status) throws IOException {
     program(
         "go",
