@@ -59,7 +59,7 @@ public final class Supervisor implements AutoCloseable {
   private final Thread thread;
   private final TargetWatchdog watchdog;
 
-  /** After {@link #start}, only the supervising thread replaces it. */
+  /** Updates need no lock, because only the supervising thread writes this field once it runs. */
   private volatile SupervisorStatus status = SupervisorStatus.waiting(0);
 
   private volatile boolean stopping;

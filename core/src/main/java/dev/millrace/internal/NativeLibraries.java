@@ -20,7 +20,10 @@ import java.util.stream.Stream;
  * servers mount that with {@code noexec}, and some containers cannot write to it.
  */
 public final class NativeLibraries {
-  /** LZ4 has no such property. It uses its Java code if the native code does not load. */
+  /**
+   * The system properties that name where each library unpacks its native code. LZ4 has none, but
+   * uses its Java code if the native code does not load.
+   */
   static final List<String> FOLDER_PROPERTIES =
       List.of(
           "ZstdTempFolder",
@@ -32,7 +35,10 @@ public final class NativeLibraries {
 
   private static final Duration LEFTOVER_AGE = Duration.ofDays(1);
 
-  /** Each library reports it in its own way. Later attempts find only a class that has failed. */
+  /**
+   * Matches the errors that libraries throw if their native code does not load. After the first
+   * one, the JVM reports only that it could not initialize the library's class.
+   */
   private static final Pattern LOAD_ERROR =
       Pattern.compile(
           "[a-z.]+(UnsatisfiedLinkError|NativeLibraryNotFoundException|SnappyError)"

@@ -5,8 +5,8 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Holds whoever comes by until it is released; then lets everybody pass. Closing releases it.
- * Either side waits at most for {@link Patience#LIMIT}.
+ * Blocks each thread that reaches it, until the test releases or closes it. A blocked thread, and a
+ * test that awaits one, wait at most for {@link Patience#LIMIT}.
  */
 public final class Gate implements AutoCloseable {
   private final CountDownLatch reached = new CountDownLatch(1);

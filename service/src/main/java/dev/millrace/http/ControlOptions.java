@@ -32,7 +32,9 @@ public record ControlOptions(
   /** Short, so that a target that hangs does not hold up the page. */
   public static final Duration DEFAULT_COUNT_TIMEOUT = Duration.ofSeconds(2);
 
-  /** Creates options whose token never changes, with one timeout for both waits. */
+  /**
+   * Creates options whose token never changes. The timeout also limits the count of dead letters.
+   */
   public ControlOptions(
       Optional<Secret> token,
       Reload reload,

@@ -135,7 +135,10 @@ public final class Binaries {
         .or(() -> version.isEmpty() ? cachedNatsWheel() : Optional.empty());
   }
 
-  /** A machine that once needed the wheel should not wait for a failing build at each start. */
+  /**
+   * The nats-server from the Python wheel is cached only if Go could not build one here. Using it
+   * avoids another slow, failing build at each start.
+   */
   private Optional<Path> cachedNatsWheel() {
     return Optional.of(Wheel.NATS_SERVER.binaryIn(host.cache().folder()))
         .filter(

@@ -11,7 +11,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * The folder of downloaded programs. Each has its own lock, so a slow one delays no other.
+ * The folder of downloaded programs. Its locks have names, so that a slow build does not delay an
+ * unrelated download.
  *
  * @param progress gets a line when something is fetched, on the calling thread
  */

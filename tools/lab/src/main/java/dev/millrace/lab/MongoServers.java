@@ -116,7 +116,10 @@ public final class MongoServers implements MongoDeployment {
     nodes.getFirst().run(new BsonDocument("replSetInitiate", config));
   }
 
-  /** The first election waits for the timeout too, so a set starts with the short one. */
+  /**
+   * Call this once the replica set has a primary. A new set waits for the election timeout before
+   * its first election, so the long timeout would delay its start by a minute.
+   */
   void lengthenElectionTimeout() {
     reconfigure(config ->
         config

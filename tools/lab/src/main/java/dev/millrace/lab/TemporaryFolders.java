@@ -37,12 +37,14 @@ public final class TemporaryFolders {
     }
   }
 
-  /** In a container, {@code /proc/meminfo} describes the host, but the JVM knows the limit. */
+  /**
+   * Returns the container's memory limit, or else the machine's memory. {@code /proc/meminfo} shows
+   * the host's memory even in a container.
+   */
   private static long memoryLimitBytes() {
     return ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class).getTotalMemorySize();
   }
 
-  /** The folder in which {@link #create} makes its folders. */
   static Path parent() {
     return IN_MEMORY ? MEMORY : Path.of(System.getProperty("java.io.tmpdir"));
   }
