@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
@@ -156,14 +157,15 @@ public final class Preflight {
   }
 
   private void checkDirectConnection(ServerFacts facts) {
+    ConnectionString uri = ConnectionStrings.parse(options.uri());
     ClusterConnectionMode mode =
         MongoClientSettings.builder()
-            .applyConnectionString(ConnectionStrings.parse(options.uri()))
+            .applyConnectionString(uri)
             .build()
             .getClusterSettings()
             .getMode();
     if (mode == ClusterConnectionMode.SINGLE) {
-      findings.add(ofSingleServer(facts));
+      findings.add(ofSingleServer(facts, uri));
     }
   }
 
@@ -180,16 +182,22 @@ public final class Preflight {
     }
   }
 
-  static Finding ofSingleServer(ServerFacts facts) {
+  static Finding ofSingleServer(ServerFacts facts, ConnectionString uri) {
+    List<String> edits = new ArrayList<>();
+    if (uri.getRequiredReplicaSetName() == null) {
+      edits.add("add replicaSet=%s to the URI".formatted(facts.setName()));
+    }
+    if (Boolean.TRUE.equals(uri.isDirectConnection())) {
+      edits.add("remove directConnection=true");
+    }
     return Finding.warning(
         "MR-SOURCE-DIRECT",
         facts.isSharded()
             ? "Millrace cannot continue while this mongos is down, because the URI connects to it"
                 + " only: name several mongos in the URI and remove directConnection=true, unless this is the address of a load balancer"
             : "Millrace cannot continue when another member becomes primary, because the URI"
-                + " connects to one server only: add replicaSet=%s to the URI and remove"
-                    .formatted(facts.setName())
-                + " directConnection=true");
+                + " connects to one server only: "
+                + String.join(" and ", edits));
   }
 
   /**

@@ -4,6 +4,7 @@ import static dev.millrace.source.mongo.Reading.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.ConnectionString;
 import com.mongodb.client.model.CreateCollectionOptions;
 import com.mongodb.client.model.TimeSeriesOptions;
 import dev.millrace.lab.Lab;
@@ -33,6 +34,8 @@ import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What `check` says of a source, in front of real servers in every condition. */
 @NeedsServers
@@ -59,12 +62,28 @@ class PreflightTest {
     return those.get(0);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "replicaSet=tilt&directConnection=true, remove directConnection=true",
+    "appName=a, add replicaSet=tilt to the URI",
+    "directConnection=true, add replicaSet=tilt to the URI and remove directConnection=true"
+  })
+  void advisesOnlyTheEditsThatTheUriNeeds(String options, String advice) {
+    ServerFacts member =
+        new ServerFacts("8.0.23", false, "tilt", "tilt", Duration.ZERO, new BsonTimestamp());
+
+    assertThat(
+            Preflight.ofSingleServer(member, new ConnectionString("mongodb://host/?" + options))
+                .message())
+        .endsWith("only: " + advice);
+  }
+
   @Test
   void advisesNoReplicaSetInTheUriOfAMongos() {
     ServerFacts mongos =
         new ServerFacts("8.0.23", false, "", "", Duration.ZERO, new BsonTimestamp());
 
-    assertThat(Preflight.ofSingleServer(mongos).message())
+    assertThat(Preflight.ofSingleServer(mongos, new ConnectionString("mongodb://host")).message())
         .contains("several mongos")
         .doesNotContain("replicaSet");
   }

@@ -122,7 +122,7 @@ public final class SecondaryMembers {
             && cluster.getType() == ClusterType.REPLICA_SET)) {
       throw Failure.transientFailure(
           "MR-SOURCE-NO-SECONDARY",
-          "Millrace cannot read from a secondary, because the URI connects to one server only: add replicaSet= with the name of the set to the URI, and remove directConnection=true",
+          "Millrace cannot read from a secondary, because the URI connects to one server only: the URI needs replicaSet= with the name of the set, and must not have directConnection=true",
           null);
     }
   }
