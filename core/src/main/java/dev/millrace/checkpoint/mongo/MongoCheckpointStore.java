@@ -10,9 +10,12 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Aggregates;
+import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.ReturnDocument;
+import com.mongodb.client.model.Sorts;
 import com.mongodb.client.result.UpdateResult;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
@@ -48,6 +51,7 @@ import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -70,7 +74,15 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
   private static final WriteConcern MAJORITY =
       WriteConcern.MAJORITY.withWTimeout(10, TimeUnit.SECONDS);
 
+  private static final int NOT_SUPPORTED_IN_TRANSACTION = 263;
+
   private static final BsonDocument UPDATED_AT = new BsonDocument("updatedAt", BsonBoolean.TRUE);
+
+  /**
+   * How many of the newest tokens of mongodb-nats-connector to compare. It keeps a token for every
+   * change, and only {@code _id} has an index.
+   */
+  private static final int COMPARED_TOKENS = 100_000;
 
   private final String uri;
   private final MongoClient client;
@@ -414,16 +426,21 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
           BsonDocument other =
               new BsonDocument("_id", new BsonDocument("check", new BsonObjectId()));
           try (ClientSession session = client.startSession()) {
+            BsonDocument update = new BsonDocument("$set", new BsonDocument("write", id));
             if (ServerFacts.isStandalone(ServerFacts.hello(client))) {
               // A standalone has no transactions. An update of no document needs the privilege too.
-              return collection.updateOne(
-                  other, new BsonDocument("$set", new BsonDocument("write", id)));
+              return collection.updateOne(other, update);
             }
             session.startTransaction();
             try {
               collection.insertOne(session, other.clone());
-              return collection.updateOne(
-                  session, other, new BsonDocument("$set", new BsonDocument("write", id)));
+              return collection.updateOne(session, other, update);
+            } catch (MongoException e) {
+              if (e.getCode() != NOT_SUPPORTED_IN_TRANSACTION) {
+                throw e;
+              }
+              // No transaction may write to a capped collection.
+              return collection.updateOne(other, update);
             } finally {
               session.abortTransaction();
             }
@@ -511,10 +528,15 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   private @Nullable BsonDocument newestOfTheConnector(String pattern) {
     return collection
-        .find(
-            new BsonDocument("_id", new BsonDocument("$type", new BsonString("objectId")))
-                .append("value", new BsonDocument("$regex", new BsonString(pattern))))
-        .sort(new BsonDocument("value", new BsonInt32(-1)))
+        .aggregate(
+            List.of(
+                Aggregates.match(
+                    Filters.and(
+                        Filters.type("_id", BsonType.OBJECT_ID), Filters.regex("value", pattern))),
+                Aggregates.sort(Sorts.descending("_id")),
+                Aggregates.limit(COMPARED_TOKENS),
+                Aggregates.sort(Sorts.descending("value")),
+                Aggregates.limit(1)))
         .first();
   }
 
