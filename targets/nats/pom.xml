@@ -32,6 +32,10 @@
       <groupId>io.nats</groupId>
       <artifactId>jnats</artifactId>
     </dependency>
+    <dependency>
+      <groupId>tools.jackson.core</groupId>
+      <artifactId>jackson-databind</artifactId>
+    </dependency>
     <!-- The client signs NKey logins with it. -->
     <dependency>
       <groupId>org.bouncycastle</groupId>

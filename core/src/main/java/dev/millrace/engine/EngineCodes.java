@@ -91,6 +91,11 @@ public final class EngineCodes implements CodeSection {
             "The stored resume position belongs to another MongoDB deployment: the URI changed, a cluster was cloned, or the server has lost its data. A server counts as another one if all collections of the pipeline are missing or empty, no event explains that, and nothing proves that it is the same. So does a server with another history and none of the former collections.",
             "Correct the URI, or restore MongoDB: the target may have the last copy of its data. To make the target equal to this server, add `--overwrite` to `copy` or `run` once. That DELETES the rows whose documents it lacks. In the connector or the library, delete the stored position instead."),
         new Code(
+            "MR-POSITION-SHARED",
+            Reaction.STOPS,
+            "The NATS stream, Kafka's state topic or the checkpoint store has the resume position of a pipeline with other collections or rules. Each holds only one position, so two pipelines would skip changes. The other pipeline keeps running.",
+            "Give this pipeline its own `sink.stream`, `NATS_STREAM_NAME` or `sink.state_topic`. If the other pipeline is gone for good, add `--overwrite` to `copy` or `run` once."),
+        new Code(
             "MR-POSITION-FUTURE",
             Reaction.STOPS,
             "The stored resume position is later than MongoDB's newest time: the URI "

@@ -1,11 +1,15 @@
 package dev.millrace.wiring;
 
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.owner.ExclusiveSink;
+import dev.millrace.internal.owner.ExclusiveTarget;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.internal.owner.OwnedTables;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Owners;
+import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.internal.owner.Succession;
 import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Checkpoint;
@@ -14,6 +18,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
@@ -36,8 +41,13 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   /**
    * Returns an error for the tables that a start would not get, and a note on those that would
    * pass.
+   *
+   * @throws MillraceException if the whole target is another pipeline's
    */
   public List<Finding> findings(Optional<Checkpoint> stored) {
+    if (pipeline.target() instanceof ExclusiveTarget) {
+      refuseOtherPipeline();
+    }
     return withStore(
             store -> {
               Owners owners = Owners.read(store, stored);
@@ -63,6 +73,15 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
                           it -> it, it -> OwnerMessages.described(owners.othersOf(it))));
             })
         .orElse(Map.of());
+  }
+
+  private void refuseOtherPipeline() {
+    try (Sink sink = wiring.sink(pipeline);
+        CheckpointStore store = wiring.store(pipeline)) {
+      ExclusiveSink exclusive = (ExclusiveSink) sink;
+      exclusive.identify(new PipelineIdentity(wiring.source(pipeline), /* overwrites= */ false));
+      exclusive.refuseOtherPipeline(store);
+    }
   }
 
   private <T> Optional<T> withStore(Function<OwnerStore, T> work) {

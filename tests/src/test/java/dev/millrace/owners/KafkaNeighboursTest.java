@@ -71,4 +71,24 @@ class KafkaNeighboursTest {
       old.awaitRows("orders", 0);
     }
   }
+
+  @Test
+  void aNamesakeNeitherTakesThePositionNorStopsItsOwner() throws Exception {
+    OwnerCases.insert(source, "orders", 0, 2);
+    OwnerCases.insert(source, "users", 0, 1);
+    try (Neighbour shop = pipeline("shop", ", collections: [orders]");
+        Neighbour otherDatabase = pipeline("shop", ", database: " + database + "_staff");
+        Neighbour otherCollection = pipeline("shop", ", collections: [users]")) {
+      shop.start().awaitConsistent();
+
+      assertThat(otherCollection.command("check").out()).contains("MR-POSITION-SHARED");
+      assertThat(otherCollection.start().awaitStopped().code()).isEqualTo("MR-POSITION-SHARED");
+      OwnerCases.insert(source, "orders", 2, 3);
+      shop.awaitRows("orders", 3).close();
+      assertThat(otherDatabase.start().awaitStopped().code()).isEqualTo("MR-POSITION-SHARED");
+
+      // After a stop, other collections of the same database are an edit of the pipeline.
+      otherCollection.start().awaitRows("users", 1);
+    }
+  }
 }

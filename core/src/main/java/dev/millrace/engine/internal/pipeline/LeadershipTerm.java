@@ -5,6 +5,7 @@ import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.Run;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -52,11 +53,12 @@ public final class LeadershipTerm {
   }
 
   /**
-   * Looks for a stored position after the sink could not be opened, to find out whether the
-   * pipeline ran before. Ignores errors of the store.
+   * Finds out whether the pipeline ran before, if a start has failed for good before it read the
+   * store. {@code RestartPolicy} retries a denied access only in that case. Ignores errors of the
+   * store.
    */
-  void lookForStoredPosition(CheckpointStore store) {
-    if (hasRunBefore) {
+  void lookForStoredPosition(CheckpointStore store, MillraceException startError) {
+    if (hasRunBefore || !(startError.failure() instanceof Failure.Fatal)) {
       return;
     }
     try {
@@ -71,6 +73,21 @@ public final class LeadershipTerm {
    */
   public Run run() {
     return run;
+  }
+
+  /**
+   * Throws if the target is another pipeline's. A retry within the same term need not ask again.
+   */
+  void refuseOtherPipeline(ExclusiveSink sink, CheckpointStore store) {
+    if (term != null) {
+      return;
+    }
+    try {
+      sink.refuseOtherPipeline(store);
+    } catch (MillraceException e) {
+      lookForStoredPosition(store, e);
+      throw e;
+    }
   }
 
   Lead lead() {

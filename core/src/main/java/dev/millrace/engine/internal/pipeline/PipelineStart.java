@@ -13,7 +13,9 @@ import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.internal.exact.TimedSource;
+import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.Ownership;
+import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.internal.sweep.SecondOpinion;
 import dev.millrace.internal.sweep.SweepingSink;
@@ -87,6 +89,13 @@ public record PipelineStart(
         sweeping.checkSweepsWith(resources.keep(new SecondOpinion(plan.source()::copying)));
       }
 
+      Overwrite overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
+      if (sink instanceof ExclusiveSink exclusive) {
+        exclusive.identify(new PipelineIdentity(plan.source(), overwrite != null));
+        if (overwrite == null) {
+          leadershipTerm.refuseOtherPipeline(exclusive, store);
+        }
+      }
       Begun begun =
           leadershipTerm.acquireAndFence(
               store,
@@ -103,7 +112,7 @@ public record PipelineStart(
       times.ifPresent(metrics::tablesReached);
 
       CopyState progress = progress(plan, stored, sink);
-      Overwrite overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
+
       Source source =
           resources.keep(
               beginning == Beginning.STORED
@@ -294,11 +303,7 @@ public record PipelineStart(
     try {
       return plan.sink().get();
     } catch (MillraceException e) {
-      if (e.failure() instanceof Failure.Fatal) {
-        // Find out whether the pipeline ran before, because RestartPolicy retries a denied access
-        // only in that case.
-        leadershipTerm.lookForStoredPosition(store);
-      }
+      leadershipTerm.lookForStoredPosition(store, e);
       throw e;
     }
   }

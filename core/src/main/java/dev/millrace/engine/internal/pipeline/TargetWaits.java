@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.OwningSink;
 import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.internal.sweep.SweepingSink;
@@ -56,7 +57,8 @@ final class TargetWaits {
    */
   <T> T measuring(Class<T> type, T inner) {
     Class<?>[] interfaces =
-        Stream.of(type, SweepingSink.class, OwningSink.class, SeizingSink.class)
+        Stream.of(
+                type, SweepingSink.class, OwningSink.class, SeizingSink.class, ExclusiveSink.class)
             .filter(it -> it.isInstance(inner))
             .toArray(Class<?>[]::new);
     return type.cast(

@@ -3,6 +3,7 @@ package dev.millrace.targets.kafka;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.owner.ExclusiveTarget;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
@@ -42,7 +43,11 @@ record KafkaTarget(
     int replicas,
     MisfitPolicy misfits,
     Map<String, Secret> properties)
-    implements KafkaSettings, TransactionalTarget, DeadLetterTarget, VerifiableTarget {
+    implements ExclusiveTarget,
+        KafkaSettings,
+        TransactionalTarget,
+        DeadLetterTarget,
+        VerifiableTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);

@@ -23,6 +23,8 @@ import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.IgnoredUriParts;
 import dev.millrace.source.mongo.MongoUri;
+import dev.millrace.targets.nats.connection.StreamAddress;
+import dev.millrace.targets.nats.message.MessageKinds;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
@@ -31,8 +33,8 @@ import java.util.Set;
 
 /**
  * Configures one pipeline from the environment variables of mongodb-nats-connector, so that
- * Millrace can replace that program. It uses the same defaults, except that Millrace also delivers
- * deletes.
+ * Millrace can replace that program. {@code docs/guides/from-nats-connector.md} lists the
+ * differences.
  */
 public final class ConnectorVariables implements VariablesProfile {
   private static final int DEFAULT_SIZE = 3;
@@ -53,7 +55,9 @@ public final class ConnectorVariables implements VariablesProfile {
   public List<String> help() {
     return List.of(
         "NATS_SERVER_URL  NATS servers, separated by commas. Default: nats://127.0.0.1:4222.",
-        "NATS_STREAM_NAME  JetStream stream; also the first token of each subject and the name of the pipeline. Default: cs.",
+        "NATS_STREAM_NAME  Start of each subject, and the name of the pipeline and of a new stream. Default: cs.",
+        "NATS_JS_DOMAIN  JetStream domain of the stream, if the server is a leaf node.",
+        "NATS_TLS_CA  PEM file with the authority of the NATS server's certificate. Enables TLS.",
         "NATS_ON_MISFIT  If a document does not fit in a NATS message: stop, or dead_letter to set it aside and continue. Default: stop.");
   }
 
@@ -74,40 +78,65 @@ public final class ConnectorVariables implements VariablesProfile {
         .forEach(it -> variables.ignored(URI, it));
     String stream =
         variables
-            .value("NATS_STREAM_NAME", Values::simpleName, NatsType.STREAM_NAME)
+            .value(
+                "NATS_STREAM_NAME",
+                ConnectorVariables::prefix,
+                "the start of a subject, without spaces, * and >")
             .orElse(DEFAULT_STREAM);
+    String name = StreamAddress.nameFor(stream);
+    List<String> collections =
+        variables.text("MONGO_WATCH_COLLECTIONS").map(Values::list).orElse(List.of());
+    Set<Operation> operations = operations(variables);
+    CopyPlan copy = copy(variables);
     PipelineConfig pipeline =
         new PipelineConfig(
-            stream,
+            name,
             new SourceConfig(
                 new Secret(uri),
                 Optional.of(database),
-                variables.text("MONGO_WATCH_COLLECTIONS").map(Values::list).orElse(List.of()),
+                collections,
                 Subset.ALL,
-                operations(variables),
+                operations,
                 FullDocument.LOOKUP,
                 PreImage.OFF,
                 new StartFrom.Now()),
             new CheckpointConfig.Source(new Namespace(database, variables.positions())),
-            new NatsTarget(
-                servers(variables),
-                stream,
-                new NatsLogin.None(),
-                Optional.empty(),
-                false,
-                JsonMode.RELAXED,
-                1,
-                misfits(variables)),
+            target(variables, stream, new MessageKinds(collections, operations, copy.isOn())),
             LimitsConfig.DEFAULT,
-            copy(variables));
+            copy);
     return variables.reading(
         new MillraceConfig(
             List.of(pipeline),
-            variables.cluster(DEFAULT_SIZE, stream, pipeline),
+            variables.cluster(DEFAULT_SIZE, name, pipeline),
             variables.http(),
             LogConfig.DEFAULT,
             List.of()),
         this::read);
+  }
+
+  private static NatsTarget target(Variables variables, String stream, MessageKinds kinds) {
+    return new NatsTarget(
+        servers(variables),
+        stream,
+        new NatsLogin.None(),
+        variables
+            .value("NATS_TLS_CA", NatsType::readableFile, NatsType.FILE)
+            .map(ca -> new NatsTls(Optional.of(ca), Optional.empty(), Optional.empty())),
+        /* databaseInSubject= */ false,
+        JsonMode.RELAXED,
+        /* replicas= */ 1,
+        misfits(variables),
+        /* expectsReplicas= */ false,
+        variables.value("NATS_JS_DOMAIN", Values::simpleName, NatsType.DOMAIN_NAME).orElse(""),
+        kinds);
+  }
+
+  /** The connector uses the value only in subjects, so it may have several tokens. */
+  private static Optional<String> prefix(String text) {
+    boolean hasEmptyToken = List.of(text.split("\\.", -1)).contains("");
+    return Values.simpleName(StreamAddress.nameFor(text))
+        .filter(any -> !hasEmptyToken)
+        .map(any -> text);
   }
 
   private static String uri(Variables variables) {

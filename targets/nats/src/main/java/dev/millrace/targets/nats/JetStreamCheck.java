@@ -7,10 +7,11 @@ import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.nats.connection.NatsErrors;
 import dev.millrace.targets.nats.connection.NatsSession;
+import dev.millrace.targets.nats.connection.StreamAddress;
 import dev.millrace.targets.nats.message.Subjects;
 import dev.millrace.targets.nats.stream.StreamAdmin;
+import dev.millrace.targets.nats.stream.StreamSetup;
 import dev.millrace.targets.nats.stream.StreamView;
-import io.nats.client.impl.Headers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,9 +25,6 @@ public final class JetStreamCheck {
    * can let duplicates through.
    */
   private static final Duration RESTART = Duration.ofMinutes(2);
-
-  /** The first server version that can trace a message without delivering it. */
-  private static final String TRACES_SINCE = "2.11.0";
 
   private JetStreamCheck() {}
 
@@ -42,19 +40,20 @@ public final class JetStreamCheck {
   public static List<Finding> check(NatsTarget config, Trial trial) {
     List<Finding> findings = new ArrayList<>();
     try (NatsSession session = config.connect("millrace check")) {
-      StreamAdmin admin = new StreamAdmin(session, config.stream());
+      StreamAdmin admin = new StreamAdmin(session, config.neededSubjects());
+      StreamSetup setup = new StreamSetup(session, admin, config.neededSubjects());
       Optional<StreamView> stream = admin.find();
       stream
-          .map(admin::settingsError)
-          .orElseGet(() -> admin.creationError(config.replicas()))
+          .map(setup::settingsError)
+          .orElseGet(() -> setup.creationError(config.replicas()))
           .or(() -> forbidden(config, session, trial))
           .map(error -> Finding.fault(error.failure()))
           .ifPresentOrElse(findings::add, () -> findings.add(summary(config, session, stream)));
       stream.ifPresent(it -> findings.addAll(warnings(config, it)));
       if (!session.isAtLeast(StreamAdmin.ATOMIC_SINCE)) {
         findings.add(notAtomic(session, stream));
-      } else if (stream.isPresent() && !stream.get().isAtomic() && !admin.mayChange()) {
-        findings.add(mayNotEnableAtomic(config));
+      } else if (stream.isPresent() && !stream.get().isAtomic() && !setup.mayChange()) {
+        findings.add(mayNotEnableAtomic(session.address().name()));
       }
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
@@ -65,12 +64,15 @@ public final class JetStreamCheck {
   /** Returns an error if the NATS user may not read from the stream or publish to it. */
   private static Optional<MillraceException> forbidden(
       NatsTarget config, NatsSession session, Trial trial) {
-    String get = "$JS.API.STREAM.MSG.GET." + config.stream();
+    String get = session.address().api("STREAM.MSG.GET." + session.address().name());
     if (!session.mayPublish(get, null, "{}")) {
       return Optional.of(NatsErrors.forbidden("publish", get, get, session.where()));
     }
     Subjects subjects = new Subjects(config.stream(), config.databaseInSubject());
-    List<String> needed = new ArrayList<>(List.of(subjects.state()));
+    List<String> needed = new ArrayList<>();
+    config.neededSubjects().additions().stream()
+        .filter(subjects.state()::equals)
+        .forEach(needed::add);
     for (Change.Read document : trial.documents()) {
       try {
         needed.add(subjects.ofRow(document.namespace(), Subjects.key(document)));
@@ -79,28 +81,16 @@ public final class JetStreamCheck {
         // dead letter, which has a different subject.
       }
     }
+    // The reports of the traces go to a subject that the user may publish to, and do no harm there.
     Predicate<String> isAllowed =
-        session.isAtLeast(TRACES_SINCE)
-            ? subject -> session.mayPublish(subject, traced(get), "")
+        session.canTrace()
+            ? subject -> session.mayPublish(subject, NatsSession.traceOnly(get), "")
             : session.publishRights()::include;
     return needed.stream()
         .filter(isAllowed.negate())
         .findFirst()
         .map(subject ->
             NatsErrors.forbidden("publish", subject, config.stream() + ".>", session.where()));
-  }
-
-  /**
-   * Returns headers that make the server trace a message without delivering or storing it.
-   *
-   * @param reportTo a subject on which the trace report does no harm. The user must be allowed to
-   *     publish to it, or nats-server 2.15 rejects that subject and does not test the message
-   */
-  private static Headers traced(String reportTo) {
-    return new Headers()
-        .put("Nats-Trace-Only", "true")
-        .put("Nats-Trace-Dest", reportTo)
-        .put("Nats-Expected-Stream", "none");
   }
 
   /** Lists the settings of an existing stream that do not work as the user may expect. */
@@ -112,7 +102,7 @@ public final class JetStreamCheck {
           Finding.warning(
               "MR-NATS-REPUBLISH",
               "a stream that stores what stream %1$s republishes can LOSE almost all messages, because `republish` keeps the headers Nats-Batch-… and Nats-Expected-…, which that stream rejects. Subscribers are not affected. Let that stream source from this one instead: `nats stream add NAME --source %1$s`"
-                  .formatted(config.stream())));
+                  .formatted(stream.mark().stream())));
     }
     return warnings;
   }
@@ -124,28 +114,33 @@ public final class JetStreamCheck {
     }
     return Optional.of(
         IgnoredSetting.because(
-                "stream %s already exists with %d".formatted(config.stream(), stream.replicas()),
+                "stream %s already exists with %d"
+                    .formatted(stream.mark().stream(), stream.replicas()),
                 "Run `nats stream edit %s --replicas %d`"
-                    .formatted(config.stream(), config.replicas()))
+                    .formatted(stream.mark().stream(), config.replicas()))
             .at("sink.replicas"));
   }
 
-  private static Finding mayNotEnableAtomic(NatsTarget config) {
+  private static Finding mayNotEnableAtomic(String stream) {
     return Finding.warning(
         "MR-NATS-NOT-ATOMIC",
         "stream %s does not allow atomic batches, and the NATS user of Millrace may not change the stream, so a failure can leave part of a transaction in it. To prevent this: `nats stream edit %s --allow-batch`"
-            .formatted(config.stream(), config.stream()));
+            .formatted(stream, stream));
   }
 
   private static Finding summary(
       NatsTarget config, NatsSession session, Optional<StreamView> stream) {
+    StreamAddress address = session.address();
+    List<String> added = stream.map(config.neededSubjects()::missingAdditions).orElse(List.of());
     return Finding.ok(
-        "nats-server %s at %s, stream %s %s"
+        "nats-server %s at %s, stream %s%s %s%s"
             .formatted(
                 session.version(),
                 session.where(),
-                config.stream(),
-                stream.isPresent() ? "exists" : "will be created"));
+                address.name(),
+                address.domain().isEmpty() ? "" : " of domain " + address.domain(),
+                stream.isPresent() ? "exists" : "will be created",
+                added.isEmpty() ? "" : ", and will get the subjects " + String.join(", ", added)));
   }
 
   private static Finding notAtomic(NatsSession session, Optional<StreamView> stream) {

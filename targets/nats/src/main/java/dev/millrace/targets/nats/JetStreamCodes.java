@@ -53,7 +53,7 @@ public final class JetStreamCodes implements CodeSection {
             "MR-NATS-SEQUENCE",
             Reaction.RETRIES,
             "The stream does not end where expected: another program publishes into it,"
-                + " or an acknowledgement was lost.",
+                + " an acknowledgement was lost, or NATS has lost messages.",
             "If it stays, stop the other publisher."),
         new Code(
             "MR-NATS-CREDENTIALS",
@@ -76,14 +76,14 @@ public final class JetStreamCodes implements CodeSection {
         new Code(
             "MR-NATS-NO-JETSTREAM",
             Reaction.STOPS_AT_FIRST_START,
-            "JetStream is not enabled for this account.",
-            "Start the server with `nats-server --jetstream`, or enable JetStream for "
+            "JetStream is not enabled for this account, or it runs in another domain.",
+            "For a leaf node, set `sink.domain` or `NATS_JS_DOMAIN`. Otherwise start the server with `nats-server --jetstream`, or enable JetStream for "
                 + "the account. If the pipeline is stopped, run `millrace restart`."),
         new Code(
             "MR-NATS-SUBJECTS",
             Reaction.STOPS,
-            "The stream does not accept the subjects `STREAM.>`, or another stream has " + "them.",
-            "Add the subject to the stream, or remove it from the other one."),
+            "The stream lacks a subject of the pipeline's messages, or another stream has it.",
+            "Run the command in the message, then `millrace restart`."),
         new Code(
             "MR-NATS-RETENTION",
             Reaction.STOPS,

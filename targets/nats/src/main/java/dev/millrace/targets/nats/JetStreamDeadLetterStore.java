@@ -30,7 +30,8 @@ final class JetStreamDeadLetterStore implements DeadLetterStore {
   JetStreamDeadLetterStore(NatsTarget config, String pipeline) {
     this.session = config.connect("millrace dead letters of " + pipeline);
     this.subjects = new Subjects(config.stream(), config.databaseInSubject());
-    this.store = new DeadLetterMessages(new StreamAdmin(session, config.stream()), subjects);
+    this.store =
+        new DeadLetterMessages(new StreamAdmin(session, config.neededSubjects()), subjects);
   }
 
   @Override

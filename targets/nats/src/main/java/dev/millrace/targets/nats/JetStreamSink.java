@@ -1,8 +1,11 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.owner.ExclusiveSink;
+import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -18,22 +21,25 @@ import dev.millrace.targets.nats.deadletters.DeadLetterMessages;
 import dev.millrace.targets.nats.deadletters.DeadLetterSubjects;
 import dev.millrace.targets.nats.message.LastMessage;
 import dev.millrace.targets.nats.message.MessageIds;
+import dev.millrace.targets.nats.message.OutgoingMessage;
 import dev.millrace.targets.nats.message.Subjects;
 import dev.millrace.targets.nats.publish.AccountStorage;
 import dev.millrace.targets.nats.publish.AtomicPublisher;
 import dev.millrace.targets.nats.publish.ChainPublisher;
 import dev.millrace.targets.nats.publish.CheckpointWriter;
 import dev.millrace.targets.nats.publish.FastIngestPublisher;
+import dev.millrace.targets.nats.publish.IdleWatch;
 import dev.millrace.targets.nats.publish.JetStreamBatch;
 import dev.millrace.targets.nats.publish.MessageMaker;
 import dev.millrace.targets.nats.publish.PartialBatches;
 import dev.millrace.targets.nats.publish.Publisher;
 import dev.millrace.targets.nats.publish.StoredSnapshotProgress;
 import dev.millrace.targets.nats.publish.WritePosition;
-import dev.millrace.targets.nats.stream.LastMessageReader;
+import dev.millrace.targets.nats.stream.OwnMessages;
 import dev.millrace.targets.nats.stream.ResumeDecision;
 import dev.millrace.targets.nats.stream.StreamAdmin;
 import dev.millrace.targets.nats.stream.StreamMark;
+import dev.millrace.targets.nats.stream.StreamSetup;
 import dev.millrace.targets.nats.stream.StreamTail;
 import dev.millrace.targets.nats.stream.StreamView;
 import java.util.Iterator;
@@ -42,6 +48,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongSupplier;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,7 +69,7 @@ import org.slf4j.LoggerFactory;
  * <p>The sink never reconnects. It fails if the outcome of a write is unknown, and the next start
  * reads the position from the stream.
  */
-public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
+public final class JetStreamSink implements DeadLetterSink, RecoveringSink, ExclusiveSink {
   private static final Logger LOG = LoggerFactory.getLogger(JetStreamSink.class);
 
   private final NatsTarget config;
@@ -73,24 +80,32 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   private final DeadLetterSubjects deadLetters;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final AtomicLong bytesAtLastCheck = new AtomicLong();
+  private final LongSupplier nanoClock;
+  private Optional<PipelineIdentity> identity = Optional.empty();
   private @Nullable Writers writers;
+
+  /** Whether the pipeline's checkpoint has a {@link StreamMark}, which a first start's lacks. */
+  private boolean isCheckpointMarked;
 
   /**
    * The components that write batches. They are created after the stream's last sequence has been
    * read.
    */
   private record Writers(
+      StreamView stream,
+      IdleWatch watch,
       WritePosition writePosition,
       CheckpointWriter checkpoints,
       Publisher publisher,
       MessageMaker maker,
       PartialBatches partial) {}
 
-  private JetStreamSink(NatsTarget config, String pipeline, NatsSession session) {
+  JetStreamSink(NatsTarget config, String pipeline, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.config = config;
     this.pipeline = pipeline;
-    this.session = session;
-    this.admin = new StreamAdmin(session, config.stream());
+    this.session = config.connect("millrace " + pipeline);
+    this.admin = new StreamAdmin(session, config.neededSubjects());
     this.subjects = new Subjects(config.stream(), config.databaseInSubject());
     this.deadLetters = new DeadLetterSubjects(new DeadLetterMessages(admin, subjects));
   }
@@ -103,7 +118,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
    *     accepts the login
    */
   public static JetStreamSink open(NatsTarget config, String pipeline) {
-    return new JetStreamSink(config, pipeline, config.connect("millrace " + pipeline));
+    return new JetStreamSink(config, pipeline, System::nanoTime);
   }
 
   /**
@@ -135,6 +150,25 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     return bytesAtLastCheck.getAndSet(bytes) != bytes;
   }
 
+  @Override
+  public void identify(PipelineIdentity self) {
+    identity = Optional.of(self);
+  }
+
+  @Override
+  public void refuseOtherPipeline(CheckpointStore store) {
+    PipelineIdentity self = identity.orElseThrow();
+    Optional<CheckpointStore.Stored> state = store.read();
+    Optional<Checkpoint> stored = state.flatMap(CheckpointStore.Stored::checkpoint);
+    if (state.filter(self::isOfRunningNamesake).isPresent()) {
+      throw self.refusal(
+          stored.orElseThrow(),
+          "the checkpoint store",
+          "give this pipeline another name and stream, or another NATS_STREAM_NAME");
+    }
+    admin.find().ifPresent(new OwnMessages(admin, stored, identity)::find);
+  }
+
   /**
    * Takes over the pipeline: reads the end of the stream, and returns the checkpoint to resume
    * from. Throws if a leader with a higher term has written to the stream.
@@ -145,12 +179,15 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
    */
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
-    StreamView stream = admin.prepare(config.replicas());
+    OwnMessages.Found found =
+        new OwnMessages(admin, stored, identity).find(setup().prepare(config.replicas()));
+    StreamView stream = found.stream();
     JetStreamCheck.warnings(config, stream)
         .forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
-    StreamTail tail = new LastMessageReader(admin, stream, stored).read();
+    StreamTail tail = found.tail();
     Optional<Checkpoint> start = prepareWriters(stream, tail.last(), term, stored);
-    if (stream.allowsFastIngest()
+    isCheckpointMarked = start.isPresent();
+    if (allowsFastIngest(stream)
         && tail.last().orElse(null) instanceof LastMessage.Partial partial) {
       // An earlier leader may have left a non-atomic batch open. Make the server end that batch.
       FastIngestPublisher.abort(session, subjects, partial.term());
@@ -162,7 +199,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     Writers ready = writers();
     LOG.info(
         "stream {} at {} (nats-server {}): {}, last message {}",
-        config.stream(),
+        stream.mark().stream(),
         session.where(),
         session.version(),
         ready.publisher() instanceof ChainPublisher ? "chained messages" : "atomic batches",
@@ -178,11 +215,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     Optional<StreamView> stream = admin.find();
     if (stream.isPresent()) {
-      prepareWriters(
-          stream.get(),
-          new LastMessageReader(admin, stream.get(), stored).read().last(),
-          term,
-          stored);
+      OwnMessages.Found found = new OwnMessages(admin, stored, identity).find(stream.get());
+      prepareWriters(found.stream(), found.tail().last(), term, stored);
       changes.forEachRemaining(newParcel()::add);
     }
   }
@@ -221,7 +255,14 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
             publisher.needsRowIds(),
             config.misfits() == MisfitPolicy.DEAD_LETTER,
             session.replySubjectLength());
-    return new Writers(writePosition, checkpoints, publisher, maker, partial);
+    return new Writers(
+        stream,
+        new IdleWatch(session, writePosition, nanoClock),
+        writePosition,
+        checkpoints,
+        publisher,
+        maker,
+        partial);
   }
 
   private Publisher publisher(
@@ -239,10 +280,19 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
     // Fast ingest is JetStream's non-atomic way to publish a batch. It pays off if the server
     // would write an atomic batch to disk twice: once to stage it, and once to store it.
     boolean isFastIngestFaster =
-        stream.allowsFastIngest() && stream.stagesBatchesOnDisk() && !stream.isWrittenByServer();
+        allowsFastIngest(stream) && stream.stagesBatchesOnDisk() && !stream.isWrittenByServer();
     return isFastIngestFaster && stream.keepsRecentMessages()
         ? new FastIngestPublisher(session, subjects, writePosition, checkpoints, atomic, storage)
         : atomic;
+  }
+
+  /** Fast ingest opens and aborts its batches on the subject of checkpoints. */
+  private boolean allowsFastIngest(StreamView stream) {
+    return stream.allowsFastIngest() && stream.captures(subjects.state());
+  }
+
+  private StreamSetup setup() {
+    return new StreamSetup(session, admin, config.neededSubjects());
   }
 
   private long maxMessageBytes(StreamView stream) {
@@ -295,7 +345,36 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink {
         subjects,
         deadLetters.new BatchChanges(),
         retries,
-        ready.partial());
+        ready.partial(),
+        this::beforeSend);
+  }
+
+  /**
+   * An empty batch gives the checkpoint its mark, or reports what the {@link IdleWatch} has found.
+   */
+  @Override
+  public boolean needsParcel() {
+    IdleWatch watch = writers().watch();
+    watch.poll();
+    return !isCheckpointMarked || watch.error().isPresent();
+  }
+
+  private void beforeSend(List<OutgoingMessage> messages) {
+    Optional<MillraceException> error = writers().watch().error();
+    if (error.isPresent()) {
+      throw error.get();
+    }
+    // The start has checked the subjects of the configured collections. A rename or an operator can
+    // add others.
+    StreamView stream = writers().stream();
+    if (!stream.captures(admin.address().allSubjects())) {
+      for (OutgoingMessage message : messages) {
+        if (!stream.captures(message.subject())) {
+          throw setup().subjectsError(stream, List.of(message.subject()), "");
+        }
+      }
+    }
+    isCheckpointMarked = true;
   }
 
   private Writers writers() {

@@ -7,6 +7,7 @@ import dev.millrace.internal.tls.Trust;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
+import dev.millrace.targets.nats.connection.ServerAddress;
 import io.nats.client.AuthHandler;
 import io.nats.client.NKey;
 import io.nats.client.Nats;
@@ -18,21 +19,28 @@ import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import javax.net.ssl.SNIHostName;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLParameters;
 import org.jspecify.annotations.Nullable;
 
 /** Converts a target's login and TLS settings to options of the NATS client. */
 final class NatsSecurity {
+  /** Matches the names that SNI allows: no IP address, no underscore, and no dot at the end. */
+  private static final Pattern HOST_NAME =
+      Pattern.compile("(?i)([a-z0-9-]{1,63}\\.)*[a-z][a-z0-9-]{0,62}");
+
   private NatsSecurity() {}
 
   /**
    * Reads the credential and PEM files on each call, so that a new connection uses renewed ones.
    */
-  static Options.Builder options(NatsTarget config) {
+  static Options.Builder options(NatsTarget config, ServerAddress server, boolean isTlsRequired) {
     Options.Builder builder = new Options.Builder();
     logIn(builder, config.login());
-    if (config.tls().isPresent() || isTls(config.servers())) {
-      builder.sslContext(context(config));
+    if (isTlsRequired || config.tls().isPresent() || isTls(config.servers())) {
+      builder.sslContext(requestingName(context(config), server.name()));
     }
     return builder;
   }
@@ -52,6 +60,25 @@ final class NatsSecurity {
     } catch (TlsFileException e) {
       throw e.isMismatch() ? e.failure("NATS") : unusable(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /**
+   * Asks for this host name in the handshake (SNI), so that Java accepts a certificate for it too.
+   * Java would otherwise know only the IP address, which the library has looked up or the cluster
+   * has announced.
+   */
+  private static SSLContext requestingName(SSLContext context, String name) {
+    if (!HOST_NAME.matcher(name).matches()) {
+      return context;
+    }
+    return TlsContexts.withSockets(
+        context,
+        socket -> {
+          SSLParameters parameters = socket.getSSLParameters();
+          parameters.setServerNames(List.of(new SNIHostName(name)));
+          socket.setSSLParameters(parameters);
+          return socket;
+        });
   }
 
   private static MillraceException unusable(String reason, @Nullable Throwable cause) {

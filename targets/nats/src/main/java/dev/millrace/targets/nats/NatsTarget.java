@@ -2,6 +2,7 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.owner.ExclusiveTarget;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
@@ -12,6 +13,9 @@ import dev.millrace.targets.DeadLetterTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.nats.connection.NatsProbe;
 import dev.millrace.targets.nats.connection.NatsSession;
+import dev.millrace.targets.nats.connection.StreamAddress;
+import dev.millrace.targets.nats.message.MessageKinds;
+import dev.millrace.targets.nats.stream.NeededSubjects;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -22,13 +26,15 @@ import java.util.stream.Collectors;
  *
  * @param servers the servers' URLs, such as {@code nats://host:4222}, tried in turn; they may
  *     contain a login
- * @param stream the stream's name, and the first token of every subject
+ * @param stream the start of every subject, and the name of the stream if Millrace creates it
  * @param databaseInSubject whether subjects have the database before the collection; required if
  *     the pipeline follows several databases
  * @param replicas the number of replicas, if Millrace creates the stream
  * @param misfits what happens to a change that does not fit in a message
  * @param expectsReplicas whether to warn if an existing stream's number of replicas differs from
  *     {@code replicas}
+ * @param domain the JetStream domain of the stream; empty to find it
+ * @param kinds which messages the pipeline can publish
  */
 public record NatsTarget(
     List<Secret> servers,
@@ -39,8 +45,10 @@ public record NatsTarget(
     JsonMode json,
     int replicas,
     MisfitPolicy misfits,
-    boolean expectsReplicas)
-    implements DeadLetterTarget {
+    boolean expectsReplicas,
+    String domain,
+    MessageKinds kinds)
+    implements DeadLetterTarget, ExclusiveTarget {
   /**
    * Creates a target that checks the replicas of an existing stream only if {@code replicas} is not
    * 1.
@@ -54,7 +62,18 @@ public record NatsTarget(
       JsonMode json,
       int replicas,
       MisfitPolicy misfits) {
-    this(servers, stream, login, tls, databaseInSubject, json, replicas, misfits, replicas != 1);
+    this(
+        servers,
+        stream,
+        login,
+        tls,
+        databaseInSubject,
+        json,
+        replicas,
+        misfits,
+        replicas != 1,
+        "",
+        MessageKinds.ALL);
   }
 
   /** Creates a target that stores rejected documents as dead letters. */
@@ -113,6 +132,14 @@ public record NatsTarget(
   }
 
   NatsSession connect(String connectionName) {
-    return NatsSession.open(servers, NatsSecurity.options(this), stream, connectionName);
+    return NatsSession.open(
+        servers,
+        (server, isTlsRequired) -> NatsSecurity.options(this, server, isTlsRequired),
+        StreamAddress.of(stream, domain),
+        connectionName);
+  }
+
+  NeededSubjects neededSubjects() {
+    return NeededSubjects.of(stream, databaseInSubject, kinds, misfits == MisfitPolicy.DEAD_LETTER);
   }
 }

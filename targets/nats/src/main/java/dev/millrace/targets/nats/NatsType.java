@@ -13,6 +13,7 @@ import dev.millrace.targets.Target;
 import dev.millrace.targets.TargetAddress;
 import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
+import dev.millrace.targets.nats.message.MessageKinds;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.file.Files;
@@ -28,9 +29,10 @@ public final class NatsType implements TargetType {
   static final String NAME = "nats";
   static final String DEFAULT_SERVER = "nats://127.0.0.1:4222";
   static final String SERVER = "nats://host:4222 or tls://host:4222";
-  static final String STREAM_NAME =
+  private static final String STREAM_NAME =
       "a JetStream stream name without spaces, dots, slashes, * and >";
-  private static final String FILE = "the path of a readable file";
+  static final String DOMAIN_NAME = "a JetStream domain without spaces, dots, slashes, * and >";
+  static final String FILE = "the path of a readable file";
   private static final Set<String> SCHEMES = Set.of("nats", "tls", "opentls", "ws", "wss");
 
   private static final Setting<List<Secret>> URL =
@@ -50,6 +52,12 @@ public final class NatsType implements TargetType {
               Values::simpleName,
               STREAM_NAME)
           .defaultsTo("the pipeline's name");
+  private static final Setting<String> DOMAIN =
+      Setting.value(
+          "domain",
+          "the JetStream domain of the stream, if `url` names a [leaf node](#clusters-and-leaf-nodes).",
+          Values::simpleName,
+          DOMAIN_NAME);
   private static final Setting<Integer> REPLICAS =
       Setting.value(
               "replicas",
@@ -72,7 +80,7 @@ public final class NatsType implements TargetType {
   private static final Setting<NatsTls> TLS =
       Setting.section(
           "tls",
-          "`ca` (the JDK's authorities), `certificate` and `key` (none): PEM files, the key without a password. Any of them, or a `tls://` URL, enables TLS.",
+          "`ca` (the JDK's authorities), `certificate` and `key` (none): PEM files, the key without a password. Any of them, a `tls://` URL, or a server that requires it enables TLS.",
           NatsType::tls);
   private static final Setting<Path> TLS_CA = file("ca", "");
   private static final Setting<Path> TLS_CERTIFICATE = file("certificate", "");
@@ -90,8 +98,11 @@ public final class NatsType implements TargetType {
   }
 
   private static Setting<Path> file(String key, String description) {
-    return Setting.value(
-        key, description, text -> Values.path(text).filter(Files::isReadable), FILE);
+    return Setting.value(key, description, NatsType::readableFile, FILE);
+  }
+
+  static Optional<Path> readableFile(String text) {
+    return Values.path(text).filter(Files::isReadable);
   }
 
   @Override
@@ -130,6 +141,7 @@ public final class NatsType implements TargetType {
         URL,
         URLS,
         STREAM,
+        DOMAIN,
         REPLICAS,
         USER,
         PASSWORD,
@@ -152,7 +164,9 @@ public final class NatsType implements TargetType {
         settings.get(TableOptions.JSON),
         settings.get(REPLICAS),
         settings.get(MisfitPolicy.SETTING),
-        settings.has(REPLICAS));
+        settings.has(REPLICAS),
+        settings.find(DOMAIN).orElse(""),
+        MessageKinds.ALL);
   }
 
   private static List<Secret> servers(Settings settings) {
@@ -213,7 +227,8 @@ public final class NatsType implements TargetType {
   /** Parses a server URL; returns empty if it is invalid. */
   static Optional<Secret> server(String text) {
     try {
-      URI uri = new URI(text.contains("://") ? text : "nats://" + text);
+      // A host name may have an underscore, but URI does not accept that.
+      URI uri = new URI((text.contains("://") ? text : "nats://" + text).replace('_', 'x'));
       boolean isValid =
           uri.getHost() != null
               && SCHEMES.contains(uri.getScheme())

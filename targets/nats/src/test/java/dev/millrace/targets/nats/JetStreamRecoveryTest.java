@@ -82,6 +82,7 @@ class JetStreamRecoveryTest extends JetStreamFixture {
     deliver(sink, Samples.start(FIRST), Samples.insert(1, "a"));
     NatsTarget config =
         config(refusing("STREAM.MSG.GET", 1, NatsFrames.UNHEARD), MisfitPolicy.STOP);
-    assertThat(new StreamAdmin(keep(config.connect("test")), stream).stored(1, 2)).hasSize(1);
+    assertThat(new StreamAdmin(keep(config.connect("test")), config.neededSubjects()).stored(1, 2))
+        .hasSize(1);
   }
 }

@@ -1,6 +1,9 @@
 package dev.millrace.targets.kafka.write;
 
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.owner.ExclusiveSink;
+import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.internal.sweep.SweepingSink;
@@ -68,7 +71,12 @@ import org.slf4j.LoggerFactory;
  * state, which shows whether the last transaction was committed.
  */
 public final class KafkaSink
-    implements DeadLetterSink, SuspendingSink, RecoveringSink, SweepingSink, SeizingSink {
+    implements DeadLetterSink,
+        SuspendingSink,
+        RecoveringSink,
+        SweepingSink,
+        SeizingSink,
+        ExclusiveSink {
   private static final Logger LOG = LoggerFactory.getLogger(KafkaSink.class);
 
   private final KafkaSettings config;
@@ -88,6 +96,7 @@ public final class KafkaSink
   private volatile WriteTimeouts timeouts = new WriteTimeouts(new Escalation());
   private volatile @Nullable Producer<byte[], byte[]> producer;
   private volatile @Nullable WriterState writerState;
+  private @Nullable PipelineIdentity identity;
 
   /** Checks in the background whether topics were deleted or changed. */
   private @Nullable TopicWatch watch;
@@ -161,6 +170,47 @@ public final class KafkaSink
   @Override
   public boolean isMakingProgress() {
     return readers.takeProgress() || others.readers().takeProgress();
+  }
+
+  @Override
+  public void identify(PipelineIdentity pipeline) {
+    identity = pipeline;
+  }
+
+  @Override
+  public void refuseOtherPipeline(CheckpointStore store) {
+    PipelineIdentity self = Objects.requireNonNull(identity);
+    Checkpoint found = peekAtState().checkpoint().orElse(null);
+    if (found == null || self.succeeds(found)) {
+      return;
+    }
+    // The store is usually the state topic itself, so it cannot tell an edited pipeline from a
+    // second
+    // one. Another database counts as a second pipeline.
+    boolean isEdited =
+        self.sharesDatabaseWith(found)
+            && store
+                .read()
+                .filter(it -> !self.isOfRunningNamesake(it))
+                .flatMap(CheckpointStore.Stored::checkpoint)
+                .filter(it -> PipelineIdentity.haveSameWriter(found, it))
+                .isPresent();
+    if (!isEdited) {
+      throw self.refusal(
+          found,
+          "topic " + config.stateTopic(),
+          "give this pipeline another name or another `sink.state_topic`");
+    }
+  }
+
+  /** Reads the state without creating its topic, and without waiting for open transactions. */
+  private StateTopic.State peekAtState() {
+    return clients.translatingErrors(
+        "reading",
+        () ->
+            topics.exists(config.stateTopic())
+                ? readers.with(new StateTopic(config.stateTopic())::readWithoutWait)
+                : StateTopic.State.NONE);
   }
 
   /**
@@ -307,12 +357,7 @@ public final class KafkaSink
    */
   @Override
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
-    clients.translatingErrors(
-        "reading",
-        () ->
-            topics.exists(config.stateTopic())
-                ? readers.with(new StateTopic(config.stateTopic())::readWithoutWait)
-                : StateTopic.State.NONE);
+    peekAtState();
     changes.forEachRemaining(newParcel()::add);
   }
 

@@ -42,9 +42,7 @@ public final class NatsErrors {
       return Optional.of(
           "the server does not offer TLS. Turn it on there, or write nats:// and remove `sink.tls`");
     }
-    if (text.contains("SSL required by server")) {
-      return Optional.of("the server requires TLS. Write tls:// in the URL");
-    }
+
     return (text.contains("non-info initial message")
             ? Optional.of(ConnectionProblem.OTHER_PROTOCOL)
             : ConnectionProblem.of(e))
@@ -62,7 +60,7 @@ public final class NatsErrors {
     }
     return switch (code) {
       case QUEUE_FULL, BATCH_INCOMPLETE, TOO_MANY_BATCHES -> Diagnosis.PASSING;
-      case INVALID_CONFIG -> Diagnosis.REJECTED;
+      case INVALID_CONFIG, SUBJECTS_OVERLAP -> Diagnosis.REJECTED;
       default -> new Diagnosis.Unexplained(Namespace.NONE);
     };
   }
@@ -141,14 +139,22 @@ public final class NatsErrors {
         null);
   }
 
-  static boolean isNoJetStream(int code) {
+  public static boolean isNoJetStream(int code) {
     return code == 10039 || code == 10076;
+  }
+
+  static MillraceException noDomain(String domain, String where) {
+    return Failure.transientFailure(
+        "MR-NATS-UNREACHABLE",
+        "JetStream of domain %s does not answer at %s. Check the leaf node's connection to that domain, and `sink.domain` or NATS_JS_DOMAIN"
+            .formatted(domain, where),
+        null);
   }
 
   static MillraceException noJetStream(String where) {
     return Failure.fatal(
         "MR-NATS-NO-JETSTREAM",
-        "JetStream is not enabled for this account at %s: start nats-server with --jetstream, or enable JetStream for the account"
+        "JetStream is not enabled for this account at %s. If that server is a leaf node, set `sink.domain` or NATS_JS_DOMAIN to the JetStream domain of its hub. Otherwise start nats-server with --jetstream, or enable JetStream for the account"
             .formatted(where));
   }
 

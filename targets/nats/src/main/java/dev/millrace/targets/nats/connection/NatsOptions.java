@@ -21,12 +21,13 @@ final class NatsOptions {
 
   static Options of(
       Options.Builder builder,
-      ServerOrder order,
+      String url,
       String name,
       ErrorListener listener,
       LinkTraffic traffic) {
     builder
-        .noRandomize()
+
+        // ServerOrder chooses the server.
         .ignoreDiscoveredServers()
         .connectionName(name)
         .connectionTimeout(CONNECT_TIMEOUT)
@@ -39,16 +40,13 @@ final class NatsOptions {
         .statisticsCollector(traffic)
         .errorListener(listener);
     try {
-      return builder
-          .servers(order.servers().stream().map(Secret::reveal).toArray(String[]::new))
-          .build();
+      return builder.servers(new String[] {url}).build();
     } catch (IllegalArgumentException | IllegalStateException e) {
       // Omit the cause, which may quote the URL with its password.
       throw Failure.fatal(
           "MR-NATS-URL",
           "invalid NATS URL %s: expected nats://host:4222 or tls://host:4222"
-              .formatted(
-                  order.servers().stream().map(it -> Passwords.hidden(it.reveal())).toList()));
+              .formatted(Passwords.hidden(url)));
     }
   }
 

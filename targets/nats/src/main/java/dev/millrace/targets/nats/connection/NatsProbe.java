@@ -6,10 +6,11 @@ import dev.millrace.settings.Secret;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /**
  * Checks whether any server of the cluster sends its {@code INFO} greeting or, on a WebSocket port,
@@ -17,7 +18,6 @@ import java.util.List;
  * operating system still accepts connections for a frozen server.
  */
 public final class NatsProbe implements Probe {
-  private static final int DEFAULT_PORT = 4222;
 
   private final List<Secret> servers;
 
@@ -27,18 +27,27 @@ public final class NatsProbe implements Probe {
 
   @Override
   public boolean answers() {
-    return servers.stream().anyMatch(server -> responds(server.reveal()));
+    return !answering(new ServerOrder(servers).servers()).isEmpty();
   }
 
-  private static boolean responds(String server) {
-    URI uri = URI.create(server.contains("://") ? server : "nats://" + server);
-    int port = uri.getPort() < 0 ? DEFAULT_PORT : uri.getPort();
+  /** Asks all servers at once, so that unreachable ones cost only one timeout together. */
+  static List<ServerAddress> answering(List<ServerAddress> servers) {
+    List<CompletableFuture<Optional<ServerAddress>>> answers =
+        servers.stream()
+            .map(it ->
+                CompletableFuture.supplyAsync(
+                    () -> Optional.of(it).filter(NatsProbe::responds), Thread::startVirtualThread))
+            .toList();
+    return answers.stream().flatMap(it -> it.join().stream()).toList();
+  }
+
+  private static boolean responds(ServerAddress server) {
     try (Socket socket = new Socket()) {
-      socket.connect(new InetSocketAddress(uri.getHost(), port), TIMEOUT_MILLIS);
+      socket.connect(new InetSocketAddress(server.host(), server.port()), TIMEOUT_MILLIS);
       socket.setSoTimeout(TIMEOUT_MILLIS);
-      return switch (uri.getScheme()) {
+      return switch (server.scheme()) {
         case "wss" -> {
-          TlsHello.exchange(socket, uri.getHost());
+          TlsHello.exchange(socket, server.host());
           yield true;
         }
         case "ws" -> {

@@ -1,32 +1,29 @@
 package dev.millrace.targets.nats.connection;
 
-import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.settings.Passwords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.sink.internal.Escalation.Cure;
-import io.nats.client.AuthenticationException;
 import io.nats.client.Connection;
-import io.nats.client.ErrorListener;
 import io.nats.client.Message;
-import io.nats.client.Options;
 import io.nats.client.Subscription;
 import io.nats.client.impl.Headers;
 import io.nats.client.support.Status;
-import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.bson.BSONException;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
 
@@ -44,10 +41,9 @@ public final class NatsSession implements AutoCloseable {
 
   private static final int NO_RESPONDERS = 503;
   private static final int TOO_MANY_REQUESTS = 429;
-  private static final String API = "$JS.API.";
 
   private final Connection connection;
-  private final String stream;
+
   private final LastErrorListener errors;
   private final LinkTraffic traffic;
   private final String where;
@@ -55,24 +51,19 @@ public final class NatsSession implements AutoCloseable {
   private final Subscription replies;
   private final ServerOrder order;
   private Escalation escalation = new Escalation();
+  private StreamAddress address;
   private long number;
 
   /** The stream's leader, as last reported by the server; null until then. */
   private @Nullable StreamLeader leader;
 
-  private NatsSession(
-      Connection connection,
-      String stream,
-      LastErrorListener errors,
-      LinkTraffic traffic,
-      ServerOrder order,
-      String where) {
-    this.order = order;
-    this.connection = connection;
-    this.stream = stream;
-    this.errors = errors;
-    this.traffic = traffic;
-    this.where = where;
+  private NatsSession(Dialer.Link link, StreamAddress address) {
+    this.order = link.order();
+    this.connection = link.connection();
+    this.errors = link.errors();
+    this.traffic = link.traffic();
+    this.where = link.where();
+    this.address = address;
     this.inbox = connection.createInbox() + ".";
     this.replies = connection.subscribe(inbox + ">");
   }
@@ -80,44 +71,19 @@ public final class NatsSession implements AutoCloseable {
   /**
    * Connects to one of the servers.
    *
-   * @param security client options with the login and TLS settings
    * @param name shown in the server's list of connections
    * @throws MillraceException {@code Transient} if no server answers, {@code Fatal} if the login is
    *     rejected
    */
   public static NatsSession open(
-      List<Secret> servers, Options.Builder security, String stream, String name) {
-    ConnectAttempt attempt = new ConnectAttempt();
-    LastErrorListener errors = new LastErrorListener(attempt);
-    LinkTraffic traffic = new LinkTraffic(System::nanoTime);
-    ServerOrder order = new ServerOrder(servers);
-    Options options = NatsOptions.of(security, order, name, errors, traffic);
-    String where = NatsOptions.where(servers);
-    Connection connection;
+      List<Secret> servers, Security security, StreamAddress address, String name) {
+    Dialer.Link link = new Dialer(servers, security, name).dial();
     try {
-      connection = attempt.connect(options);
-    } catch (AuthenticationException e) {
-      throw Failure.fatal(
-          "MR-NATS-CREDENTIALS",
-          "NATS at %s rejected the login, or requires one. Check `user` and `password`, `token`, `credentials_file` or `nkey_file` in `sink`"
-              .formatted(where));
-    } catch (IOException e) {
-      // Omit the cause, which would quote the URLs with their passwords.
-      throw Failure.transientFailure(
-          "MR-NATS-UNREACHABLE",
-          "no NATS server answers at %s%s".formatted(where, errors.connectionProblem()),
-          null);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw Failure.transientFailure(
-          "MR-NATS-UNREACHABLE", "interrupted while connecting to NATS", e);
-    }
-    try {
-      return new NatsSession(connection, stream, errors, traffic, order, where);
+      return new NatsSession(link, address);
     } catch (IllegalStateException e) {
       throw Failure.transientFailure(
           "MR-NATS-UNREACHABLE",
-          "NATS at %s closed the new connection immediately".formatted(where),
+          "NATS at %s closed the new connection immediately".formatted(link.where()),
           e);
     }
   }
@@ -134,6 +100,97 @@ public final class NatsSession implements AutoCloseable {
   /** Returns the number of bytes received on this connection so far. Thread-safe. */
   public long bytesReceived() {
     return traffic.bytesReceived();
+  }
+
+  public StreamAddress address() {
+    return address;
+  }
+
+  /** Directs later requests to a stream that was found under another name or in another domain. */
+  public void redirect(StreamAddress found) {
+    address = found;
+    leader = null;
+    // The search may have tried subjects that the user lacks. That must not explain a later
+    // timeout.
+    if (String.valueOf(connection.getLastError()).contains("Violation for Publish")) {
+      connection.clearLastError();
+    }
+  }
+
+  /** Like {@link #read}, but returns a temporary error or a missing JetStream in the reply. */
+  public Reply tryRead(String call, String body) {
+    return readFromLeader(call, body);
+  }
+
+  private String infoSubject() {
+    return address.api("STREAM.INFO." + address.name());
+  }
+
+  /** Requests the state of the stream, and does not wait for the reply. */
+  public CompletableFuture<Reply> requestStreamInfo() {
+    try {
+      return connection.request(infoSubject(), new byte[0]).thenApply(it -> reply(0, it));
+    } catch (IllegalStateException e) {
+      return CompletableFuture.failedFuture(e);
+    }
+  }
+
+  /** Returns an error if the connection has ended. */
+  public Optional<MillraceException> loss() {
+    return connection.getStatus() == Connection.Status.CONNECTED
+        ? Optional.empty()
+        : Optional.of(connectionLost(null));
+  }
+
+  /** Whether the server can trace a message without delivering it. */
+  public boolean canTrace() {
+    return isAtLeast("2.11.0");
+  }
+
+  /**
+   * Returns headers that make the server trace a message without delivering or storing it.
+   *
+   * @param reportTo the user must be allowed to publish to it, or nats-server 2.15 rejects that
+   *     subject and does not test the message
+   */
+  public static Headers traceOnly(String reportTo) {
+    return new Headers()
+        .put("Nats-Trace-Only", "true")
+        .put("Nats-Trace-Dest", reportTo)
+        .put("Nats-Expected-Stream", "none");
+  }
+
+  /**
+   * Returns the report of each server that a message would pass; none if the user may not trace.
+   */
+  public List<BsonDocument> trace(String subject) {
+    long requestNumber = takeNumber();
+    publish(subject, traceOnly(inbox + requestNumber), new byte[0]);
+    List<BsonDocument> reports = new ArrayList<>();
+    LinkTraffic.Wait wait = traffic.beginWait();
+    // Each report gives the number of servers to which its server has forwarded the message.
+    int forwarded = 0;
+    boolean hasFirstReport = false;
+    while ((!hasFirstReport || reports.size() <= forwarded)
+        && !wait.isOver()
+        && !isForbidden(subject)
+        && !isForbidden(inbox)) {
+      Reply report = pollFrom(requestNumber);
+      if (report != null) {
+        reports.add(report.body());
+        forwarded += report.body().getNumber("hops", new BsonInt32(0)).intValue();
+        hasFirstReport |= isOfConnectedServer(report.body());
+      }
+    }
+    return reports;
+  }
+
+  private boolean isOfConnectedServer(BsonDocument report) {
+    return report
+        .getDocument("server")
+        .getString("id")
+        .getValue()
+        .equals(connection.getServerInfo().getServerId());
   }
 
   public String where() {
@@ -232,7 +289,7 @@ public final class NatsSession implements AutoCloseable {
     while (true) {
       // Do not repeat the call while a large reply is arriving: the server would send it again.
       if (!isArriving) {
-        publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
+        publishForReply(address.api(call), null, body.getBytes(StandardCharsets.UTF_8));
       }
       long received = traffic.bytesReceived();
       Reply reply = pollFrom(first);
@@ -241,7 +298,7 @@ public final class NatsSession implements AutoCloseable {
       if (reply != null && (isTimedOut || !isWithoutLeader(reply))) {
         return reply;
       }
-      throwIfForbidden(API + call);
+      throwIfForbidden(address.api(call));
       if (isTimedOut) {
         throw timeoutError(wait);
       }
@@ -261,14 +318,15 @@ public final class NatsSession implements AutoCloseable {
   }
 
   private Reply changeOnce(String call, String body) {
-    long requestNumber = publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8));
+    long requestNumber =
+        publishForReply(address.api(call), null, body.getBytes(StandardCharsets.UTF_8));
     LinkTraffic.Wait wait = traffic.beginWait();
     while (true) {
       Reply reply = pollFrom(requestNumber);
       if (reply != null) {
         return reply;
       }
-      throwIfForbidden(API + call);
+      throwIfForbidden(address.api(call));
       if (wait.isOver()) {
         throw timeoutError(wait);
       }
@@ -279,7 +337,7 @@ public final class NatsSession implements AutoCloseable {
   public List<Reply> readAll(String call, List<String> bodies) {
     long first = nextNumber();
     bodies.forEach(
-        body -> publishForReply(API + call, null, body.getBytes(StandardCharsets.UTF_8)));
+        body -> publishForReply(address.api(call), null, body.getBytes(StandardCharsets.UTF_8)));
     List<Reply> all = repliesFrom(first, bodies.size());
     return IntStream.range(0, all.size())
         .mapToObj(i -> isTransient(all.get(i)) ? read(call, bodies.get(i)) : all.get(i))
@@ -308,7 +366,7 @@ public final class NatsSession implements AutoCloseable {
    * nothing.
    */
   public boolean mayCall(String call) {
-    return mayPublish(API + call, null, "{}");
+    return mayPublish(address.api(call), null, "{}");
   }
 
   /** Returns the user's publish permissions. Assumes all if the server does not report them. */
@@ -332,6 +390,9 @@ public final class NatsSession implements AutoCloseable {
   private Reply checked(Reply reply) {
     if (isTransient(reply) || isWithoutLeader(reply)) {
       order.advance();
+    }
+    if (reply.hasNoResponders() && !address.domain().isEmpty()) {
+      throw NatsErrors.noDomain(address.domain(), where);
     }
     if (reply.hasNoResponders()) {
       throw hasJetStream()
@@ -377,11 +438,11 @@ public final class NatsSession implements AutoCloseable {
     while (missing > 0) {
       Reply reply = poll(POLL_INTERVAL);
       if (reply == null) {
-        throwIfForbidden(stream + ".");
+        throwIfForbidden(address.prefix() + ".");
         if (wait.isOver()) {
           throw timeoutError(wait);
         }
-        publishForReply(API + "STREAM.INFO." + stream, null, new byte[0]);
+        publishForReply(infoSubject(), null, new byte[0]);
       } else if (reply.number() >= first + count) {
         checkLeader(reply);
       } else if (reply.number() >= first) {
@@ -395,7 +456,7 @@ public final class NatsSession implements AutoCloseable {
 
   private void checkLeader(Reply info) {
     if (info.isError()) {
-      throw NatsErrors.refused(info, stream, where);
+      throw NatsErrors.refused(info, address.name(), where);
     }
     StreamLeader known = leader;
     Optional<StreamLeader> now = StreamLeader.of(info);
@@ -403,7 +464,7 @@ public final class NatsSession implements AutoCloseable {
       throw Failure.transientFailure(
           "MR-NATS-NO-STREAM",
           "the leader of stream %s at %s changed before it acknowledged all messages. Millrace reads the end of the stream again"
-              .formatted(stream, where),
+              .formatted(address.name(), where),
           null);
     }
   }
@@ -497,7 +558,7 @@ public final class NatsSession implements AutoCloseable {
     }
   }
 
-  private MillraceException connectionLost(IllegalStateException e) {
+  private MillraceException connectionLost(@Nullable IllegalStateException e) {
     return Failure.transientFailure(
         "MR-NATS-UNREACHABLE",
         "lost the connection to NATS at %s%s; Millrace connects again"
@@ -507,57 +568,11 @@ public final class NatsSession implements AutoCloseable {
 
   @Override
   public void close() {
+    order.remember(connection.getServerInfo());
     try {
       connection.close();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-    }
-  }
-
-  /**
-   * Remembers errors that the NATS library reports only to a listener, for later error messages.
-   */
-  private static final class LastErrorListener implements ErrorListener {
-    private static final TlsProblem.Names TLS_SETTINGS =
-        new TlsProblem.Names("`sink.tls.ca`", "`sink.tls.certificate`");
-
-    private final ConnectAttempt attempt;
-    private volatile String last = "";
-    private volatile @Nullable Exception exception;
-
-    /** Describes why connecting failed, with advice if the URL seems wrong. */
-    String connectionProblem() {
-      Exception e = exception;
-      return e == null || TlsProblem.of(e).isPresent()
-          ? last
-          : NatsErrors.connectionProblem(e).map(why -> ": " + why).orElse(last);
-    }
-
-    LastErrorListener(ConnectAttempt attempt) {
-      this.attempt = attempt;
-    }
-
-    String last() {
-      return last;
-    }
-
-    @Override
-    public void errorOccurred(Connection connection, String error) {
-      last = " (" + Passwords.hidden(error) + ")";
-      attempt.serverReported(error);
-    }
-
-    @Override
-    public void exceptionOccurred(Connection connection, Exception e) {
-      exception = e;
-      // Keep the previous error text if this exception has no message.
-      if (e.getMessage() != null) {
-        last =
-            " (%s)%s"
-                .formatted(
-                    Passwords.hidden(e.getMessage()),
-                    TlsProblem.of(e).map(it -> ": " + it.explain(TLS_SETTINGS)).orElse(""));
-      }
     }
   }
 }

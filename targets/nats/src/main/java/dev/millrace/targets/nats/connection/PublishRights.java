@@ -26,22 +26,8 @@ public record PublishRights(List<String> allowed, List<String> denied) {
   }
 
   public boolean include(String subject) {
-    return (allowed.isEmpty() || allowed.stream().anyMatch(it -> matches(it, subject)))
-        && denied.stream().noneMatch(it -> matches(it, subject));
-  }
-
-  private static boolean matches(String pattern, String subject) {
-    List<String> wanted = List.of(pattern.split("\\.", -1));
-    List<String> tokens = List.of(subject.split("\\.", -1));
-    for (int i = 0; i < wanted.size(); i++) {
-      if (wanted.get(i).equals(">")) {
-        return tokens.size() > i;
-      }
-      if (i >= tokens.size()
-          || !(wanted.get(i).equals("*") || wanted.get(i).equals(tokens.get(i)))) {
-        return false;
-      }
-    }
-    return wanted.size() == tokens.size();
+    return (allowed.isEmpty()
+            || allowed.stream().anyMatch(it -> SubjectPatterns.covers(it, subject)))
+        && denied.stream().noneMatch(it -> SubjectPatterns.covers(it, subject));
   }
 }

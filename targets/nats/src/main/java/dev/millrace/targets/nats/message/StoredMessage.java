@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats.message;
 
+import dev.millrace.model.Namespace;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -8,6 +9,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.bson.BsonDocument;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * A message that was read back from the stream.
@@ -34,6 +38,18 @@ public record StoredMessage(
 
   public Optional<String> header(String name) {
     return Optional.ofNullable(headers.get(key(name)));
+  }
+
+  /** Returns the collection that the body names; empty if it names none. */
+  public Optional<Namespace> namespace() {
+    try {
+      JsonNode ns = JsonMapper.shared().readTree(body).path("ns");
+      return ns.path("db").isString() && ns.path("coll").isString()
+          ? Optional.of(new Namespace(ns.path("db").asString(), ns.path("coll").asString()))
+          : Optional.empty();
+    } catch (JacksonException notJson) {
+      return Optional.empty();
+    }
   }
 
   boolean has(String header) {

@@ -196,12 +196,17 @@ public final class ChainPublisher implements Publisher {
         : NatsErrors.refused(reply, writePosition.stream(), session.where());
   }
 
+  /** The terms of two pipelines cannot be compared. The next start reports the other pipeline. */
+  private boolean mayBeOwn(LastMessage message) {
+    return message.state().map(it -> checkpoints.mayBeOfSamePipeline(it.checkpoint())).orElse(true);
+  }
+
   /**
    * Returns a fencing error if the stream's last message has a newer term, and otherwise a
    * transient error.
    */
   private MillraceException wrongSequence() {
-    Optional<LastMessage> tail = admin.find().flatMap(admin::tail);
+    Optional<LastMessage> tail = admin.find().flatMap(admin::tail).filter(this::mayBeOwn);
     if (tail.isPresent() && tail.get().term().compareTo(writePosition.term()) > 0) {
       return Failure.fenced(
           "another instance has taken over the pipeline: the newest message of stream %s has term %s, and this instance has term %s"

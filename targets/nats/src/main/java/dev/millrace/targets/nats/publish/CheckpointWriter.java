@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats.publish;
 
+import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.targets.nats.message.MessageIds;
@@ -10,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /** Adds the checkpoint to a batch: as a header of its last message, or as a separate message. */
 public final class CheckpointWriter {
@@ -21,6 +23,7 @@ public final class CheckpointWriter {
   private final MessageIds ids;
   private final String where;
   private final DeltaLimits deltaLimits;
+  private @Nullable Checkpoint newest;
 
   public CheckpointWriter(
       WritePosition writePosition,
@@ -38,6 +41,13 @@ public final class CheckpointWriter {
   /** Whether the checkpoint's snapshot progress differs from that in the stream. */
   boolean hasNewProgress(Checkpoint checkpoint) {
     return !writePosition.storedProgress().is(checkpoint.copy());
+  }
+
+  /** Whether this pipeline may have written the checkpoint, after the newest one of this sink. */
+  boolean mayBeOfSamePipeline(Checkpoint later) {
+    return newest == null
+        || later.scope().isEmpty()
+        || PipelineIdentity.haveSameWriter(newest, later);
   }
 
   /**
@@ -79,6 +89,7 @@ public final class CheckpointWriter {
    */
   private MessageBatch shortest(
       Checkpoint checkpoint, Function<SerializedCheckpoint, MessageBatch> toBatch) {
+    newest = checkpoint;
     Optional<MessageBatch> referring =
         delta(checkpoint).or(() -> withoutUnchangedProgress(checkpoint)).map(toBatch);
     if (referring.isPresent() && writePosition.keepsBaseAfter(referring.get(), deltaLimits)) {

@@ -14,6 +14,7 @@ import dev.millrace.targets.nats.message.OutgoingMessage.Role;
 import dev.millrace.targets.nats.message.Subjects;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the messages of one batch, and publishes them with the checkpoint. */
@@ -29,6 +30,7 @@ public final class JetStreamBatch extends CountingParcel {
   private final DeadLetterSubjects.BatchChanges deadLetters;
   private final RetriedDocuments retries;
   private final PartialBatches partial;
+  private final Consumer<List<OutgoingMessage>> beforeSend;
   private final List<String> skippedSubjects = new ArrayList<>();
   private final List<OutgoingMessage> messages = new ArrayList<>();
   private boolean isDivisible = true;
@@ -42,6 +44,9 @@ public final class JetStreamBatch extends CountingParcel {
   /** The cluster time of the last change that belongs to a transaction. */
   private long transactionTime = ClusterTime.NONE;
 
+  /**
+   * @param beforeSend gets the messages, and throws if they must not be sent
+   */
   public JetStreamBatch(
       Publisher publisher,
       CheckpointWriter checkpoints,
@@ -50,10 +55,12 @@ public final class JetStreamBatch extends CountingParcel {
       Subjects subjects,
       DeadLetterSubjects.BatchChanges deadLetters,
       RetriedDocuments retries,
-      PartialBatches partial) {
+      PartialBatches partial,
+      Consumer<List<OutgoingMessage>> beforeSend) {
     super(fullChanges(publisher), FULL_BYTES);
     this.fullChanges = fullChanges(publisher);
     this.partial = partial;
+    this.beforeSend = beforeSend;
     this.subjects = subjects;
     this.deadLetters = deadLetters;
     this.retries = retries;
@@ -153,6 +160,7 @@ public final class JetStreamBatch extends CountingParcel {
 
   @Override
   public Delivery send(Checkpoint through) {
+    beforeSend.accept(messages);
     if (rename != null) {
       moveDeadLetters(rename, through);
     }

@@ -11,12 +11,12 @@ import java.util.Optional;
  * Reads the end of a stream to find the resume position. If the last message has no complete
  * checkpoint, it reads earlier messages too.
  */
-public final class LastMessageReader {
+final class LastMessageReader {
   /**
    * How many messages to search backwards for a checkpoint. Several partial batches can follow each
    * other, but every complete batch ends with a checkpoint.
    */
-  private static final int MAX_MESSAGES_BACK = 3 * StreamAdmin.MAX_BATCH_MESSAGES;
+  static final int MAX_MESSAGES_BACK = 3 * StreamAdmin.MAX_BATCH_MESSAGES;
 
   private final StreamAdmin admin;
   private final StreamView stream;
@@ -30,7 +30,7 @@ public final class LastMessageReader {
   /**
    * @param stored the checkpoint from the checkpoint store
    */
-  public LastMessageReader(StreamAdmin admin, StreamView stream, Optional<Checkpoint> stored) {
+  LastMessageReader(StreamAdmin admin, StreamView stream, Optional<Checkpoint> stored) {
     this.admin = admin;
     this.stream = stream;
     this.stored =
@@ -39,11 +39,10 @@ public final class LastMessageReader {
   }
 
   /**
-   * Reads the last message, and the earlier ones that it depends on, if they still exist: the
-   * message with the snapshot progress, or the checkpoint before a partial batch.
+   * Reads the earlier messages that the last one depends on, if they still exist: the message with
+   * the snapshot progress, or the checkpoint before a partial batch.
    */
-  public StreamTail read() {
-    Optional<LastMessage> tail = admin.tail(stream);
+  StreamTail read(Optional<LastMessage> tail) {
     if (tail.orElse(null) instanceof LastMessage.Partial partial) {
       return readBackFrom(partial);
     }

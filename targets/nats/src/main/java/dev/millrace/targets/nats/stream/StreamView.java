@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats.stream;
 
+import dev.millrace.targets.nats.connection.SubjectPatterns;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -35,10 +36,34 @@ public record StreamView(StreamMark mark, long first, BsonDocument config) {
         .toList();
   }
 
-  /** Whether the stream captures every subject that begins with its name. */
-  boolean capturesOwnSubjects() {
-    String all = mark.stream() + ".>";
-    return subjects().stream().anyMatch(s -> s.equals(all) || s.equals(">") || s.equals("*.>"));
+  /** Whether the stream stores all messages that match this subject or wildcard. */
+  public boolean captures(String subject) {
+    return subjects().stream().anyMatch(it -> SubjectPatterns.covers(it, subject));
+  }
+
+  boolean capturesAnyOf(String wildcard) {
+    return subjects().stream().anyMatch(it -> SubjectPatterns.overlap(it, wildcard));
+  }
+
+  /** Adds subjects to the stream's, and omits those that they cover. NATS rejects overlaps. */
+  List<String> subjectsWith(List<String> added) {
+    return Stream.concat(
+            subjects().stream()
+                .filter(it -> added.stream().noneMatch(one -> SubjectPatterns.covers(one, it))),
+            added.stream())
+        .toList();
+  }
+
+  /** Returns this view for a stream that Millrace first saw with that creation time. */
+  StreamView knownAs(String firstCreated) {
+    return new StreamView(mark.knownAs(firstCreated), first, config);
+  }
+
+  /**
+   * Whether the stream has had a message with this sequence, and has removed it and all older ones.
+   */
+  boolean hasRemovedThrough(long sequence) {
+    return first > sequence && config.getNumber("first_seq", NONE).longValue() <= sequence;
   }
 
   /** {@code limits}, {@code interest} or {@code workqueue}. */

@@ -1,0 +1,76 @@
+package dev.millrace.internal.owner;
+
+import dev.millrace.model.NamePattern;
+import dev.millrace.model.Namespace;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The collections that the scope of a checkpoint names. The scope has the form {@code RULES
+ * DATABASE/PATTERN,PATTERN/…}. Collections that it leaves out of a pattern are ignored here.
+ */
+record FollowedCollections(List<Pattern> patterns) {
+  private static final String ANY = "*";
+
+  record Pattern(String database, String collection) {
+    private boolean meets(Pattern other) {
+      return NamePattern.meet(database, other.database)
+          && NamePattern.meet(collection, other.collection);
+    }
+
+    private boolean covers(Pattern other) {
+      return NamePattern.matches(database, other.database)
+          && NamePattern.matches(collection, other.collection);
+    }
+  }
+
+  /** A scope that is unknown may have any collection. */
+  static FollowedCollections in(String scope) {
+    String[] parts = scope.substring(Writer.rulesIn(scope).length()).strip().split("/", -1);
+    if (parts.length < 2) {
+      return new FollowedCollections(List.of(new Pattern(ANY, ANY)));
+    }
+    return new FollowedCollections(
+        Stream.of(parts[1].split(",", -1)).map(it -> pattern(parts[0], it)).toList());
+  }
+
+  /** In the scope of a whole deployment, each pattern begins with its database. */
+  private static Pattern pattern(String database, String text) {
+    int dot = text.indexOf('.');
+    return database.equals(ANY) && dot > 0
+        ? new Pattern(text.substring(0, dot), text.substring(dot + 1))
+        : new Pattern(database, text);
+  }
+
+  boolean includes(Namespace name) {
+    return covers(new Pattern(name.database(), name.collection()));
+  }
+
+  boolean includesAll(FollowedCollections other) {
+    return other.patterns.stream().allMatch(this::covers);
+  }
+
+  private boolean covers(Pattern other) {
+    return patterns.stream().anyMatch(it -> it.covers(other));
+  }
+
+  boolean sharesCollectionWith(FollowedCollections other) {
+    return patterns.stream().anyMatch(it -> other.patterns.stream().anyMatch(it::meets));
+  }
+
+  boolean sharesDatabaseWith(FollowedCollections other) {
+    return other.patterns.stream()
+        .map(it -> new Pattern(it.database(), ANY))
+        .anyMatch(database -> patterns.stream().anyMatch(database::meets));
+  }
+
+  /** Names the first collections, for messages. */
+  String description() {
+    int shown = 3;
+    return patterns.stream()
+        .limit(shown)
+        .map(it -> it.database() + "." + it.collection())
+        .collect(Collectors.joining(", ", "", patterns.size() > shown ? " and more" : ""));
+  }
+}

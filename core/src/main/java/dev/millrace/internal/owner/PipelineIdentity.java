@@ -1,0 +1,190 @@
+package dev.millrace.internal.owner;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.internal.DeploymentIds;
+import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.Position;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceOpener;
+import dev.millrace.source.StartFrom;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a resume position in an {@link ExclusiveSink} is this pipeline's. It compares the
+ * source and the collections. Names prove nothing, because pipelines can have the same default
+ * name.
+ *
+ * <p>It connects to the source only if the settings and the stored checkpoint leave a doubt. Not
+ * thread-safe.
+ */
+public final class PipelineIdentity {
+  public static final String CODE = "MR-POSITION-SHARED";
+
+  private final SourceOpener opener;
+  private final Origin origin;
+  private final boolean overwrites;
+  private final Map<CopyState.Edits, Facts> factsByEdits = new HashMap<>();
+  private @Nullable Map<Namespace, CopySource.Entry.Copyable> collections;
+
+  /** What this pipeline would store in a checkpoint about its source. */
+  private record Facts(String deployment, String scope) {}
+
+  public PipelineIdentity(SourceOpener opener, boolean overwrites) {
+    this.opener = opener;
+    this.origin = Origin.of(opener, CopyState.Edits.NONE);
+    this.overwrites = overwrites;
+  }
+
+  /** Whether the user has allowed this start to take the target from another pipeline. */
+  public boolean overwrites() {
+    return overwrites;
+  }
+
+  /**
+   * Whether the checkpoint in a pipeline's store shows that this pipeline has written {@code
+   * found}. Their scopes differ if the settings were edited between two terms.
+   */
+  public static boolean haveSameWriter(Checkpoint found, Checkpoint stored) {
+    if (stored.scope().isEmpty() || areDifferent(found.deployment(), stored.deployment())) {
+      return false;
+    }
+    return found.scope().equals(stored.scope())
+        || (found.term().compareTo(stored.term()) < 0
+            && followedBy(found).sharesCollectionWith(followedBy(stored)));
+  }
+
+  /**
+   * Whether this pipeline delivers everything that the writer of the checkpoint did. It is then the
+   * same pipeline, which may have been renamed or have lost its checkpoint store.
+   */
+  public boolean succeeds(Checkpoint found) {
+    Facts own = factsFor(found);
+    return !hasOtherDeployment(found)
+        && (found.scope().isEmpty()
+            || (DocumentFingerprints.describeSameDocuments(found.scope(), own.scope())
+                && FollowedCollections.in(own.scope()).includesAll(followedBy(found))));
+  }
+
+  /** Whether this pipeline reads a database that the writer of the checkpoint did. */
+  public boolean sharesDatabaseWith(Checkpoint found) {
+    return !hasOtherDeployment(found) && followedNow(found).sharesDatabaseWith(followedBy(found));
+  }
+
+  /**
+   * Whether another pipeline with the same name uses this pipeline's checkpoint store: one that has
+   * not stopped, and has no collection in common with this one.
+   */
+  public boolean isOfRunningNamesake(CheckpointStore.Stored stored) {
+    return stored.owner().isPresent()
+        && stored.checkpoint().filter(it -> !sharesCollectionWith(it)).isPresent();
+  }
+
+  private boolean sharesCollectionWith(Checkpoint found) {
+    // The first test needs no connection, and succeeds at almost every start.
+    return followedBy(found).patterns().stream()
+            .anyMatch(it -> follows(new Namespace(it.database(), it.collection())))
+        || followedNow(found).sharesCollectionWith(followedBy(found));
+  }
+
+  public boolean follows(Namespace collection) {
+    return origin.follows().test(collection);
+  }
+
+  /** Whether the writer of the checkpoint is known to have followed this collection. */
+  public static boolean hasFollowed(Checkpoint checkpoint, Namespace collection) {
+    return !checkpoint.scope().isEmpty() && followedBy(checkpoint).includes(collection);
+  }
+
+  /**
+   * Whether an event is of this source's collection, and not of one with the same name in another
+   * MongoDB. The resume token of an event contains the UUID of its collection.
+   */
+  public boolean hasEvent(Namespace collection, Position event) {
+    if (collections == null) {
+      try (CopySource source = opener.copying(CopyState.Edits.NONE)) {
+        collections = source.list(ClusterTime.NONE).copyable();
+      } catch (MillraceException e) {
+        if (!(e.failure() instanceof Failure.Fatal)) {
+          throw e;
+        }
+        // A pipeline without snapshots needs no privilege to list collections.
+        collections = Map.of();
+      }
+    }
+    CopySource.Entry.Copyable listed = collections.get(collection);
+    return listed != null
+        && event
+            .data()
+            .toLowerCase(Locale.ROOT)
+            .contains(listed.uuid().toString().replace("-", ""));
+  }
+
+  /**
+   * Returns the error for the checkpoint of another pipeline.
+   *
+   * @param place what holds the checkpoint, such as {@code stream cs}
+   * @param remedy what lets both pipelines run
+   */
+  public MillraceException refusal(Checkpoint found, String place, String remedy) {
+    String followed = followedBy(found).description();
+    if (hasOtherDeployment(found)) {
+      return refusal(
+          "MR-POSITION-FOREIGN", followed + " of another MongoDB deployment", place, remedy);
+    }
+    boolean hasOtherRules =
+        !Writer.rulesIn(found.scope()).equals(Writer.rulesIn(factsFor(found).scope()));
+    return refusal(
+        CODE, followed + (hasOtherRules ? " with other filters or fields" : ""), place, remedy);
+  }
+
+  /** Returns the error for another pipeline, of which only one collection is known. */
+  public static MillraceException refusal(Namespace followed, String place, String remedy) {
+    return refusal(CODE, followed.toString(), place, remedy);
+  }
+
+  private static MillraceException refusal(
+      String code, String followed, String place, String remedy) {
+    return Failure.fatal(
+        code,
+        "%s has the resume position of another pipeline, which follows %s. If both used it, they would skip changes. To run both, %s. If that pipeline is gone for good, add --overwrite to `run` or `copy` once"
+            .formatted(place, followed, remedy));
+  }
+
+  private boolean hasOtherDeployment(Checkpoint found) {
+    return areDifferent(found.deployment(), factsFor(found).deployment());
+  }
+
+  private static boolean areDifferent(String deployment, String other) {
+    return DeploymentIds.areComparable(deployment, other) && !deployment.equals(other);
+  }
+
+  private static FollowedCollections followedBy(Checkpoint checkpoint) {
+    return FollowedCollections.in(checkpoint.scope());
+  }
+
+  private FollowedCollections followedNow(Checkpoint found) {
+    return FollowedCollections.in(factsFor(found).scope());
+  }
+
+  /** The scope depends on the checkpoint, which has the collections that operators have added. */
+  private Facts factsFor(Checkpoint found) {
+    return factsByEdits.computeIfAbsent(
+        found.copy().edits(),
+        edits -> {
+          try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), edits)) {
+            return new Facts(source.deployment(), source.scope());
+          }
+        });
+  }
+}

@@ -1,0 +1,37 @@
+package dev.millrace.internal.owner;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class FollowedCollectionsTest {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shop/users/insert          | ab12 shop/users/insert | true  | true  | true
+          shop/*/-logs/insert        | shop/a,b_*/insert      | true  | true  | true
+          shop/a,b/insert            | shop/b,c/insert        | false | true  | true
+          shop/a_*/insert            | shop/b_*/insert        | false | false | true
+          shop/*/insert              | staff/*/insert         | false | false | false
+          */shop.fs.*,staff.a/insert | shop/fs.files/insert   | true  | true  | true
+          */*/insert                 | staff/a/insert         | true  | true  | true
+          */eu_*.a/insert            | */us_*.a/insert        | false | false | false
+          shop/a/insert              | ''                     | false | true  | true
+          """)
+  void comparesTheCollectionsOfTwoScopes(
+      String scope,
+      String otherScope,
+      boolean includesAll,
+      boolean sharesCollection,
+      boolean sharesDatabase) {
+    FollowedCollections one = FollowedCollections.in(scope);
+    FollowedCollections other = FollowedCollections.in(otherScope);
+
+    assertThat(one.includesAll(other)).isEqualTo(includesAll);
+    assertThat(one.sharesCollectionWith(other)).isEqualTo(sharesCollection);
+    assertThat(one.sharesDatabaseWith(other)).isEqualTo(sharesDatabase);
+  }
+}
