@@ -33,8 +33,7 @@ public interface Tables extends AutoCloseable {
 
   /**
    * Returns the reason why the server cannot report changes, as an error that includes the remedy.
-   * Only a standalone server has such a reason: it lacks change streams and cluster times. For
-   * other servers, the result is empty.
+   * A standalone server has such a reason, and so has one that is older than MongoDB 6.0.
    */
   Optional<Failure> noChanges();
 
@@ -46,7 +45,10 @@ public interface Tables extends AutoCloseable {
    */
   List<String> databases(Optional<String> login);
 
-  /** Lists a database's collections, sorted by name, without views and system collections. */
+  /**
+   * Lists a database's collections, sorted by name, without views, system collections and those
+   * that the user may not read.
+   */
   List<Found> collections(String database);
 
   /** Returns the top-level field names in a sample of the documents; empty if they are unknown. */

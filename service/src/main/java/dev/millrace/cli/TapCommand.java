@@ -14,7 +14,10 @@ import dev.millrace.model.Namespace;
 import dev.millrace.source.Tables;
 import dev.millrace.source.Tables.Found;
 import dev.millrace.tap.Discovery;
+import dev.millrace.tap.JsonMistakes;
+import dev.millrace.tap.OtherTaps;
 import dev.millrace.tap.Tap;
+import dev.millrace.tap.TapAdvice;
 import dev.millrace.tap.TapCatalog;
 import dev.millrace.tap.TapConfig;
 import dev.millrace.tap.TapConfigReader;
@@ -50,7 +53,7 @@ import tools.jackson.databind.json.JsonMapper;
     name = "tap",
     description = {
       "Reads collections of MongoDB as a Singer tap.",
-      "Writes Singer messages to stdout and logs to stderr. Accepts the config, catalog and state files of tap-mongodb. Exits when it has delivered the data that existed at its start."
+      "Writes Singer messages to stdout and logs to stderr. Accepts the config, catalog and state files of singer-io's tap-mongodb. Exits when it has delivered the data that existed at its start."
     },
     exitCodeList = {
       "0:all data that existed at the start is delivered; with --follow, Ctrl-C or SIGTERM came after that",
@@ -66,7 +69,7 @@ import tools.jackson.databind.json.JsonMapper;
       "  host, port  A member of the replica set, or several as host:port. Default port: 27017.",
       "  user, password  Login. Default: no login.",
       "  database, auth_database  Database of the login; auth_database has priority.",
-      "  replica_set  Name of the replica set. Default: none; the tap connects only to host, which must be the primary.",
+      "  replica_set  Name of the replica set. Default: none; the tap connects only to host, which may be a secondary.",
       "  ssl  true: use TLS. Default: false.",
       "  verify_mode  false: accept any TLS certificate. Default: true.",
       "  secondary_reads  snapshots or all: read documents, or also changes, from a secondary. Default: none.",
@@ -167,6 +170,10 @@ final class TapCommand implements Callable<Integer> {
         return ExitCode.OK;
       }
       return test ? test(tables, input) : run(tables, input);
+    } catch (MillraceException e) {
+      LOG.debug("the tap has failed", e);
+      throw new CommandFailure(
+          ExitCode.of(e.failure()), e.failure().code(), TapAdvice.explain(e.failure()));
     }
   }
 
@@ -175,8 +182,8 @@ final class TapCommand implements Callable<Integer> {
   /** Reads config, catalog and state, and reports the errors of all three together. */
   private Input input(Path configFile) {
     List<String> errors = new ArrayList<>();
-    TapConfigReader reader =
-        new TapConfigReader(json(configFile, SavedText.MAX_CONFIG_MIB, errors));
+    JsonNode settings = json(configFile, SavedText.MAX_CONFIG_MIB, errors);
+    TapConfigReader reader = new TapConfigReader(settings);
     add(configFile, errors.isEmpty() ? reader.problems() : List.of(), errors);
     TapConfig read = reader.read();
     List<TapStream> streams = List.of();
@@ -191,6 +198,8 @@ final class TapCommand implements Callable<Integer> {
     if (state != null) {
       add(state, TapState.problems(savedState), errors);
     }
+    TapState resumed = new TapState(savedState);
+    add(configFile, OtherTaps.inSelection(settings, streams, resumed).stream().toList(), errors);
     if (!errors.isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "MR-CONFIG", String.join("; ", errors));
     }
@@ -198,7 +207,7 @@ final class TapCommand implements Callable<Integer> {
     if (!unknown.isEmpty()) {
       LOG.info("{}: ignoring unknown keys: {}", configFile, String.join(", ", unknown));
     }
-    return new Input(read, streams, new TapState(savedState));
+    return new Input(TapFactory.reachable(read), streams, resumed);
   }
 
   private static void add(Path file, List<ConfigProblem> problems, List<String> errors) {
@@ -223,8 +232,9 @@ final class TapCommand implements Callable<Integer> {
 
   /** Parses a file. If that fails, adds an error and returns an empty object. */
   private static JsonNode json(Path file, int maxMib, List<String> errors) {
+    String text = "";
     try {
-      String text = SavedText.of(SavedText.bytesOf(file, maxMib));
+      text = SavedText.of(SavedText.bytesOf(file, maxMib));
       // A first run may get an empty state file.
       return text.isBlank()
           ? JsonMapper.shared().createObjectNode()
@@ -240,8 +250,7 @@ final class TapCommand implements Callable<Integer> {
     } catch (IOException e) {
       errors.add(file + ": cannot be read: " + e.getMessage());
     } catch (JacksonException e) {
-      // Report only the line number, because the parser's message may quote a password.
-      errors.add("%s: invalid JSON at line %d".formatted(file, e.getLocation().getLineNr()));
+      errors.add(file + ": " + JsonMistakes.explain(text, e));
     }
     return JsonMapper.shared().createObjectNode();
   }
@@ -341,7 +350,7 @@ final class TapCommand implements Callable<Integer> {
         "password": "password of the user",
         "database": "database of the login",
         "auth_database": "database of the login; has priority over database",
-        "replica_set": "name of the replica set; without it, the tap connects only to host, which must be the primary",
+        "replica_set": "name of the replica set; without it, the tap connects only to host, which may be a secondary",
         "ssl": "true: use TLS; default false",
         "verify_mode": "false: accept any TLS certificate; default true",
         "include_schemas_in_destination_stream_name": "true: name streams database_collection; default false",

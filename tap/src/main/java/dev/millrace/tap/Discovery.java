@@ -2,6 +2,8 @@ package dev.millrace.tap;
 
 import dev.millrace.source.Tables;
 import dev.millrace.source.Tables.Found;
+import java.util.Set;
+import java.util.TreeSet;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import tools.jackson.databind.SerializationFeature;
@@ -29,7 +31,10 @@ public final class Discovery {
   public static String catalog(Tables tables, TapConfig config) {
     ObjectNode catalog = MAPPER.createObjectNode();
     ArrayNode streams = catalog.putArray("streams");
-    for (String database : tables.databases(config.login())) {
+    // tap-mongodb also lists the collections that users have created in admin.
+    Set<String> databases = new TreeSet<>(tables.databases(config.login()));
+    databases.add("admin");
+    for (String database : databases) {
       for (Found found : tables.collections(database)) {
         ObjectNode stream = streams.addObject();
         stream(stream, found);
@@ -57,8 +62,7 @@ public final class Discovery {
     metadata.put("database-name", found.namespace().database());
     metadata.put("row-count", found.documents());
     metadata.put("is-view", false);
-    ArrayNode keys = metadata.putArray("valid-replication-keys");
-    found.indexed().forEach(keys::add);
+    found.indexed().forEach(it -> metadata.withArrayProperty("valid-replication-keys").add(it));
     stream.put("tap_stream_id", found.namespace().database() + "-" + collection);
     stream.putObject("schema").put("type", "object");
   }

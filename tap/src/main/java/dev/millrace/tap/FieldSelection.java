@@ -119,7 +119,8 @@ final class FieldSelection {
 
   private void leaveOut(List<String> path) {
     String dotted = String.join(".", path);
-    if (path.stream().anyMatch(name -> name.isEmpty() || name.matches("\\$.*|.*\\..*"))) {
+    if (TapProjection.hasExpressions(projection)
+        || path.stream().anyMatch(name -> name.isEmpty() || name.matches("\\$.*|.*\\..*"))) {
       omitted.add(List.copyOf(path));
     } else if (isExcluding) {
       boolean isOut = projection.keySet().stream().anyMatch(out -> isWithin(dotted, out));
@@ -147,7 +148,8 @@ final class FieldSelection {
     return new Subset(new BsonDocument(), projection);
   }
 
-  TapStream.Fields fields(boolean described, Map<String, SingerColumns.Type> declared) {
-    return new TapStream.Fields(described, declared, omitted, only);
+  TapStream.Fields fields(
+      boolean described, Map<String, SingerColumns.Type> declared, JsonNode schema) {
+    return new TapStream.Fields(described, declared, omitted, only, schema);
   }
 }

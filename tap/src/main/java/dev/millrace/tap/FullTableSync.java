@@ -1,19 +1,15 @@
 package dev.millrace.tap;
 
 import dev.millrace.json.CanonicalKey;
-import dev.millrace.model.ClusterTime;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
-import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.CopySource.Span;
-import dev.millrace.source.CopySource.Wanted;
 import dev.millrace.source.Tables;
+import dev.millrace.source.mongo.internal.snapshot.PagedReads;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -41,6 +37,9 @@ final class FullTableSync {
   private long version;
   private long rows;
 
+  /** The documents that were emitted since the read last began at the first document. */
+  private long rowsOfPass;
+
   FullTableSync(TapContext context, TapStream stream) {
     this.context = context;
     this.stream = stream;
@@ -60,15 +59,13 @@ final class FullTableSync {
     state.version(stream, version);
     context.messages().schema(stream);
     context.messages().state(state);
-    try (CopySource source = context.opener(stream).copying(CopyState.Edits.NONE)) {
-      TapRetries retries = context.retries();
-      boolean over = false;
-      while (!over) {
-        try {
-          over = readRemaining(source, retries);
-        } catch (MillraceException e) {
-          retries.failed(e);
-        }
+    TapRetries retries = context.retries();
+    boolean over = false;
+    while (!over) {
+      try {
+        over = readRemaining(retries);
+      } catch (MillraceException e) {
+        retries.failed(e);
       }
     }
     state.complete(stream);
@@ -76,22 +73,20 @@ final class FullTableSync {
     LOG.info("{}: {} documents read", stream.id(), rows);
   }
 
-  /** Returns false if reading must start again, for example because the collection was replaced. */
-  private boolean readRemaining(CopySource source, TapRetries retries) throws InterruptedException {
-    long now = context.tables().noChanges().isEmpty() ? source.now() : ClusterTime.NONE;
-    Entry entry = source.list(now).collections().get(stream.namespace());
-    if (!(entry instanceof Entry.Copyable copyable)) {
-      String reason = entry instanceof Entry.NotCopyable not ? not.reason() : "it does not exist";
-      if (context.tables().greatestId(stream.namespace()).isPresent()) {
-        return !isCollection() && readAtOnce(reason, retries);
-      }
+  /** Returns false if reading must start again, because a column has changed its type. */
+  private boolean readRemaining(TapRetries retries) throws InterruptedException {
+    PagedReads.Kind kind = context.pages().kindOf(stream.namespace());
+    if (kind == PagedReads.Unpaged.ABSENT) {
       LOG.warn(
-          "{}: the tap tells the target to delete all rows, because the collection has no documents ({})",
-          stream.namespace(),
-          reason);
+          "{}: the tap tells the target to delete all rows, because the collection does not exist",
+          stream.namespace());
       startOver();
       return true;
     }
+    if (!(kind instanceof PagedReads.Paged paged)) {
+      return readAtOnce(retries);
+    }
+    long now = context.pages().now(stream.namespace()).time();
     Optional<BsonValue> last =
         context.state().maxId(stream).or(() -> context.tables().greatestId(stream.namespace()));
     if (last.isEmpty()) {
@@ -99,19 +94,19 @@ final class FullTableSync {
     }
     context.state().maxId(stream, last.get());
     BsonValue after = context.state().lastId(stream).orElse(null);
-    Pages pages = new Pages(source, copyable.uuid(), now, after, last.get());
+    Pages pages = new Pages(paged.uuid(), now, after, last.get());
     try (ReadAhead<Page> ahead = new ReadAhead<>(pages::next, () -> {})) {
       while (true) {
         Page page = ahead.next();
-        retries.succeeded();
         switch (page.outcome()) {
           case Outcome.Rows read -> write(read);
           case Outcome.Gone deleteAllRows -> {
-            LOG.warn(
-                "{}: the collection was dropped or renamed during the read; the tap starts it again",
-                stream.namespace());
             startOver();
-            return false;
+            throw Failure.transientFailure(
+                "MR-TAP-REPLACED",
+                stream.namespace()
+                    + " was dropped or renamed during the read, which must begin again",
+                null);
           }
           case Outcome.Refused refused ->
               throw Failure.fatal("MR-TAP-REFUSED", stream.namespace() + ": " + refused.reason());
@@ -121,6 +116,7 @@ final class FullTableSync {
                   stream.namespace() + " cannot be read at the current cluster time yet",
                   null);
         }
+        retries.reached(rowsOfPass);
         if (page.isLast()) {
           return isOver();
         }
@@ -140,21 +136,11 @@ final class FullTableSync {
     return false;
   }
 
-  private boolean isCollection() {
-    return context.tables().collections(stream.namespace().database()).stream()
-        .anyMatch(found -> found.namespace().equals(stream.namespace()));
-  }
-
   /**
    * Reads a view or time-series collection with one cursor, because it has no order to resume in.
    */
-  private boolean readAtOnce(String reason, TapRetries retries) throws InterruptedException {
-    if (stream.method() == TapStream.Method.LOG_BASED) {
-      throw Failure.fatal(
-          "MR-TAP-REFUSED",
-          "%s cannot be read with LOG_BASED, because it is %s; or set replication-method: FULL_TABLE in the catalog"
-              .formatted(stream.namespace(), reason));
-    }
+  private boolean readAtOnce(TapRetries retries) throws InterruptedException {
+    rowsOfPass = 0;
     try (Tables.Ordered read =
             context.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset());
         ReadAhead<Part> ahead =
@@ -165,11 +151,11 @@ final class FullTableSync {
       while (!over) {
         context.throwIfStopped();
         Part part = ahead.next();
-        retries.succeeded();
         long extracted = context.clock().millis();
         for (Row row : part.rows()) {
           context.messages().record(stream, row.document(), version, extracted);
           rows++;
+          retries.reached(++rowsOfPass);
         }
         context.messages().state(context.state());
         over = part.isLast();
@@ -182,6 +168,7 @@ final class FullTableSync {
 
   /** Starts a new table version, which will replace the rows emitted so far. */
   private void startOver() {
+    rowsOfPass = 0;
     context.state().forgetIds(stream);
     version = context.newVersion(stream);
     context.state().version(stream, version);
@@ -203,6 +190,7 @@ final class FullTableSync {
       emitted(last);
     }
     rows += count;
+    rowsOfPass += count;
   }
 
   private void emitted(Row row) throws InterruptedException {
@@ -218,7 +206,7 @@ final class FullTableSync {
    * thread-safe.
    */
   private final class Pages {
-    private final CopySource source;
+
     private final UUID uuid;
     private final long at;
     private final BsonValue last;
@@ -226,8 +214,8 @@ final class FullTableSync {
     private int size = FIRST_ROWS;
     private boolean beforeLast = true;
 
-    Pages(CopySource source, UUID uuid, long at, @Nullable BsonValue after, BsonValue last) {
-      this.source = source;
+    Pages(UUID uuid, long at, @Nullable BsonValue after, BsonValue last) {
+
       this.uuid = uuid;
       this.at = at;
       this.after = after;
@@ -240,7 +228,7 @@ final class FullTableSync {
       }
       Chunk chunk =
           new Chunk(stream.namespace(), uuid, new Span(after, null, last), at, false, size);
-      Outcome outcome = source.read(chunk);
+      Outcome outcome = context.pages().read(chunk, stream.subset().projection());
       if (outcome instanceof Outcome.Rows rows) {
         after = rows.last() == null ? after : rows.last();
         beforeLast = !rows.complete();
@@ -256,18 +244,10 @@ final class FullTableSync {
       if (after != null && CanonicalKey.of(after).equals(CanonicalKey.of(last))) {
         return new Outcome.Rows(List.of(), 0, null, true, at, 0);
       }
-      Outcome found = source.find(new Wanted(stream.namespace(), List.of(last), at, false, false));
-      if (!(found instanceof Outcome.Rows rows)) {
-        return found;
-      }
-      // The collection's collation may match other ids too.
-      String key = CanonicalKey.of(last);
-      for (Row row : rows.rows()) {
-        if (CanonicalKey.of(row.id()).equals(key)) {
-          return new Outcome.Rows(List.of(row), 1, last, true, rows.readAt(), rows.bytes());
-        }
-      }
-      return new Outcome.Rows(List.of(), 0, null, true, rows.readAt(), 0);
+      List<Row> found =
+          context.pages().find(stream.namespace(), last, at, stream.subset().projection()).stream()
+              .toList();
+      return new Outcome.Rows(found, found.size(), null, true, at, 0);
     }
   }
 }

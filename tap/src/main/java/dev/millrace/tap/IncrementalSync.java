@@ -96,8 +96,8 @@ final class IncrementalSync {
                   context.keepingAlive(read::keepAlive))) {
         while (!over) {
           Page page = ahead.next();
-          retries.succeeded();
           write(page.rows());
+          retries.reached(rows);
           over = page.isLast();
         }
       } catch (MillraceException e) {

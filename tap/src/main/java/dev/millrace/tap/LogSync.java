@@ -5,16 +5,17 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.Subset;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -45,7 +46,7 @@ final class LogSync implements AutoCloseable {
               Comparator.nullsFirst(Comparator.<Position>naturalOrder()));
 
   private final TapContext context;
-  private final Subset subset;
+  private final boolean endsAtLastWrite;
   private final Map<Namespace, TapStream> followed = new HashMap<>();
   private final Map<TapStream, TapState.LogPosition> began = new HashMap<>();
   private final Set<TapStream> needingSnapshot = new LinkedHashSet<>();
@@ -78,11 +79,12 @@ final class LogSync implements AutoCloseable {
   /**
    * The first {@link #step} opens the change stream.
    *
-   * @param streams must all have a position, and the same projection
+   * @param streams must all have a position
+   * @param endsAtLastWrite whether the oplog may have no entry after the end time
    */
-  LogSync(TapContext context, List<TapStream> streams) {
+  LogSync(TapContext context, List<TapStream> streams, boolean endsAtLastWrite) {
     this.context = context;
-    this.subset = streams.getFirst().subset();
+    this.endsAtLastWrite = endsAtLastWrite;
     this.retries = context.retries();
     for (TapStream stream : streams) {
       TapState.LogPosition place = context.state().place(stream).orElseThrow();
@@ -134,7 +136,6 @@ final class LogSync implements AutoCloseable {
       if (batch == null) {
         return Step.IDLE;
       }
-      retries.succeeded();
       Step step = emit(batch, end);
       context.messages().describeIn(context.state());
       List.copyOf(followed.values()).stream()
@@ -153,14 +154,7 @@ final class LogSync implements AutoCloseable {
   }
 
   private Open opened(long awaitMillis) {
-    boolean ofOne = followed.keySet().stream().map(Namespace::database).distinct().count() == 1;
-    String database = ofOne ? followed.keySet().iterator().next().database() : null;
-    List<String> names =
-        followed.keySet().stream()
-            .map(name -> ofOne ? name.collection() : name.toString())
-            .sorted()
-            .toList();
-    SourceOpener opener = context.sources().of(database, names, subset);
+    SourceOpener opener = ChangeStreams.opener(context, followed.values());
     TapState.LogPosition from = from();
     Position token = reached != null ? reached : from.token();
     Source source;
@@ -233,7 +227,9 @@ final class LogSync implements AutoCloseable {
     }
     reached(batch.through());
     frontier = ClusterTime.later(frontier, batch.frontier());
-    if (end != ClusterTime.NONE && ClusterTime.isAfter(batch.frontier(), end)) {
+    // An empty reply at the end of the oplog shows that the last write has no further changes.
+    boolean isAtLastWrite = endsAtLastWrite && last == null && batch.frontier() == end;
+    if (end != ClusterTime.NONE && (isAtLastWrite || ClusterTime.isAfter(batch.frontier(), end))) {
       return Step.OVER;
     }
     return last == null ? Step.IDLE : Step.PROGRESSED;
@@ -243,6 +239,9 @@ final class LogSync implements AutoCloseable {
     Open stream = open;
     if (position == null || stream == null) {
       return;
+    }
+    if (reached == null || position.compareTo(reached) > 0) {
+      retries.succeeded();
     }
     reached = position;
     TapState.LogPosition place =
@@ -277,7 +276,8 @@ final class LogSync implements AutoCloseable {
   private void emit(TapStream stream, Change.Streamed change, long extracted) {
     switch (change) {
       case Change.Upsert upsert -> {
-        context.messages().record(stream, upsert.document(), version(stream), extracted);
+        documentOf(stream, upsert)
+            .ifPresent(it -> context.messages().record(stream, it, version(stream), extracted));
         sinceState++;
       }
       case Change.Delete delete -> {
@@ -294,6 +294,20 @@ final class LogSync implements AutoCloseable {
       case Change.Patch patch ->
           throw Failure.fatal("MR-INTERNAL", "MongoDB sent a change without its document");
     }
+  }
+
+  /** Returns nothing if a lookup finds that the document was deleted since. That delete follows. */
+  private Optional<RawValue> documentOf(TapStream stream, Change.Upsert upsert) {
+    return stream.hasExpressions()
+        ? context
+            .pages()
+            .find(
+                stream.namespace(),
+                ExactBson.value(upsert.id()),
+                upsert.event().clusterTime(),
+                stream.subset().projection())
+            .map(CopySource.Row::document)
+        : Optional.of(upsert.document());
   }
 
   private void created(TapStream stream, Change.Created created) {
@@ -350,14 +364,6 @@ final class LogSync implements AutoCloseable {
       }
     }
     reached = null;
-  }
-
-  /** Groups streams by projection, because one change stream has only one. */
-  static List<List<TapStream>> groups(List<TapStream> streams) {
-    Map<Subset, List<TapStream>> groups = new HashMap<>();
-    streams.forEach(
-        stream -> groups.computeIfAbsent(stream.subset(), any -> new ArrayList<>()).add(stream));
-    return List.copyOf(groups.values());
   }
 
   /** Closes the change stream. A later step opens it again at the same position. */

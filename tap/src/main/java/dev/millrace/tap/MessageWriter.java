@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 final class MessageWriter {
   private static final Logger LOG = LoggerFactory.getLogger(MessageWriter.class);
   private static final int BUFFER_BYTES = 256 << 10;
-  private static final String DELETED_AT = "_sdc_deleted_at";
+  static final String DELETED_AT = "_sdc_deleted_at";
 
   private final OutputStream target;
   private final JsonBuffer out = new JsonBuffer(2 * BUFFER_BYTES);
@@ -36,6 +36,7 @@ final class MessageWriter {
   private final Set<TapStream> retyped = new HashSet<>();
   private final Set<TapStream> overfull = new HashSet<>();
   private final Map<TapStream, SingerLosses> losses = new HashMap<>();
+  private final Map<TapStream, DeclaredNumbers> numbers = new HashMap<>();
   private long records;
 
   MessageWriter(OutputStream target) {
@@ -68,7 +69,13 @@ final class MessageWriter {
 
   private void schema(TapStream stream, SingerSchema schema) {
     out.ascii("{\"type\": \"SCHEMA\", \"stream\": ").quoted(stream.name()).ascii(", \"schema\": ");
-    schema.write(out);
+    if (DeclaredSchema.exists(stream)) {
+      JsonBuffer found = new JsonBuffer();
+      schema.write(found);
+      out.raw(DeclaredSchema.merge(stream, found.toByteArray()));
+    } else {
+      schema.write(out);
+    }
     out.ascii(", \"key_properties\": [\"_id\"]}\n");
     changed.add(stream);
   }
@@ -89,7 +96,7 @@ final class MessageWriter {
    * @param extracted when the document was read, in milliseconds since 1970
    */
   void record(TapStream stream, RawValue whole, long version, long extracted) {
-    RawValue document = FieldRemover.without(stream.fields(), whole);
+    RawValue document = delivered(stream, whole);
     SingerSchema schema = schemaOf(stream);
     int line = out.size();
     begin(stream);
@@ -105,6 +112,13 @@ final class MessageWriter {
     end(version, extracted);
     check(stream, whole);
     grow(stream, schema, line);
+  }
+
+  /** Returns the fields and values of a document that its record has. */
+  RawValue delivered(TapStream stream, RawValue whole) {
+    return numbers
+        .computeIfAbsent(stream, DeclaredNumbers::new)
+        .withoutNonFinite(FieldRemover.without(stream.fields(), whole));
   }
 
   /** Warns if a record loses values of the document, or its key collides with an earlier one. */

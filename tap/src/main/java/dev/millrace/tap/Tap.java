@@ -2,12 +2,11 @@ package dev.millrace.tap;
 
 import dev.millrace.json.SingerColumns;
 import dev.millrace.model.ClusterTime;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
-import dev.millrace.source.CopySource;
 import dev.millrace.source.Tables;
+import dev.millrace.source.mongo.internal.snapshot.PagedReads;
 import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -34,12 +33,14 @@ public final class Tap {
   private final Set<TapStream> undelivered = new HashSet<>();
 
   /**
+   * @param pages {@link #run} closes it
    * @param state from the previous run; this run updates it
    * @param out receives the Singer messages
    * @param clock for table versions and {@code time_extracted}
    */
-  public Tap(
+  Tap(
       Tables tables,
+      PagedReads pages,
       SourceFactory sources,
       TapState state,
       List<TapStream> streams,
@@ -47,7 +48,8 @@ public final class Tap {
       SessionPolicy sessionPolicy,
       InstantSource clock) {
     this.context =
-        new TapContext(state, new MessageWriter(out), tables, sources, sessionPolicy, clock, stop);
+        new TapContext(
+            state, new MessageWriter(out), tables, pages, sources, sessionPolicy, clock, stop);
     this.streams = state.named(streams);
     undelivered.addAll(this.streams);
   }
@@ -101,6 +103,8 @@ public final class Tap {
       }
     } catch (OutOfMemoryError e) {
       throw Failure.outOfMemory(e);
+    } finally {
+      context.pages().close();
     }
     context.messages().state(context.state());
     LOG.info("{} records written{}", context.messages().records(), isStopping() ? ", stopped" : "");
@@ -119,12 +123,13 @@ public final class Tap {
   }
 
   private void sync(boolean follow) throws InterruptedException {
-    List<TapStream> logged = new ArrayList<>();
-    List<TapStream> ordered = context.state().inOrder(streams);
+    RunPlan plan = context.retries().answer(() -> RunPlan.of(context, streams));
+    // The plan may have given a stream another method.
+    undelivered.clear();
+    undelivered.addAll(plan.streams());
     // The end is fixed before reading, so later changes belong to the next run.
-    long start = context.retries().answer(this::start);
-    long end = follow ? ClusterTime.NONE : start;
-    for (TapStream stream : ordered) {
+    long end = follow ? ClusterTime.NONE : plan.start().time();
+    for (TapStream stream : plan.streams()) {
       context
           .state()
           .begin(stream)
@@ -143,7 +148,7 @@ public final class Tap {
           if (!context.state().isComplete(stream)) {
             snapshot(stream);
           }
-          logged.add(stream);
+
           // A later run reads only changes, whose keys must be compared with an existing one.
           var id = context.retries().answer(() -> context.tables().greatestId(stream.namespace()));
           id.ifPresent(
@@ -156,12 +161,12 @@ public final class Tap {
       context.messages().state(context.state());
     }
     context.state().syncing(null);
-    Set<TapStream> needingSnapshot = follow(logged, start, end);
+    Set<TapStream> needingSnapshot = follow(plan, end);
     while (!needingSnapshot.isEmpty()) {
       for (TapStream stream : needingSnapshot) {
         snapshot(stream);
       }
-      needingSnapshot = follow ? follow(logged, start, end) : Set.of();
+      needingSnapshot = follow ? follow(plan, end) : Set.of();
     }
   }
 
@@ -187,22 +192,6 @@ public final class Tap {
     }
   }
 
-  /** Returns the present cluster time, if a stream is LOG_BASED. */
-  private long start() {
-    requireChangeStreams(context.tables(), streams);
-    return streams.stream()
-        .filter(stream -> stream.method() == TapStream.Method.LOG_BASED)
-        .findFirst()
-        .map(this::now)
-        .orElse(ClusterTime.NONE);
-  }
-
-  private long now(TapStream stream) {
-    try (CopySource source = context.opener(stream).copying(CopyState.Edits.NONE)) {
-      return source.now();
-    }
-  }
-
   /**
    * Takes a snapshot. The position is recorded first, so no change during the snapshot is missed.
    */
@@ -213,7 +202,11 @@ public final class Tap {
           context
               .retries()
               .answer(() ->
-                  new TapState.LogPosition(now(stream), null, "", context.tables().deployment()));
+                  new TapState.LogPosition(
+                      context.pages().now(stream.namespace()).time(),
+                      null,
+                      "",
+                      context.tables().deployment()));
       context.state().place(stream, now);
     }
     new FullTableSync(context, stream).run();
@@ -224,13 +217,12 @@ public final class Tap {
   }
 
   /** Emits changes up to the end time. Returns the streams that need a new snapshot. */
-  private Set<TapStream> follow(List<TapStream> logged, long start, long end)
-      throws InterruptedException {
+  private Set<TapStream> follow(RunPlan plan, long end) throws InterruptedException {
     List<LogSync> open = new ArrayList<>();
     Set<TapStream> needingSnapshot = new LinkedHashSet<>();
     try {
-      for (List<TapStream> group : LogSync.groups(logged)) {
-        open.add(new LogSync(context, group));
+      for (List<TapStream> group : plan.changeStreams()) {
+        open.add(new LogSync(context, group, plan.start().isLastWrite()));
       }
       List<LogSync> left = new ArrayList<>(open);
       long statedAt = System.nanoTime();
@@ -242,7 +234,7 @@ public final class Tap {
           if (step == LogSync.Step.OVER) {
             left.remove(each);
           }
-          undelivered.removeAll(each.emittedThrough(start));
+          undelivered.removeAll(each.emittedThrough(plan.start().time()));
           undelivered.addAll(each.needingSnapshot());
           needingSnapshot.addAll(each.needingSnapshot());
         }

@@ -14,15 +14,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
-import org.bson.BsonValue;
 import org.bson.json.JsonParseException;
 import tools.jackson.databind.JsonNode;
 
 /** Reads the selected streams from a Singer catalog, and collects all its errors. */
 public final class TapCatalog {
   private static final String METHODS = "FULL_TABLE, LOG_BASED or INCREMENTAL";
-  private static final String PROJECTION =
-      "a JSON object with field paths, all with 1 or all with 0, such as {\"status\": 1, \"total.net\": 1} (_id cannot be removed)";
 
   private final TapConfig config;
   private final List<TapStream> selected = new ArrayList<>();
@@ -45,7 +42,14 @@ public final class TapCatalog {
       JsonNode metadata = ofTheStream(streams.get(i).path("metadata"));
       boolean usual = FieldSelection.booleanOr(metadata.path("selected-by-default"), false);
       if (FieldSelection.booleanOr(metadata.path("selected"), usual)) {
-        read(streams.get(i), metadata, "streams[" + i + "]", names);
+        String at = "streams[" + i + "]";
+        Optional<ConfigProblem> foreign = OtherTaps.inCatalog(streams.get(i), metadata, at);
+        if (foreign.isPresent()) {
+          // All other streams would only repeat this error.
+          problems.add(foreign.get());
+          return;
+        }
+        read(streams.get(i), metadata, at, names);
       }
     }
   }
@@ -92,7 +96,7 @@ public final class TapCatalog {
     FieldSelection selection =
         new FieldSelection(
             id,
-            subset(at + ".metadata tap-mongodb.projection", metadata),
+            subset(at + ".metadata tap-mongodb.projection", metadata, key),
             key,
             stream.path("metadata"));
     String called = stream.path("stream").asString(collection);
@@ -113,7 +117,9 @@ public final class TapCatalog {
               key,
               selection.subset(),
               selection.fields(
-                  config.everyField(), declared(stream.path("schema").path("properties")))));
+                  config.everyField(),
+                  declared(stream.path("schema").path("properties")),
+                  stream.path("schema"))));
     }
   }
 
@@ -167,7 +173,7 @@ public final class TapCatalog {
     return Optional.empty();
   }
 
-  private Subset subset(String key, JsonNode metadata) {
+  private Subset subset(String key, JsonNode metadata, Optional<String> replicationKey) {
     JsonNode given = metadata.path("tap-mongodb.projection");
     String text = given.isContainer() ? given.toString() : given.asString("");
     if (text.isBlank() || text.equals("\"\"")) {
@@ -177,30 +183,14 @@ public final class TapCatalog {
     try {
       projection = BsonDocument.parse(text);
     } catch (JsonParseException | BsonInvalidOperationException | IllegalArgumentException e) {
-      addProblem(key, "a text that is not valid JSON", PROJECTION);
+      addProblem(key, "a text that is not valid JSON", TapProjection.EXPECTED);
       return Subset.ALL;
     }
-    BsonValue id = projection.remove("_id");
-    long taken = projection.values().stream().filter(Subset::isTrue).count();
-    boolean plain =
-        projection.entrySet().stream()
-            .allMatch(entry ->
-                isPath(entry.getKey())
-                    && (entry.getValue().isBoolean() || entry.getValue().isNumber()));
-    if (!plain
-        || (id != null && !Subset.isTrue(id))
-        || (taken != 0 && taken != projection.size())) {
-      addProblem(key, text, PROJECTION);
-      return Subset.ALL;
+    Optional<BsonDocument> valid = TapProjection.of(projection, replicationKey);
+    if (valid.isEmpty()) {
+      addProblem(key, text, TapProjection.EXPECTED);
     }
-    if (projection.isEmpty() && id != null) {
-      projection.append("_id", id);
-    }
-    return new Subset(new BsonDocument(), projection);
-  }
-
-  private static boolean isPath(String path) {
-    return !path.isEmpty() && !path.startsWith("_id.") && !path.contains("$");
+    return valid.map(it -> new Subset(new BsonDocument(), it)).orElse(Subset.ALL);
   }
 
   private void addProblem(String key, String found, String expected) {

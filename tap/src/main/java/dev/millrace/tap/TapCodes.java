@@ -37,9 +37,14 @@ public final class TapCodes implements CodeSection {
             "A selected collection does not exist, or the user may not see it.",
             "Correct the catalog, or the user's role."),
         new Code(
+            "MR-TAP-REPLACED",
+            Reaction.RETRIES,
+            "A collection was dropped or replaced while the tap read it. The tap begins again, and gives up after five minutes without getting further.",
+            "Run the tap while the collection is not being replaced."),
+        new Code(
             "MR-TAP-REFUSED",
             Reaction.REFUSES,
-            "MongoDB does not let the user read a collection.",
-            "Grant the privilege that the message names."));
+            "MongoDB cannot read a collection as the catalog asks, or does not let the user read it.",
+            "Correct the catalog, or grant the privilege that the message names."));
   }
 }

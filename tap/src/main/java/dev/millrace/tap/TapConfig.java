@@ -11,10 +11,36 @@ import java.util.Optional;
  * @param databaseInNames whether streams are named {@code database_collection} at the target
  * @param everyField whether schemas describe all fields, also those with plain JSON types
  * @param secondaries the reads that go to secondaries
+ * @param directUri connects only to the one host in the config; empty unless {@code uri} looks for
+ *     the other members
+ * @param namesDifferInTapMongodb whether tap-mongodb would ignore the request for {@code
+ *     databaseInNames}
  */
 public record TapConfig(
     Secret uri,
     Optional<String> login,
     boolean databaseInNames,
     boolean everyField,
-    Secondaries secondaries) {}
+    Secondaries secondaries,
+    Optional<Secret> directUri,
+    boolean namesDifferInTapMongodb) {
+  public TapConfig(
+      Secret uri,
+      Optional<String> login,
+      boolean databaseInNames,
+      boolean everyField,
+      Secondaries secondaries) {
+    this(uri, login, databaseInNames, everyField, secondaries, Optional.empty(), false);
+  }
+
+  TapConfig connectingTo(Secret other) {
+    return new TapConfig(
+        other,
+        login,
+        databaseInNames,
+        everyField,
+        secondaries,
+        Optional.empty(),
+        namesDifferInTapMongodb);
+  }
+}

@@ -28,6 +28,8 @@ public final class TapConfigReader {
   static final List<String> URIS =
       List.of("connection_string", "connection_uri", "mongodb_connection_string");
 
+  static final String DATABASE_IN_NAMES = "include_schemas_in_destination_stream_name";
+
   private static final Set<String> KNOWN =
       Set.of(
           "connection_string",
@@ -42,7 +44,7 @@ public final class TapConfigReader {
           "replica_set",
           "ssl",
           "verify_mode",
-          "include_schemas_in_destination_stream_name",
+          DATABASE_IN_NAMES,
           "describe_all_fields",
           "secondary_reads",
           "secondary_tags");
@@ -80,18 +82,41 @@ public final class TapConfigReader {
   /** The result is meaningful only if {@link #problems} is empty. */
   public TapConfig read() {
     problems.clear();
-    boolean inNames = booleanOr("include_schemas_in_destination_stream_name", false);
+    problems.addAll(OtherTaps.inConfig(settings));
+    boolean inNames = booleanOr(DATABASE_IN_NAMES, false);
+    // tap-mongodb obeys only the text "true", and neither the boolean nor "True".
+    boolean namesDiffer =
+        inNames && !"true".equals(settings.path(DATABASE_IN_NAMES).stringValue(""));
     boolean everyField = booleanOr("describe_all_fields", false);
     for (String key : URIS) {
       Optional<String> uri = text(key);
       if (uri.isPresent()) {
         Secret secret = new Secret(validated(key, uri.get()));
-        return new TapConfig(secret, text("database"), inNames, everyField, secondaries());
+        return new TapConfig(
+            secret,
+            text("database"),
+            inNames,
+            everyField,
+            secondaries(),
+            Optional.empty(),
+            namesDiffer);
       }
     }
     Secret secret = new Secret(ofParts());
     Optional<String> login = text("auth_database").or(() -> text("database"));
-    return new TapConfig(secret, login, inNames, everyField, secondaries());
+    return new TapConfig(
+        secret, login, inNames, everyField, secondaries(), direct(secret), namesDiffer);
+  }
+
+  private static Optional<Secret> direct(Secret uri) {
+    Matcher parts = URI.matcher(uri.reveal());
+    if (!parts.matches() || parts.group(1).contains("+srv") || parts.group(3).contains(",")) {
+      return Optional.empty();
+    }
+    String options = orNothing(parts.group(5)).toLowerCase(Locale.ROOT);
+    return options.contains("replicaset=") && !options.contains("directconnection=")
+        ? Optional.of(new Secret(uri.reveal() + "&directConnection=true"))
+        : Optional.empty();
   }
 
   /**

@@ -1,9 +1,8 @@
 package dev.millrace.tap;
 
-import dev.millrace.source.SourceOpener;
 import dev.millrace.source.Tables;
+import dev.millrace.source.mongo.internal.snapshot.PagedReads;
 import java.time.InstantSource;
-import java.util.List;
 import java.util.concurrent.CountDownLatch;
 
 /** The state, output and connections that all streams of one run share. */
@@ -11,6 +10,7 @@ record TapContext(
     TapState state,
     MessageWriter messages,
     Tables tables,
+    PagedReads pages,
     SourceFactory sources,
     Tap.SessionPolicy sessionPolicy,
     InstantSource clock,
@@ -19,7 +19,7 @@ record TapContext(
   static final int RECORDS_PER_STATE = 1_000;
 
   TapRetries retries() {
-    return new TapRetries(sessionPolicy == Tap.SessionPolicy.LOST, stop);
+    return new TapRetries(sessionPolicy == Tap.SessionPolicy.LOST, stop, System::nanoTime);
   }
 
   /**
@@ -37,12 +37,6 @@ record TapContext(
   /** Returns a table version that is higher than any that the target has. */
   long newVersion(TapStream stream) {
     return Math.max(clock.millis(), state.version(stream).orElse(0L) + 1);
-  }
-
-  /** Returns an opener for only this stream's collection. */
-  SourceOpener opener(TapStream stream) {
-    return sources.of(
-        stream.namespace().database(), List.of(stream.namespace().collection()), stream.subset());
   }
 
   Runnable keepingAlive(Runnable keepAlive) {

@@ -1,26 +1,64 @@
 package dev.millrace.tap;
 
+import com.mongodb.MongoException;
+import com.mongodb.MongoTimeoutException;
+import com.mongodb.client.MongoClient;
 import dev.millrace.model.Operation;
+import dev.millrace.settings.Secret;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.MongoTables;
 import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.snapshot.PagedReads;
 import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates a tap that reads from MongoDB. */
 public final class TapFactory {
   /** Events per reply. Two replies are in memory at a time, and larger ones are no faster. */
   private static final int EVENTS = 4_000;
 
+  private static final Logger LOG = LoggerFactory.getLogger(TapFactory.class);
+
   private TapFactory() {}
+
+  /**
+   * Returns the config with a direct connection, if only its one host answers and the primary does
+   * not. tap-mongodb always connects directly, so its users often have a tunnel to one member.
+   */
+  public static TapConfig reachable(TapConfig config) {
+    Secret direct = config.directUri().orElse(null);
+    if (direct == null || answers(config.uri()) || !answers(direct)) {
+      return config;
+    }
+    LOG.info(
+        "the tap reads from the host in the config, because it cannot reach the primary of the replica set");
+    return config.connectingTo(direct);
+  }
+
+  private static boolean answers(Secret uri) {
+    try (MongoClient client =
+        MongoFailures.opened("the source", () -> MongoClients.connect(uri.reveal()))) {
+      client.getDatabase("admin").runCommand(new BsonDocument("ping", new BsonInt32(1)));
+      return true;
+    } catch (MongoException e) {
+      // The run reports any other error, such as a wrong password.
+      return !(e instanceof MongoTimeoutException);
+    }
+  }
 
   /** Connects to the source. The caller closes the result after the run. */
   public static Tables tables(TapConfig config) {
@@ -36,18 +74,30 @@ public final class TapFactory {
       List<TapStream> streams,
       OutputStream out,
       Tap.SessionPolicy sessionPolicy) {
+    if (config.namesDifferInTapMongodb()) {
+      streams.forEach(state::assumeNameWithoutDatabase);
+    }
     SourceFactory sources =
         (database, names, subset) ->
-            new MongoSourceOpener(
-                new MongoSourceOptions(
-                        config.uri().reveal(),
-                        new Scope(database, names, Set.of()),
-                        subset,
-                        EnumSet.allOf(Operation.class),
-                        FullDocument.LOOKUP,
-                        PreImage.OFF,
-                        EVENTS)
-                    .with(config.secondaries()));
-    return new Tap(tables, sources, state, streams, out, sessionPolicy, InstantSource.system());
+            new MongoSourceOpener(options(config, new Scope(database, names, Set.of()), subset));
+    PagedReads pages =
+        MongoFailures.opened(
+            "the source",
+            () ->
+                new PagedReads(options(config, new Scope(null, List.of(), Set.of()), Subset.ALL)));
+    return new Tap(
+        tables, pages, sources, state, streams, out, sessionPolicy, InstantSource.system());
+  }
+
+  private static MongoSourceOptions options(TapConfig config, Scope scope, Subset subset) {
+    return new MongoSourceOptions(
+            config.uri().reveal(),
+            scope,
+            subset,
+            EnumSet.allOf(Operation.class),
+            FullDocument.LOOKUP,
+            PreImage.OFF,
+            EVENTS)
+        .with(config.secondaries());
   }
 }

@@ -5,6 +5,7 @@ import dev.millrace.model.MillraceException;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,14 +22,17 @@ final class TapRetries {
 
   private final boolean disabled;
   private final CountDownLatch stop;
+  private final LongSupplier nanoClock;
   private long failingSince;
   private int failures;
+  private long furthest;
 
   /**
    * @param disabled whether retries are disabled
    * @param stop interrupts a pause
    */
-  TapRetries(boolean disabled, CountDownLatch stop) {
+  TapRetries(boolean disabled, CountDownLatch stop, LongSupplier nanoClock) {
+    this.nanoClock = nanoClock;
     this.disabled = disabled;
     this.stop = stop;
   }
@@ -36,6 +40,17 @@ final class TapRetries {
   /** Resets the backoff after a successful read. */
   void succeeded() {
     failures = 0;
+  }
+
+  /**
+   * Resets the backoff if a read has got further than all earlier attempts. A read that begins
+   * again and always fails at the same place makes no progress.
+   */
+  void reached(long documents) {
+    if (documents > furthest) {
+      furthest = documents;
+      succeeded();
+    }
   }
 
   /** Calls the supplier, with retries. */
@@ -59,7 +74,7 @@ final class TapRetries {
   void failed(MillraceException e) throws InterruptedException {
     boolean isTransient =
         e.failure() instanceof Failure.Transient || e.failure() instanceof Failure.Again;
-    long now = System.nanoTime();
+    long now = nanoClock.getAsLong();
     if (failures == 0) {
       failingSince = now;
     }

@@ -21,6 +21,8 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -31,6 +33,8 @@ import tools.jackson.databind.node.ObjectNode;
  * are preserved.
  */
 public final class TapState {
+  private static final Logger LOG = LoggerFactory.getLogger(TapState.class);
+
   private static final String METHOD = "last_replication_method";
   private static final String KEY_NAME = "replication_key_name";
   private static final String KEY_VALUE = "replication_key_value";
@@ -47,10 +51,11 @@ public final class TapState {
   private static final String SCOPE = "resume_scope";
   private static final String DEPLOYMENT = "resume_deployment";
 
-  /** This key and the next three are used only with {@code describe_all_fields}. */
   private static final String STREAM_NAME = "stream_name";
 
+  /** This key and the next two are used only with {@code describe_all_fields}. */
   private static final String TYPES = "column_types";
+
   private static final String NAMES = "column_names";
   private static final String OUTDATED = "columns_changed";
 
@@ -78,6 +83,9 @@ public final class TapState {
   /** The ids of the streams whose bookmarks this run has changed. */
   private final Set<String> begun = new HashSet<>();
 
+  /** The ids of the bookmarks that lack Millrace's keys, and so may be from tap-mongodb. */
+  private final Set<String> ofTapMongodb = new HashSet<>();
+
   /** The resume position of a LOG_BASED stream. */
   record LogPosition(long time, @Nullable Position token, String scope, String deployment) {}
 
@@ -92,6 +100,11 @@ public final class TapState {
     Format.demand("the tap's state", root.path("format").asInt(Format.FIRST), Format.FIRST);
     this.bookmarks =
         root.path("bookmarks") instanceof ObjectNode there ? there : root.putObject("bookmarks");
+    bookmarks.forEachEntry((id, it) -> {
+      if (it.has(VERSION) && !it.has(STREAM_NAME) && !it.has(DEPLOYMENT)) {
+        ofTapMongodb.add(id);
+      }
+    });
     bookmarks
         .valueStream()
         .filter(JsonNode::isObject)
@@ -153,6 +166,7 @@ public final class TapState {
           new ConfigProblem("bookmarks", "nothing", "the state that an earlier run wrote"));
     }
     demand("bookmarks", found, found.isObject(), "a JSON object", problems);
+    OtherTaps.inBookmarks(found).ifPresent(problems::add);
     for (String id : found.propertyNames()) {
       JsonNode bookmark = found.path(id);
       String at = "bookmarks." + id;
@@ -188,7 +202,7 @@ public final class TapState {
     return order;
   }
 
-  private boolean has(TapStream stream) {
+  boolean has(TapStream stream) {
     return !bookmarks.path(stream.id()).isEmpty();
   }
 
@@ -207,7 +221,7 @@ public final class TapState {
   }
 
   /**
-   * Resets the stream's bookmark if its replication method or key has changed.
+   * Resets the stream's bookmark if its replication method, its key or its name has changed.
    *
    * @return the reason for the reset, if there was one
    */
@@ -229,11 +243,31 @@ public final class TapState {
     if (why.isPresent()) {
       bookmark.retain(STREAM_NAME, TYPES, NAMES);
     }
-    bookmark.put(METHOD, method);
+    String nameBefore = bookmark.path(STREAM_NAME).asString(stream.name());
+    if (!nameBefore.equals(stream.name())) {
+      LOG.warn(
+          "{}: the table {} gets no more changes, because the stream is named {}. To keep that table, correct {} in the config, or `stream` in the catalog",
+          stream.id(),
+          nameBefore,
+          stream.name(),
+          TapConfigReader.DATABASE_IN_NAMES);
+      why = Optional.of("its name has changed");
+      // The user may have renamed the table too, so its version and its columns still count.
+      bookmark.retain(VERSION, TYPES, NAMES);
+    }
+    bookmark.put(METHOD, method).put(STREAM_NAME, stream.name());
     if (stream.method() == TapStream.Method.INCREMENTAL) {
       bookmark.put(KEY_NAME, key);
     }
     return why;
+  }
+
+  /** Records the name that tap-mongodb has given the stream, if the bookmark is from that tap. */
+  void assumeNameWithoutDatabase(TapStream stream) {
+    if (ofTapMongodb.contains(stream.id())) {
+      of(stream)
+          .put(STREAM_NAME, stream.name().substring(stream.namespace().database().length() + 1));
+    }
   }
 
   /** The version of the target's rows; empty before the first. */
@@ -432,7 +466,7 @@ public final class TapState {
 
   /** Stores the names and types of the columns that the target has received. */
   void columns(TapStream stream, SingerColumns columns) {
-    ObjectNode bookmark = of(stream).put(STREAM_NAME, stream.name());
+    ObjectNode bookmark = of(stream);
     ObjectNode types = bookmark.putObject(TYPES);
     ObjectNode names = JsonMapper.shared().createObjectNode();
     for (SingerColumns.Column column : columns.all()) {

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * One collection that a catalog selects.
@@ -31,12 +33,23 @@ public record TapStream(
    * @param declared the types in the catalog's schema, by field
    * @param omitted paths that the tap removes itself, because no projection can
    * @param only by the path of an object: the only fields that it may keep
+   * @param schema the catalog's schema
    */
   public record Fields(
       boolean described,
       Map<String, SingerColumns.Type> declared,
       List<List<String>> omitted,
-      Map<List<String>, Set<String>> only) {
+      Map<List<String>, Set<String>> only,
+      JsonNode schema) {
+    /** Creates the fields of a stream whose catalog has no schema. */
+    public Fields(
+        boolean described,
+        Map<String, SingerColumns.Type> declared,
+        List<List<String>> omitted,
+        Map<List<String>, Set<String>> only) {
+      this(described, declared, omitted, only, JsonMapper.shared().missingNode());
+    }
+
     public Fields {
       declared = Map.copyOf(declared);
       omitted = List.copyOf(omitted);
@@ -48,13 +61,33 @@ public record TapStream(
     return new TapStream(id, namespace, other, method, replicationKey, subset, fields);
   }
 
+  TapStream readWith(Method other) {
+    return new TapStream(id, namespace, name, other, replicationKey, subset, fields);
+  }
+
+  /**
+   * Whether the projection has more than paths with 1 or 0, so that only {@code find} can apply it.
+   */
+  boolean hasExpressions() {
+    return TapProjection.hasExpressions(subset.projection());
+  }
+
+  /**
+   * Uses only the id, because the tap looks a stream up for each record, and its schema can be
+   * large.
+   */
+  @Override
+  public int hashCode() {
+    return id.hashCode();
+  }
+
   /** Whether records can have this field. */
   boolean delivers(String field) {
     Set<String> only = fields.only().get(List.<String>of());
     if (fields.omitted().contains(List.of(field)) || (only != null && !only.contains(field))) {
       return false;
     }
-    if (!subset.isProjecting() || field.equals("_id")) {
+    if (!subset.isProjecting() || hasExpressions() || field.equals("_id")) {
       return true;
     }
     return subset.isExcluding()

@@ -34,10 +34,12 @@ final class TypeScan {
               new ReadAhead<>(
                   () -> read.hasNext() ? Optional.of(read.read()) : Optional.empty(),
                   context.keepingAlive(read::keepAlive))) {
+        long documents = 0;
         for (var page = ahead.next(); page.isPresent(); page = ahead.next()) {
-          retries.succeeded();
+
           for (Row row : page.get()) {
-            RawValue document = FieldRemover.without(stream.fields(), row.document());
+            RawValue document = context.messages().delivered(stream, row.document());
+            retries.reached(++documents);
             columns.note(document.bytes(), document.offset());
           }
         }

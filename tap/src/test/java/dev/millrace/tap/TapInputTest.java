@@ -247,7 +247,7 @@ class TapInputTest {
         "\"replication-method\": \"FULL_TABLE\", \"tap-mongodb.projection\": \"nonsense\" | projection",
         "\"replication-method\": \"FULL_TABLE\", \"tap-mongodb.projection\": \"{_id: 0}\" | projection",
         "\"replication-method\": \"FULL_TABLE\", \"tap-mongodb.projection\": \"{a: 1, b: 0}\" | projection",
-        "\"replication-method\": \"FULL_TABLE\", \"tap-mongodb.projection\": \"{a: {$slice: 1}}\" | projection",
+        "\"replication-method\": \"FULL_TABLE\", \"tap-mongodb.projection\": \"{_id: {$toString: 1}}\" | projection",
         "\"replication-method\": \"FULL_TABLE\", \"database-name\": \"\" | database-name",
         "\"replication-method\": \"FULL_TABLE\", \"database-name\": \"a.b\" | database-name"
       })

@@ -274,7 +274,7 @@ class TapMongodbTest {
     ObjectNode their = (ObjectNode) theirs.state();
     ObjectNode our = (ObjectNode) ours.state();
     ObjectNode bookmark = (ObjectNode) our.path("bookmarks").path(database + "-kinds");
-    bookmark.removeIf(JsonNode::isNull).remove("valid_keys");
+    bookmark.removeIf(JsonNode::isNull).remove(List.of("valid_keys", "stream_name"));
     if (bookmark.has("replication_key_name")) {
       // tap-mongodb does not record the end of an INCREMENTAL stream's first read.
       assertThat(bookmark.remove("initial_full_table_complete").asBoolean()).isTrue();

@@ -8,6 +8,7 @@ import com.mongodb.client.ListDatabasesIterable;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
@@ -35,10 +36,11 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Implements {@link Tables} for MongoDB, over one connection. */
 @Unlisted
@@ -46,6 +48,7 @@ public final class MongoTables implements Tables {
   private static final BsonDocument BY_ID_DOWN = new BsonDocument("_id", new BsonInt32(-1));
   private static final BsonDocument ID_ALONE = new BsonDocument("_id", new BsonInt32(1));
 
+  private static final Logger LOG = LoggerFactory.getLogger(MongoTables.class);
   private static final int MAX_UNSAMPLED = 100_000;
 
   /** Less than 5% of a sampled collection, so MongoDB neither scans nor sorts it. */
@@ -55,6 +58,7 @@ public final class MongoTables implements Tables {
   private final MongoClient client;
 
   private final DocumentReads reads;
+  private volatile @Nullable ServerFacts facts;
 
   /** Reads from the primary. Connects on first use. */
   public MongoTables(String uri) {
@@ -88,16 +92,35 @@ public final class MongoTables implements Tables {
 
   @Override
   public Optional<Failure> noChanges() {
+    if (!facts().isRecent()) {
+      return Optional.of(
+          new Failure.Fatal(
+              "MR-SOURCE-VERSION",
+              "the server runs %s, but Millrace reads changes only from 6.0 or newer"
+                  .formatted(version())));
+    }
     return facts().standalone() ? Members.standalone(uri).fault() : Optional.empty();
   }
 
   private ServerFacts facts() {
-    return ServerFacts.ask(client);
+    ServerFacts known = facts;
+    if (known == null) {
+      known =
+          MongoFailures.translating(
+              "reading the version and the replica set of the server",
+              () -> ServerFacts.ofAnyVersion(client));
+      facts = known;
+    }
+    return known;
+  }
+
+  private ReadConcern readConcern() {
+    return new ReadConcern(facts().presentReadLevel());
   }
 
   @Override
   public List<String> databases(Optional<String> login) {
-    return translatingErrors(
+    return MongoFailures.translating(
         "listing the databases",
         () -> {
           ListDatabasesIterable<BsonDocument> all =
@@ -129,22 +152,38 @@ public final class MongoTables implements Tables {
 
   @Override
   public List<Tables.Found> collections(String database) {
-    return translatingErrors(
+    return MongoFailures.translating(
         "listing the collections of " + database,
         () -> {
           List<Tables.Found> found = new ArrayList<>();
           MongoDatabase from = client.getDatabase(database);
-          for (String name :
-              from.listCollectionNames()
-                  .filter(new BsonDocument("type", new BsonString("collection")))
-                  .into(new ArrayList<>())) {
+          Supplier<List<String>> names =
+              () ->
+                  from.listCollectionNames()
+                      .filter(Filters.ne("type", "view"))
+                      .into(new ArrayList<>());
+          for (String name : ifAllowed("database " + database, names).orElse(List.of())) {
             if (!name.startsWith("system.")) {
-              found.add(found(from, name));
+              ifAllowed("collection " + new Namespace(database, name), () -> found(from, name))
+                  .ifPresent(found::add);
             }
           }
           found.sort(Comparator.comparing(it -> it.namespace().collection()));
           return found;
         });
+  }
+
+  /** A user sees each database in which it has any role, also one that may read no documents. */
+  private static <T> Optional<T> ifAllowed(String what, Supplier<T> request) {
+    try {
+      return Optional.of(request.get());
+    } catch (MongoException e) {
+      if (!MongoRefusals.isForbidden(e) || MongoFailures.isMissingLogin(e)) {
+        throw e;
+      }
+      LOG.info("leaving out {}, because the MongoDB user may not read it", what);
+      return Optional.empty();
+    }
   }
 
   private static Tables.Found found(MongoDatabase database, String name) {
@@ -175,7 +214,7 @@ public final class MongoTables implements Tables {
         reads
             .database(namespace.database())
             .getCollection(namespace.collection(), RawBsonDocument.class);
-    translatingErrors(
+    MongoFailures.translating(
         "reading the field names of " + namespace,
         () -> {
           boolean isLarge = collection.estimatedDocumentCount() > MAX_UNSAMPLED;
@@ -189,7 +228,7 @@ public final class MongoTables implements Tables {
 
   @Override
   public Optional<BsonValue> greatestId(Namespace namespace) {
-    return translatingErrors(
+    return MongoFailures.translating(
         "reading the greatest _id of " + namespace,
         () -> {
           RawBsonDocument last =
@@ -198,7 +237,7 @@ public final class MongoTables implements Tables {
                   (database, session) ->
                       database
                           .getCollection(namespace.collection(), RawBsonDocument.class)
-                          .withReadConcern(ReadConcern.MAJORITY)
+                          .withReadConcern(readConcern())
                           .find(session)
                           .projection(ID_ALONE)
                           .sort(BY_ID_DOWN)
@@ -214,33 +253,28 @@ public final class MongoTables implements Tables {
       @Nullable BsonValue from,
       boolean allTypes,
       Subset subset) {
-    return translatingErrors(
+    return MongoFailures.translating(
         "reading " + namespace,
         () -> {
-          ServerFacts facts = facts();
-          BsonDocument find =
-              reads.ofPresent(
-                  namespace,
-                  ReadCommands.inOrder(namespace, field, from, allTypes, subset.of(namespace)));
+          Subset own = subset.of(namespace);
+          BsonDocument command =
+              ReadCommands.inOrder(namespace, field, from, allTypes, own)
+                  // The projection may have expressions, which that command would not keep.
+                  .append("projection", own.projection())
+                  .append("readConcern", readConcern().asDocument());
+          if (!facts().sortsOnDisk()) {
+            command.remove("allowDiskUse");
+          }
+          BsonDocument find = reads.ofPresent(namespace, command);
           MongoDatabase database = reads.database(namespace.database());
           ClientSession session = client.startSession(MongoClients.PLAIN_SESSION);
           return new OrderedRead(
               database,
               session,
-              new KeepAlive(client, session, facts.sessionTimeout()),
+              new KeepAlive(client, session, facts().sessionTimeout()),
               find,
               namespace);
         });
-  }
-
-  private static <T> T translatingErrors(String doing, Supplier<T> question) {
-    try {
-      return question.get();
-    } catch (MongoException e) {
-      throw MongoFailures.of(e, doing);
-    } catch (IllegalStateException e) {
-      throw MongoFailures.closed(doing, e);
-    }
   }
 
   @Override

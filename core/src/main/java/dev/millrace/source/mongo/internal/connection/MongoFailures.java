@@ -476,4 +476,20 @@ public final class MongoFailures {
           "MR-CONFIG", "cannot open " + what + ": its configuration is not valid", e);
     }
   }
+
+  /** Sends a request, and converts the driver's errors. */
+  public static <T> T translating(String doing, Supplier<T> request) {
+    try {
+      return request.get();
+    } catch (MongoException e) {
+      throw of(e, doing);
+    } catch (IllegalStateException e) {
+      throw closed(doing, e);
+    }
+  }
+
+  /** Whether the server requires a login, and the URI has none. */
+  public static boolean isMissingLogin(MongoException e) {
+    return HandshakeFailures.missingLogin(e).isPresent();
+  }
 }

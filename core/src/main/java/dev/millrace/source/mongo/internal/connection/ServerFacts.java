@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.connection;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import com.mongodb.ReadConcernLevel;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
@@ -89,6 +90,19 @@ public record ServerFacts(
     }
   }
 
+  /**
+   * As {@link #ask}, but accepts a server that is too old for change streams. Throws the driver's
+   * exceptions.
+   */
+  public static ServerFacts ofAnyVersion(MongoClient client) {
+    return of(client, hello(client), admin(client, "buildInfo"));
+  }
+
+  /** Whether the server only speaks MongoDB's protocol. Throws the driver's exceptions. */
+  public static boolean isOtherProduct(MongoClient client) {
+    return otherProduct(hello(client), admin(client, "buildInfo")).isPresent();
+  }
+
   /** Runs {@code hello}, or the command that it replaced in MongoDB 4.2.10. */
   public static BsonDocument hello(MongoClient client) {
     try {
@@ -155,6 +169,19 @@ public record ServerFacts(
   /** Whether the version has the change events that Millrace needs. */
   public boolean isRecent() {
     return major() >= OLDEST_MAJOR;
+  }
+
+  /** Whether {@code find} has the option {@code allowDiskUse}, which came with MongoDB 4.4. */
+  public boolean sortsOnDisk() {
+    return major() > 4 || version.startsWith("4.4.");
+  }
+
+  /**
+   * The level for reads that name no exact time. An older server can have majority reads switched
+   * off.
+   */
+  public ReadConcernLevel presentReadLevel() {
+    return major() >= 5 ? ReadConcernLevel.MAJORITY : ReadConcernLevel.LOCAL;
   }
 
   private int major() {

@@ -1,0 +1,83 @@
+package dev.millrace.tap;
+
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.source.mongo.Scope;
+import dev.millrace.source.mongo.internal.snapshot.PagedReads;
+import java.util.List;
+import java.util.Set;
+import org.bson.BsonNull;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * How one run reads the selected streams. Making it finds what MongoDB would refuse, before the
+ * target has got any record.
+ *
+ * @param streams in the order of reading, each with a method that its collection allows
+ * @param changeStreams the LOG_BASED streams of each change stream
+ * @param start the time up to which the run must deliver changes
+ */
+record RunPlan(
+    List<TapStream> streams, List<List<TapStream>> changeStreams, PagedReads.Present start) {
+  private static final Logger LOG = LoggerFactory.getLogger(RunPlan.class);
+
+  static RunPlan of(TapContext context, List<TapStream> selected) {
+    Tap.requireChangeStreams(context.tables(), selected);
+    selected.stream().filter(TapStream::hasExpressions).forEach(it -> tryProjection(context, it));
+    List<TapStream> streams =
+        context.state().inOrder(selected).stream()
+            .map(it -> withPossibleMethod(context, it))
+            .toList();
+    List<TapStream> logged =
+        streams.stream().filter(it -> it.method() == TapStream.Method.LOG_BASED).toList();
+    return new RunPlan(
+        streams,
+        ChangeStreams.groups(context, logged),
+        logged.isEmpty()
+            ? new PagedReads.Present(ClusterTime.NONE, false)
+            : context.pages().now(logged.getFirst().namespace()));
+  }
+
+  private static void tryProjection(TapContext context, TapStream stream) {
+    try {
+      context
+          .pages()
+          .find(stream.namespace(), BsonNull.VALUE, ClusterTime.NONE, stream.subset().projection());
+    } catch (MillraceException e) {
+      if (!(e.failure() instanceof Failure.Fatal)) {
+        throw e;
+      }
+      throw Failure.fatal(
+          "MR-TAP-REFUSED",
+          "%s cannot be read with its tap-mongodb.projection: %s"
+              .formatted(stream.id(), e.failure().message()),
+          e);
+    }
+  }
+
+  /**
+   * A wildcard often gives LOG_BASED to all that discovery lists, so none of that may stop the run.
+   */
+  private static TapStream withPossibleMethod(TapContext context, TapStream stream) {
+    if (stream.method() != TapStream.Method.LOG_BASED) {
+      return stream;
+    }
+    PagedReads.Kind kind = context.pages().kindOf(stream.namespace());
+    if (kind == PagedReads.Unpaged.VIEW) {
+      throw Failure.fatal(
+          "MR-TAP-REFUSED",
+          "%s cannot be read with LOG_BASED, because it is a view: set replication-method: FULL_TABLE in the catalog"
+              .formatted(stream.namespace()));
+    }
+    Scope alone = new Scope(stream.namespace().database(), List.of(), Set.of());
+    if (kind != PagedReads.Unpaged.TIME_SERIES && alone.includes(stream.namespace())) {
+      return stream;
+    }
+    LOG.warn(
+        "{}: each run reads the collection in full, because MongoDB reports no changes of time series, system collections and the database admin. To read less, set replication-method: INCREMENTAL",
+        stream.id());
+    return stream.readWith(TapStream.Method.FULL_TABLE);
+  }
+}
