@@ -93,8 +93,8 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-POSITION-SHARED",
             Reaction.STOPS,
-            "The NATS stream, Kafka's state topic or the checkpoint store has the resume position of a pipeline with other collections or rules. Each holds only one position, so two pipelines would skip changes. The other pipeline keeps running.",
-            "Give this pipeline its own `sink.stream`, `NATS_STREAM_NAME` or `sink.state_topic`. If the other pipeline is gone for good, add `--overwrite` to `copy` or `run` once."),
+            "The target's stream, its state topic or the checkpoint store has the resume position of a pipeline with other collections or rules. Each holds only one position, so two pipelines would skip changes. The other pipeline keeps running.",
+            "Give this pipeline its own stream or state topic, as the message says. If the other pipeline will never run again, add `--overwrite` to `copy` or `run` once."),
         new Code(
             "MR-POSITION-FUTURE",
             Reaction.STOPS,

@@ -4,6 +4,7 @@ import dev.millrace.json.BsonBytes;
 import dev.millrace.model.RawValue;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -59,8 +60,9 @@ final class DeclaredNumbers {
   /** Returns whether it has changed a value. The schemas are the alternatives for the object. */
   private static boolean editField(BsonDocument object, String field, List<JsonNode> schemas) {
     List<JsonNode> own = within(schemas, it -> it.path("properties").path(field));
-    if (!isMisfit(object.get(field), own)) {
-      return editInside(object.get(field), own);
+    BsonValue value = Objects.requireNonNull(object.get(field));
+    if (!isMisfit(value, own)) {
+      return editInside(value, own);
     }
     if (allows(own, "null")) {
       object.put(field, BsonNull.VALUE);

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
@@ -60,6 +63,22 @@ final class FieldSelection {
     }
     selected.addAll(List.of(this.key, List.of("_id")));
     deselected.forEach(path -> deselect(id, path));
+    projection.forEach((field, value) -> {
+      if (value.equals(new BsonString("$$ROOT"))) {
+        repeatWithin(List.of(field.split("\\.", -1)));
+      }
+    });
+  }
+
+  /** Keeps the deselected fields out of a copy of the whole document too. */
+  private void repeatWithin(List<String> copy) {
+    UnaryOperator<List<String>> within =
+        path -> Stream.concat(copy.stream(), path.stream()).toList();
+    omitted.addAll(omitted.stream().map(within).toList());
+    Map<List<String>, Set<String>> nested = new HashMap<>(only);
+    // The top-level list names the fields of the record, such as the copy itself.
+    nested.remove(List.<String>of());
+    nested.forEach((path, names) -> only.putIfAbsent(within.apply(path), names));
   }
 
   private void deselect(String id, List<String> path) {

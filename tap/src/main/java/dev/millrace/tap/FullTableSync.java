@@ -9,7 +9,7 @@ import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.Tables;
-import dev.millrace.source.mongo.internal.snapshot.PagedReads;
+import dev.millrace.source.internal.PagedReads;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -34,13 +34,18 @@ final class FullTableSync {
 
   private final TapContext context;
   private final TapStream stream;
+  private final long at;
   private long version;
   private long rows;
 
   /** The documents that were emitted since the read last began at the first document. */
   private long rowsOfPass;
 
-  FullTableSync(TapContext context, TapStream stream) {
+  /**
+   * @param at the documents must have all writes up to this cluster time
+   */
+  FullTableSync(TapContext context, TapStream stream, long at) {
+    this.at = at;
     this.context = context;
     this.stream = stream;
   }
@@ -86,7 +91,7 @@ final class FullTableSync {
     if (!(kind instanceof PagedReads.Paged paged)) {
       return readAtOnce(retries);
     }
-    long now = context.pages().now(stream.namespace()).time();
+
     Optional<BsonValue> last =
         context.state().maxId(stream).or(() -> context.tables().greatestId(stream.namespace()));
     if (last.isEmpty()) {
@@ -94,7 +99,7 @@ final class FullTableSync {
     }
     context.state().maxId(stream, last.get());
     BsonValue after = context.state().lastId(stream).orElse(null);
-    Pages pages = new Pages(paged.uuid(), now, after, last.get());
+    Pages pages = new Pages(paged.uuid(), after, last.get());
     try (ReadAhead<Page> ahead = new ReadAhead<>(pages::next, () -> {})) {
       while (true) {
         Page page = ahead.next();
@@ -208,23 +213,27 @@ final class FullTableSync {
   private final class Pages {
 
     private final UUID uuid;
-    private final long at;
+
     private final BsonValue last;
     private @Nullable BsonValue after;
     private int size = FIRST_ROWS;
     private boolean beforeLast = true;
 
-    Pages(UUID uuid, long at, @Nullable BsonValue after, BsonValue last) {
+    Pages(UUID uuid, @Nullable BsonValue after, BsonValue last) {
 
       this.uuid = uuid;
-      this.at = at;
+
       this.after = after;
       this.last = last;
     }
 
     Page next() {
       if (!beforeLast) {
-        return new Page(lastDocument(), true);
+        Outcome outcome = lastDocument();
+        // ReadAhead asks once more. If that sent a request, its interrupt would close the
+        // connection.
+        after = last;
+        return new Page(outcome, true);
       }
       Chunk chunk =
           new Chunk(stream.namespace(), uuid, new Span(after, null, last), at, false, size);

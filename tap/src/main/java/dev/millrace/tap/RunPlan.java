@@ -2,12 +2,11 @@ package dev.millrace.tap;
 
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
-import dev.millrace.model.MillraceException;
+import dev.millrace.source.internal.PagedReads;
 import dev.millrace.source.mongo.Scope;
-import dev.millrace.source.mongo.internal.snapshot.PagedReads;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import org.bson.BsonNull;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,7 +16,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param streams in the order of reading, each with a method that its collection allows
  * @param changeStreams the LOG_BASED streams of each change stream
- * @param start the time up to which the run must deliver changes
+ * @param start the time up to which the run must deliver all writes
  */
 record RunPlan(
     List<TapStream> streams, List<List<TapStream>> changeStreams, PagedReads.Present start) {
@@ -35,25 +34,21 @@ record RunPlan(
     return new RunPlan(
         streams,
         ChangeStreams.groups(context, logged),
-        logged.isEmpty()
-            ? new PagedReads.Present(ClusterTime.NONE, false)
-            : context.pages().now(logged.getFirst().namespace()));
+        streams.stream()
+            .filter(it -> it.method() != TapStream.Method.INCREMENTAL)
+            .findFirst()
+            .map(it -> context.pages().now(it.namespace()))
+            .orElse(new PagedReads.Present(ClusterTime.NONE, false)));
   }
 
   private static void tryProjection(TapContext context, TapStream stream) {
-    try {
-      context
-          .pages()
-          .find(stream.namespace(), BsonNull.VALUE, ClusterTime.NONE, stream.subset().projection());
-    } catch (MillraceException e) {
-      if (!(e.failure() instanceof Failure.Fatal)) {
-        throw e;
-      }
+    Optional<String> reason =
+        context.pages().rejectionOf(stream.namespace(), stream.subset().projection());
+    if (reason.isPresent()) {
       throw Failure.fatal(
           "MR-TAP-REFUSED",
           "%s cannot be read with its tap-mongodb.projection: %s"
-              .formatted(stream.id(), e.failure().message()),
-          e);
+              .formatted(stream.id(), reason.get()));
     }
   }
 

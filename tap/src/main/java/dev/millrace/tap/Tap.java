@@ -6,7 +6,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.Tables;
-import dev.millrace.source.mongo.internal.snapshot.PagedReads;
+import dev.millrace.source.internal.PagedReads;
 import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.ArrayList;
@@ -24,10 +24,21 @@ public final class Tap {
   private static final Logger LOG = LoggerFactory.getLogger(Tap.class);
   private static final long IDLE_STATE_NANOS = 10_000_000_000L;
 
+  /**
+   * How long snapshots share one cluster time. Asking for it takes longer than reading a small
+   * collection.
+   */
+  private static final long TIME_REUSE_NANOS = 5_000_000_000L;
+
   private final TapContext context;
   private final List<TapStream> streams;
   private final CountDownLatch stop = new CountDownLatch(1);
   private volatile Thread runner = Thread.currentThread();
+
+  /** The cluster time at which the next snapshot begins. */
+  private long recentTime = ClusterTime.NONE;
+
+  private long recentTimeAtNanos;
 
   /** The streams of which the target lacks data that existed at the start of the run. */
   private final Set<TapStream> undelivered = new HashSet<>();
@@ -127,6 +138,7 @@ public final class Tap {
     // The plan may have given a stream another method.
     undelivered.clear();
     undelivered.addAll(plan.streams());
+    noteTime(plan.start());
     // The end is fixed before reading, so later changes belong to the next run.
     long end = follow ? ClusterTime.NONE : plan.start().time();
     for (TapStream stream : plan.streams()) {
@@ -139,13 +151,16 @@ public final class Tap {
       context.state().syncing(stream);
       describe(stream);
       switch (stream.method()) {
-        case FULL_TABLE -> new FullTableSync(context, stream).run();
+        case FULL_TABLE -> new FullTableSync(context, stream, recentTime).run();
         case INCREMENTAL -> new IncrementalSync(context, stream).run();
         case LOG_BASED -> {
           if (!canResume(stream)) {
             context.state().incomplete(stream);
           }
           if (!context.state().isComplete(stream)) {
+            if (System.nanoTime() - recentTimeAtNanos > TIME_REUSE_NANOS) {
+              readTime(stream);
+            }
             snapshot(stream);
           }
 
@@ -164,6 +179,8 @@ public final class Tap {
     Set<TapStream> needingSnapshot = follow(plan, end);
     while (!needingSnapshot.isEmpty()) {
       for (TapStream stream : needingSnapshot) {
+        // The snapshot must begin after the event that has caused it.
+        readTime(stream);
         snapshot(stream);
       }
       needingSnapshot = follow ? follow(plan, end) : Set.of();
@@ -192,24 +209,26 @@ public final class Tap {
     }
   }
 
+  private void readTime(TapStream stream) throws InterruptedException {
+    noteTime(context.retries().answer(() -> context.pages().now(stream.namespace())));
+  }
+
+  private void noteTime(PagedReads.Present now) {
+    recentTime = now.time();
+    recentTimeAtNanos = System.nanoTime();
+  }
+
   /**
    * Takes a snapshot. The position is recorded first, so no change during the snapshot is missed.
    */
   private void snapshot(TapStream stream) throws InterruptedException {
     boolean isResumed = context.state().place(stream).isPresent();
     if (!isResumed) {
-      TapState.LogPosition now =
-          context
-              .retries()
-              .answer(() ->
-                  new TapState.LogPosition(
-                      context.pages().now(stream.namespace()).time(),
-                      null,
-                      "",
-                      context.tables().deployment()));
-      context.state().place(stream, now);
+      String deployment = context.retries().answer(context.tables()::deployment);
+      // The snapshot has all writes up to its time, so the changes begin just after it.
+      context.state().place(stream, new TapState.LogPosition(recentTime + 1, null, "", deployment));
     }
-    new FullTableSync(context, stream).run();
+    new FullTableSync(context, stream, recentTime).run();
     // A resumed snapshot still lacks the changes of the documents that an earlier run has read.
     if (!isResumed) {
       undelivered.remove(stream);

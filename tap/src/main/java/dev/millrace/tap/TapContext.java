@@ -1,7 +1,7 @@
 package dev.millrace.tap;
 
 import dev.millrace.source.Tables;
-import dev.millrace.source.mongo.internal.snapshot.PagedReads;
+import dev.millrace.source.internal.PagedReads;
 import java.time.InstantSource;
 import java.util.concurrent.CountDownLatch;
 

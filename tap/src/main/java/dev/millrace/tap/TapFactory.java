@@ -9,17 +9,18 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
+import dev.millrace.source.internal.PagedReads;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.MongoTables;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
-import dev.millrace.source.mongo.internal.snapshot.PagedReads;
 import java.io.OutputStream;
 import java.time.InstantSource;
 import java.util.EnumSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -30,6 +31,8 @@ import org.slf4j.LoggerFactory;
 public final class TapFactory {
   /** Events per reply. Two replies are in memory at a time, and larger ones are no faster. */
   private static final int EVENTS = 4_000;
+
+  private static final int CONNECTIONS = 6;
 
   private static final Logger LOG = LoggerFactory.getLogger(TapFactory.class);
 
@@ -81,17 +84,27 @@ public final class TapFactory {
         (database, names, subset) ->
             new MongoSourceOpener(options(config, new Scope(database, names, Set.of()), subset));
     PagedReads pages =
-        MongoFailures.opened(
-            "the source",
-            () ->
-                new PagedReads(options(config, new Scope(null, List.of(), Set.of()), Subset.ALL)));
+        new MongoSourceOpener(options(config, new Scope(null, List.of(), Set.of()), Subset.ALL))
+            .paging();
     return new Tap(
         tables, pages, sources, state, streams, out, sessionPolicy, InstantSource.system());
   }
 
+  /**
+   * A change stream would look up the documents of up to 64 collections at once. In a short run,
+   * the login for each of those connections costs more than it saves.
+   */
+  private static String withSmallPool(String uri) {
+    if (uri.toLowerCase(Locale.ROOT).contains("poolsize=")) {
+      return uri;
+    }
+    boolean hasPath = uri.indexOf('/', uri.indexOf("://") + "://".length()) >= 0;
+    return uri + (uri.contains("?") ? "&" : hasPath ? "?" : "/?") + "maxPoolSize=" + CONNECTIONS;
+  }
+
   private static MongoSourceOptions options(TapConfig config, Scope scope, Subset subset) {
     return new MongoSourceOptions(
-            config.uri().reveal(),
+            withSmallPool(config.uri().reveal()),
             scope,
             subset,
             EnumSet.allOf(Operation.class),

@@ -1,11 +1,17 @@
 package dev.millrace.tap;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.CreateCollectionOptions;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.TimeSeriesOptions;
 import com.mongodb.client.model.Updates;
+import dev.millrace.lab.Binaries;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PythonProgram;
@@ -17,6 +23,9 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Function;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -28,6 +37,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -85,18 +96,19 @@ class TapMongodbTest {
   @BeforeEach
   void config() {
     tapMongodb = Programs.command(PythonProgram.TAP_MONGODB);
-    singer =
-        new SingerFolder(
-            folder,
-            Written.MAPPER
-                .createObjectNode()
-                .put("host", "127.0.0.1")
-                .put("port", Integer.toString(mongo().port(0)))
-                .put("user", MongoServers.ROOT_USER)
-                .put("password", MongoServers.ROOT_PASSWORD)
-                .put("database", "admin")
-                .put("replica_set", MongoServers.SET_NAME)
-                .put("ssl", "false"));
+    singer = new SingerFolder(folder, settings(mongo(), 0));
+  }
+
+  private static ObjectNode settings(MongoServers servers, int node) {
+    return Written.MAPPER
+        .createObjectNode()
+        .put("host", "127.0.0.1")
+        .put("port", Integer.toString(servers.port(node)))
+        .put("user", MongoServers.ROOT_USER)
+        .put("password", MongoServers.ROOT_PASSWORD)
+        .put("database", "admin")
+        .put("replica_set", MongoServers.SET_NAME)
+        .put("ssl", "false");
   }
 
   @Test
@@ -210,6 +222,230 @@ class TapMongodbTest {
         .contains("\"key 00000\"", "\"key 01000\"", "\"key 02499\"");
     assertThat(ours.messages("RECORD"))
         .allMatch(record -> record.path("version").equals(version(midway)));
+  }
+
+  @Test
+  void sendsTheSchemaOfTheCatalog() {
+    collection().insertOne(BsonDocument.parse("{_id: 1, name: 'Ada', at: {$date: 0}}"));
+    JsonNode catalog = catalog(TapStream.Method.FULL_TABLE);
+    JsonNode schema =
+        Written.MAPPER.readTree(
+            """
+            {"type": "object", "additionalProperties": true, "properties": {"_id": {"type": "integer"},
+             "name": {"type": ["string", "null"], "maxLength": 9}, "at": {"type": "string", "format": "date-time"}}}
+            """);
+    ((ObjectNode) catalog.at("/streams/0")).set("schema", schema);
+
+    JsonNode theirs = singer.other(tapMongodb, catalog, null).messages("SCHEMA").getFirst();
+
+    assertThat(singer.ours(catalog, null).messages("SCHEMA")).containsOnly(theirs);
+  }
+
+  @ParameterizedTest
+  @EnumSource(TapStream.Method.class)
+  void appliesAProjectionWithExpressions(TapStream.Method method) {
+    collection()
+        .insertMany(
+            Stream.of(1, 2)
+                .map(id ->
+                    BsonDocument.parse(
+                        "{_id: %d, updated: %<d, address: {city: 'Graz', street: 'x'}, logins: [1, 2, 3]}"
+                            .formatted(id)))
+                .toList());
+    mongo()
+        .client()
+        .getDatabase(database + "_other")
+        .getCollection("any")
+        .insertOne(new Document());
+    JsonNode catalog = catalog(method);
+    ((ObjectNode) catalog.at("/streams/0/metadata/0/metadata"))
+        .put(
+            "tap-mongodb.projection",
+            "{\"updated\": 1, \"city\": \"$address.city\", \"logins\": {\"$slice\": -1}}");
+
+    Written first = assertSameRows(catalog, null, 2);
+    collection()
+        .updateMany(
+            Filters.empty(),
+            Updates.combine(Updates.set("address.city", "Linz"), Updates.inc("updated", 5)));
+    assertSameRows(catalog, first.state(), 2);
+  }
+
+  @Test
+  void discoversAndReadsTimeSeriesAndCollectionsOfAdmin() {
+    MongoDatabase own = mongo().client().getDatabase(database);
+    own.createCollection(
+        "readings", new CreateCollectionOptions().timeSeriesOptions(new TimeSeriesOptions("at")));
+    own.getCollection("readings").insertOne(Document.parse("{at: {$date: 0}, degrees: 20.5}"));
+    mongo().client().getDatabase("admin").getCollection(database).insertOne(new Document("_id", 1));
+
+    JsonNode catalog = sameCatalog(2);
+
+    assertSameRows(SingerFolder.selected(catalog, TapStream.Method.FULL_TABLE), null, 2);
+    assertSameRows(SingerFolder.selected(catalog, TapStream.Method.LOG_BASED), null, 2);
+  }
+
+  @Test
+  void followsTwoDatabasesWithAReadRoleOnEach() {
+    List<MongoCollection<Document>> collections =
+        Stream.of("a", "b", "hidden")
+            .map(it -> mongo().client().getDatabase(database + it).getCollection(it))
+            .toList();
+    collections.forEach(it -> it.insertOne(new Document()));
+    mongo()
+        .runOnPrimary(
+            BsonDocument.parse(
+                """
+                {createUser: '%s', pwd: 'p', roles: [{role: 'read', db: '%<sa'}, {role: 'read', db: '%<sb'},
+                  {role: 'dbAdmin', db: '%<shidden'}, {role: 'read', db: 'local'}]}
+                """
+                    .formatted(database)));
+    singer =
+        new SingerFolder(folder, settings(mongo(), 0).put("user", database).put("password", "p"));
+    JsonNode catalog = SingerFolder.selected(sameCatalog(2), TapStream.Method.LOG_BASED);
+
+    Written first = assertSameRows(catalog, null, 2);
+    collections.forEach(it -> it.insertOne(new Document()));
+    assertSameRows(catalog, first.state(), 2);
+  }
+
+  @Test
+  void readsFromAHostThatIsASecondary() {
+    try (MongoServers set = MongoServers.builder().nodes(2).auth().start()) {
+      MongoCollection<Document> users =
+          set.client()
+              .getDatabase(database)
+              .getCollection("users")
+              .withWriteConcern(WriteConcern.W2);
+      users.insertOne(new Document("updated", 1));
+      int primary = set.primaryIndex();
+      singer = new SingerFolder(folder, settings(set, 1 - primary).without("replica_set"));
+      JsonNode catalog = sameCatalog(1);
+      JsonNode logBased = SingerFolder.selected(catalog, TapStream.Method.LOG_BASED);
+
+      assertSameRows(SingerFolder.selected(catalog, TapStream.Method.INCREMENTAL), null, 1);
+      Written first = assertSameRows(logBased, null, 1);
+      users.updateMany(Filters.empty(), Updates.set("updated", 2));
+      users.insertOne(new Document());
+      assertSameRows(logBased, first.state(), 2);
+
+      // As through a tunnel, the config names the replica set, but its primary is out of reach.
+      singer = new SingerFolder(folder, settings(set, 1 - primary));
+      set.kill(primary);
+      assertSameRows(SingerFolder.selected(catalog, TapStream.Method.FULL_TABLE), null, 2);
+    }
+  }
+
+  @Test
+  void readsMongodb5ExceptForItsChanges() {
+    try (MongoServers old =
+        MongoServers.builder().binary(Binaries.system().mongod("5.0")).auth().start()) {
+      old.client()
+          .getDatabase(database)
+          .getCollection("users")
+          .insertMany(
+              IntStream.range(0, SEVERAL_STATES)
+                  .mapToObj(it -> new Document("updated", it))
+                  .toList());
+      singer = new SingerFolder(folder, settings(old, 0));
+      JsonNode catalog = sameCatalog(1);
+
+      assertSameRows(
+          SingerFolder.selected(catalog, TapStream.Method.FULL_TABLE), null, SEVERAL_STATES);
+      assertSameRows(
+          SingerFolder.selected(catalog, TapStream.Method.INCREMENTAL), null, SEVERAL_STATES);
+      assertThatThrownBy(
+              () -> singer.ours(SingerFolder.selected(catalog, TapStream.Method.LOG_BASED), null))
+          .hasMessageContainingAll("MR-SOURCE-VERSION", "FULL_TABLE")
+          .hasMessageNotContaining("source.scan");
+    }
+  }
+
+  @Test
+  void fillsTheTableOfANameThatTapMongodbHasIgnored() {
+    collection().insertMany(kinds(0));
+    singer =
+        new SingerFolder(
+            folder, settings(mongo(), 0).put("include_schemas_in_destination_stream_name", true));
+    JsonNode catalog = catalog(TapStream.Method.LOG_BASED);
+    Written theirs = singer.other(tapMongodb, catalog, null);
+
+    Written ours = singer.ours(catalog, theirs.state());
+
+    assertThat(theirs.messages("RECORD"))
+        .extracting(it -> it.path("stream").asString())
+        .containsOnly("kinds");
+    assertThat(ours.recordsById().keySet()).isEqualTo(theirs.recordsById().keySet());
+    assertThat(singer.ours(catalog, ours.state()).records()).isEmpty();
+  }
+
+  @Test
+  void opensFewerConnectionsThanItReadsCollections() {
+    int count = 30;
+    IntStream.range(0, count)
+        .forEach(it ->
+            mongo()
+                .client()
+                .getDatabase(database)
+                .getCollection("part" + it)
+                .insertOne(new Document("f" + it, 1).append("f", 2)));
+    JsonNode catalog = SingerFolder.selected(sameCatalog(count), TapStream.Method.LOG_BASED);
+    for (JsonNode stream : catalog.path("streams")) {
+      ((ObjectNode) stream.at("/metadata/0/metadata"))
+          .put(
+              "tap-mongodb.projection",
+              "{\"%s\": 0}".formatted(stream.path("stream").asString().replace("part", "f")));
+    }
+    long before = connections();
+
+    assertSameRows(catalog, null, count);
+
+    assertThat(connections() - before).isLessThan(count);
+  }
+
+  private static long connections() {
+    return mongo()
+        .runOnPrimary(BsonDocument.parse("{serverStatus: 1}"))
+        .getDocument("connections")
+        .getNumber("totalCreated")
+        .longValue();
+  }
+
+  /**
+   * Checks that both taps discover the same streams of this test, and returns them as a catalog.
+   */
+  private JsonNode sameCatalog(int count) {
+    Function<Written, List<JsonNode>> streams =
+        it ->
+            Written.MAPPER
+                .readTree(it.out())
+                .path("streams")
+                .valueStream()
+                .filter(stream ->
+                    stream
+                        .path("tap_stream_id")
+                        .asString()
+                        .matches("(admin-)?" + database + "([a-z]*-.*)?"))
+                .toList();
+    List<JsonNode> theirs = streams.apply(singer.other(tapMongodb, List.of("--discover")));
+    assertThat(streams.apply(singer.ours(List.of("--discover"))))
+        .hasSize(count)
+        .containsExactlyInAnyOrderElementsOf(theirs);
+    return Written.MAPPER.valueToTree(Map.of("streams", theirs));
+  }
+
+  /**
+   * Checks that both taps end with the same record for each id, and returns the output of
+   * tap-mongodb.
+   */
+  private Written assertSameRows(JsonNode catalog, @Nullable JsonNode state, int count) {
+    Function<Written, List<JsonNode>> rows =
+        it -> it.recordsById().values().stream().map(List::getLast).toList();
+    Written theirs = singer.other(tapMongodb, catalog, state);
+    assertThat(rows.apply(singer.ours(catalog, state)))
+        .hasSize(count)
+        .containsExactlyInAnyOrderElementsOf(rows.apply(theirs));
+    return theirs;
   }
 
   private JsonNode version(JsonNode state) {

@@ -157,7 +157,7 @@ public final class PipelineIdentity {
       String code, String followed, String place, String remedy) {
     return Failure.fatal(
         code,
-        "%s has the resume position of another pipeline, which follows %s. If both used it, they would skip changes. To run both, %s. If that pipeline is gone for good, add --overwrite to `run` or `copy` once"
+        "%s has the resume position of another pipeline, which follows %s. If both used it, they would skip changes. To run both, %s. If that pipeline will never run again, add --overwrite to `run` or `copy` once"
             .formatted(place, followed, remedy));
   }
 

@@ -5,6 +5,7 @@ import com.mongodb.MongoException;
 import com.mongodb.MongoTimeoutException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -16,12 +17,14 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.internal.PagedReads;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands.From;
+import dev.millrace.source.mongo.internal.snapshot.MongoPagedReads;
 import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
 import dev.millrace.source.mongo.internal.stream.FilterCollations;
 import dev.millrace.source.mongo.internal.stream.Landmarks;
@@ -179,6 +182,12 @@ public final class MongoSourceOpener implements SourceOpener {
   @Override
   public CopySource copying(CopyState.Edits edits) {
     return translatingErrors(() -> new MongoSnapshotSource(options.edited(edits), snapshotTimes));
+  }
+
+  /** Opens a reader of any collections, whatever the scope is. */
+  @Internal
+  public PagedReads paging() {
+    return translatingErrors(() -> new MongoPagedReads(options));
   }
 
   private static <T> T translatingErrors(Supplier<T> maker) {

@@ -92,12 +92,16 @@ public final class MongoTables implements Tables {
 
   @Override
   public Optional<Failure> noChanges() {
-    if (!facts().isRecent()) {
+    Optional<String> unsuitable =
+        MongoFailures.translating(
+                "reading the version of the server", () -> ServerFacts.otherProduct(client))
+            .or(() -> facts().isRecent() ? Optional.empty() : Optional.of(version()));
+    if (unsuitable.isPresent()) {
       return Optional.of(
           new Failure.Fatal(
               "MR-SOURCE-VERSION",
-              "the server runs %s, but Millrace reads changes only from 6.0 or newer"
-                  .formatted(version())));
+              "the server is %s, but Millrace reads changes only from MongoDB 6.0 or newer"
+                  .formatted(unsuitable.get())));
     }
     return facts().standalone() ? Members.standalone(uri).fault() : Optional.empty();
   }

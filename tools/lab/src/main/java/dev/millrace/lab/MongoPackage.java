@@ -16,6 +16,7 @@ record MongoPackage(Version version, String build) {
 
   private static final List<MongoPackage> PINNED =
       List.of(
+          new MongoPackage(new Version(5, 0, 3), "h9d7aa6a_2"),
           new MongoPackage(new Version(6, 0, 16), "h4be24d9_1"),
           new MongoPackage(new Version(7, 0, 34), "he2e579a_0"),
           new MongoPackage(new Version(8, 0, 23), "h8ca7601_0"),

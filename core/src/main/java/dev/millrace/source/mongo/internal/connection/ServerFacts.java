@@ -98,9 +98,12 @@ public record ServerFacts(
     return of(client, hello(client), admin(client, "buildInfo"));
   }
 
-  /** Whether the server only speaks MongoDB's protocol. Throws the driver's exceptions. */
-  public static boolean isOtherProduct(MongoClient client) {
-    return otherProduct(hello(client), admin(client, "buildInfo")).isPresent();
+  /**
+   * Names the server's product if it only speaks MongoDB's protocol. Throws the driver's
+   * exceptions.
+   */
+  public static Optional<String> otherProduct(MongoClient client) {
+    return otherProduct(hello(client), admin(client, "buildInfo"));
   }
 
   /** Runs {@code hello}, or the command that it replaced in MongoDB 4.2.10. */

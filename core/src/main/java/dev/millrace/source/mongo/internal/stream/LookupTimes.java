@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo.internal.stream;
 
-import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
 import dev.millrace.internal.exact.DocumentTimes;
@@ -38,7 +37,8 @@ record LookupTimes(MongoSource.Context context, DocumentLookup lookup, Runnable 
     }
     // Asking for post-images is work for the server at each update, so do it only if some exist.
     if (context.options().fullDocument() == FullDocument.LOOKUP
-        && request("looking for collections with post-images", this::anyStoresImages)) {
+        && MongoFailures.translating(
+            "looking for collections with post-images", this::anyStoresImages)) {
       useImages.run();
     }
   }
@@ -59,7 +59,8 @@ record LookupTimes(MongoSource.Context context, DocumentLookup lookup, Runnable 
   }
 
   private long present() {
-    return request("reading the cluster time", () -> ServerFacts.newest(context.client()))
+    return MongoFailures.translating(
+            "reading the cluster time", () -> ServerFacts.newest(context.client()))
         .getValue();
   }
 
@@ -99,15 +100,5 @@ record LookupTimes(MongoSource.Context context, DocumentLookup lookup, Runnable 
     return MongoRefusals.<List<String>>preferred(
             command, "updates are looked up even if they have post-images", list)
         .orElse(List.of());
-  }
-
-  private static <T> T request(String doing, Supplier<T> send) {
-    try {
-      return send.get();
-    } catch (MongoException e) {
-      throw MongoFailures.of(e, doing);
-    } catch (IllegalStateException closed) {
-      throw MongoFailures.closed(doing, closed);
-    }
   }
 }

@@ -8,9 +8,12 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.connection.ClusterConnectionMode;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Subset;
+import dev.millrace.source.internal.PagedReads;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
@@ -22,13 +25,13 @@ import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
@@ -37,44 +40,22 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads any number of collections in pages, with one client. Unlike {@link MongoSnapshotSource}, it
  * reads only the present. So it also works on MongoDB 4.2 and on a direct connection to a
- * secondary. Each method throws {@code MillraceException} if its request fails. Thread-safe.
+ * secondary.
  */
-public final class PagedReads implements AutoCloseable {
+public final class MongoPagedReads implements PagedReads {
   private static final Duration READ_TIMEOUT = Duration.ofMinutes(4);
+
+  private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(10);
 
   private final MongoClient client;
   private final DocumentReads reads;
   private final SnapshotQueries queries;
   private volatile @Nullable Server server;
 
-  /** What a name stands for. */
-  public sealed interface Kind {}
-
-  /** A collection that can be read in pages. */
-  public record Paged(UUID uuid) implements Kind {}
-
-  /** The kinds that {@link #read} cannot read. */
-  public enum Unpaged implements Kind {
-    ABSENT,
-    VIEW,
-    TIME_SERIES,
-    /**
-     * A collection that the user may not list, or one of a product without MongoDB's index bounds.
-     */
-    OTHER
-  }
-
-  /**
-   * @param time a cluster time at or after all writes that the server has
-   * @param isLastWrite whether the oplog may end at that time, so that a change stream cannot pass
-   *     it
-   */
-  public record Present(long time, boolean isLastWrite) {}
-
   private record Server(ServerFacts facts, boolean isOtherProduct) {}
 
   /** Connects on first use. The scope and the subset of the options have no effect. */
-  public PagedReads(MongoSourceOptions options) {
+  public MongoPagedReads(MongoSourceOptions options) {
     this.client = MongoClients.connect(options.uri(), READ_TIMEOUT.plusSeconds(15));
     this.reads = DocumentReads.ofSnapshots(client, options);
     this.queries = new SnapshotQueries(client, reads, options, () -> server().facts().isSharded());
@@ -83,15 +64,15 @@ public final class PagedReads implements AutoCloseable {
   private Server server() {
     Server known = server;
     if (known == null) {
-      known = new Server(ServerFacts.ofAnyVersion(client), ServerFacts.isOtherProduct(client));
+      known =
+          new Server(
+              ServerFacts.ofAnyVersion(client), ServerFacts.otherProduct(client).isPresent());
       server = known;
     }
     return known;
   }
 
-  /**
-   * Returns the present; its time is {@code ClusterTime.NONE} on a server without change streams.
-   */
+  @Override
   public Present now(Namespace readable) {
     return call(
         "reading the current cluster time",
@@ -101,29 +82,42 @@ public final class PagedReads implements AutoCloseable {
               || server().isOtherProduct()) {
             return new Present(ClusterTime.NONE, false);
           }
-          if (client.getClusterDescription().getConnectionMode() == ClusterConnectionMode.SINGLE) {
-            BsonDocument hello = ServerFacts.hello(client);
-            if (hello.getBoolean("secondary", BsonBoolean.FALSE).getValue()) {
-              return new Present(
-                  hello
-                      .getDocument("lastWrite")
-                      .getDocument("opTime")
-                      .getTimestamp("ts")
-                      .getValue(),
-                  true);
-            }
+          BsonDocument hello = ServerFacts.hello(client);
+          boolean isDirect =
+              client.getClusterDescription().getConnectionMode() == ClusterConnectionMode.SINGLE;
+          if (isDirect && hello.getBoolean("secondary", BsonBoolean.FALSE).getValue()) {
+            return lastCommitted(hello);
           }
-          // A linearizable read writes an oplog entry, so even an idle change stream passes the
-          // time before it.
-          RawReply reply =
-              RawReply.run(
-                  client.getDatabase(readable.database()),
-                  session,
-                  ReadCommands.linearizableNoop(MongoClients.USUAL_READ_TIMEOUT.toMillis()));
-          return new Present(ClusterTime.before(reply.operationTime().getValue()), false);
+          try {
+            // A linearizable read writes an oplog entry, so even an idle change stream passes the
+            // time before it.
+            RawReply reply =
+                RawReply.run(
+                    client.getDatabase(readable.database()),
+                    session,
+                    ReadCommands.linearizableNoop(CONFIRM_TIMEOUT.toMillis()));
+            return new Present(ClusterTime.before(reply.operationTime().getValue()), false);
+          } catch (MongoCommandException e) {
+            // A user with privileges on single collections may not send that read.
+            if (MongoRefusals.isForbidden(e) && hello.containsKey("lastWrite")) {
+              return lastCommitted(hello);
+            }
+            throw e;
+          }
         });
   }
 
+  private static Present lastCommitted(BsonDocument hello) {
+    if (!(hello.getDocument("lastWrite").get("majorityOpTime") instanceof BsonDocument time)) {
+      throw Failure.transientFailure(
+          "MR-SOURCE-NO-MAJORITY",
+          "this member does not know yet which writes a majority has: start the members that are down (see rs.status())",
+          null);
+    }
+    return new Present(time.getTimestamp("ts").getValue(), true);
+  }
+
+  @Override
   public Kind kindOf(Namespace name) {
     return call(
         "looking for " + name,
@@ -158,11 +152,7 @@ public final class PagedReads implements AutoCloseable {
     };
   }
 
-  /**
-   * Reads the next page of a span with an upper bound.
-   *
-   * @param projection as {@code find} accepts it, also with expressions
-   */
+  @Override
   public CopySource.Outcome read(CopySource.Chunk chunk, BsonDocument projection) {
     return call(
         "reading " + chunk.namespace(),
@@ -182,7 +172,7 @@ public final class PagedReads implements AutoCloseable {
         });
   }
 
-  /** Returns the document with exactly this {@code _id}, as it is at a cluster time or later. */
+  @Override
   public Optional<CopySource.Row> find(
       Namespace name, BsonValue id, long time, BsonDocument projection) {
     return call(
@@ -210,13 +200,25 @@ public final class PagedReads implements AutoCloseable {
         });
   }
 
+  @Override
+  public Optional<String> rejectionOf(Namespace name, BsonDocument projection) {
+    try {
+      find(name, BsonNull.VALUE, ClusterTime.NONE, projection);
+      return Optional.empty();
+    } catch (MillraceException e) {
+      if (e.getCause() instanceof MongoCommandException cause
+          && !MongoFailures.isTransient(cause)) {
+        return Optional.of(e.failure().message());
+      }
+      throw e;
+    }
+  }
+
   private BsonDocument readConcern(long time) {
     return ReadCommands.after(server().facts().presentReadLevel().getValue(), time);
   }
 
-  /**
-   * @param database null for all databases
-   */
+  @Override
   public boolean mayWatch(@Nullable String database) {
     return call(
         "opening the change stream",

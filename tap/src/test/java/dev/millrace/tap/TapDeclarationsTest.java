@@ -1,0 +1,145 @@
+package dev.millrace.tap;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import dev.millrace.source.Secondaries;
+import dev.millrace.source.Subset;
+import dev.millrace.source.Tables;
+import dev.millrace.testing.GuardsData;
+import java.io.ByteArrayOutputStream;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+/** What the user writes into the catalog: a schema, a projection, or a name. */
+@GuardsData
+class TapDeclarationsTest extends TapFixture {
+  private static JsonNode json(String relaxed) {
+    return MAPPER.readTree(BsonDocument.parse(relaxed).toJson());
+  }
+
+  /** Returns a LOG_BASED stream in which the field {@code secret} is deselected. */
+  private TapStream declared(
+      String collection, boolean describesAll, String schema, String projection) {
+    TapCatalog catalog =
+        new TapCatalog(
+            json(
+                """
+                {streams: [{tap_stream_id: '%s', table_name: '%<s', schema: %s, metadata: [
+                  {breadcrumb: ['properties', 'secret'], metadata: {selected: false}},
+                  {breadcrumb: [], metadata: {selected: true, 'database-name': '%s',
+                    'replication-method': 'LOG_BASED', 'tap-mongodb.projection': %s}}]}]}
+                """
+                    .formatted(collection, schema, database, projection)),
+            new TapConfig(config().uri(), Optional.empty(), false, describesAll, Secondaries.NONE));
+    assertThat(catalog.problems()).isEmpty();
+    return catalog.selected().getFirst();
+  }
+
+  @Test
+  void theSchemaHasDeclaredAndFoundFieldsButNoDeselectedOnes() {
+    insert("a", "{_id: 1, n: 1.5, found: 2.5, secret: 'x'}");
+    TapStream stream =
+        declared(
+            "a",
+            false,
+            "{required: ['_id', 'secret'], properties: {n: {type: 'number'}, secret: {type: 'string'}}}",
+            "{}");
+
+    assertThat(run(null, stream).of("SCHEMA", "a").getLast().path("schema"))
+        .isEqualTo(
+            json(
+                "{type: 'object', required: ['_id'], properties: {n: {type: 'number'}, found: {anyOf: [{type: 'number'}, {}]}}}"));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aDeclaredNumberHoldsAgainstNanAndInfinity(boolean describesAll) {
+    String values =
+        "n: NaN, strict: {$numberDecimal: '-Infinity'}, o: {list: [1, Infinity]}, free: NaN";
+    String delivered = "n: null, o: {list: [1, null]}, free: 'NaN'";
+    insert("a", "{_id: 1, %s}".formatted(values));
+    TapStream stream =
+        declared(
+            "a",
+            describesAll,
+            """
+            {properties: {n: {type: ['number', 'null']}, strict: {type: 'integer'},
+              o: {type: 'object', properties: {list: {items: {anyOf: [{type: 'number'}, {type: 'null'}]}}}}}}
+            """,
+            "{}");
+
+    Told first = run(null, stream);
+    insert("a", "{_id: 2, %s}".formatted(values));
+    Told second = run(first.state(), stream);
+
+    assertThat(first.records("a")).containsOnly(json("{_id: 1, %s}".formatted(delivered)));
+    assertThat(second.records("a")).containsExactly(json("{_id: 2, %s}".formatted(delivered)));
+    assertThat(second.of("SCHEMA", "a").getLast().at("/schema/properties/n").toString())
+        .contains("number")
+        .doesNotContain("string");
+  }
+
+  @Test
+  void eachCollectionOfOneChangeStreamKeepsItsOwnProjection() {
+    TapStream[] streams = {
+      declared("a", false, "{}", "{x: 0}"),
+      declared("ab", false, "{}", "{x: 1}"),
+      declared("a*", false, "{}", "{}"),
+      declared("c", false, "{}", "{y: {$slice: -1}}"),
+      declared("d", false, "{}", "{all: '$$ROOT'}")
+    };
+    Told first = run(null, streams);
+    for (TapStream stream : streams) {
+      insert(stream.id(), "{_id: 1, x: 1, y: [1, 2], secret: 1}");
+      collection(stream.id()).updateOne(Filters.eq("_id", 1), Updates.set("secret", 2));
+    }
+
+    Told second = run(first.state(), streams);
+
+    assertThat(second.records("a")).containsOnly(json("{_id: 1, y: [1, 2]}"));
+    assertThat(second.records("ab")).containsOnly(json("{_id: 1, x: 1}"));
+    assertThat(second.records("a*")).containsOnly(json("{_id: 1, x: 1, y: [1, 2]}"));
+    assertThat(second.records("c")).containsOnly(json("{_id: 1, x: 1, y: [2]}"));
+    assertThat(second.records("d")).containsOnly(json("{_id: 1, all: {_id: 1, x: 1, y: [1, 2]}}"));
+  }
+
+  @Test
+  void refusesAnInvalidExpressionBeforeTheFirstMessage() {
+    insert("a", "{_id: 1}");
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    try (Tables tables = TapFactory.tables(config())) {
+      Tap tap =
+          tap(
+              tables,
+              new TapState(json("{}")),
+              out,
+              Tap.SessionPolicy.KEPT,
+              declared("a", false, "{}", "{}"),
+              declared("b", false, "{}", "{x: {$nonsense: 1}}"));
+
+      assertThatThrownBy(() -> tap.run(false))
+          .hasMessageContainingAll("MR-TAP-REFUSED", "$nonsense");
+    }
+    assertThat(out.size()).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"INCREMENTAL", "LOG_BASED"})
+  void aStreamWithANewNameGetsAllDocuments(TapStream.Method method) {
+    insert("a", "{_id: 1}", "{_id: 2}");
+    TapStream stream = stream("a", method, "_id", Subset.ALL);
+
+    Told renamed = run(run(null, stream).state(), stream.called("b"));
+
+    assertThat(renamed.ids("b")).containsExactly("1", "2");
+    assertThat(run(renamed.state(), stream.called("b")).ids("b")).doesNotContain("1");
+  }
+}
