@@ -93,8 +93,8 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-POSITION-SHARED",
             Reaction.STOPS,
-            "The target's stream, its state topic or the checkpoint store has the resume position of a pipeline with other collections or rules. Each holds only one position, so two pipelines would skip changes. The other pipeline keeps running.",
-            "Give this pipeline its own stream or state topic, as the message says. If the other pipeline will never run again, add `--overwrite` to `copy` or `run` once."),
+            "The target's stream, its state topic or the checkpoint store has the resume position of a pipeline with other collections, operations or rules. Each holds only one position, so two pipelines would skip changes. The other pipeline keeps running. It is only a warning if a stopped pipeline may just have been edited.",
+            "Decide which pipeline keeps it, and follow the message."),
         new Code(
             "MR-POSITION-FUTURE",
             Reaction.STOPS,

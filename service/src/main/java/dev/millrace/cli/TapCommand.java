@@ -34,6 +34,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -166,6 +167,11 @@ final class TapCommand implements Callable<Integer> {
     Input input = input(config);
     try (Tables tables = TapFactory.tables(input.config())) {
       if (discover) {
+        Optional<ConfigProblem> problem =
+            OtherTaps.inDiscovery(input.settings(), () -> tables.databases(input.config().login()));
+        if (problem.isPresent()) {
+          throw new CommandFailure(ExitCode.USAGE, "MR-CONFIG", config + ": " + problem.get());
+        }
         console.data().println(Discovery.catalog(tables, input.config()));
         return ExitCode.OK;
       }
@@ -177,7 +183,8 @@ final class TapCommand implements Callable<Integer> {
     }
   }
 
-  private record Input(TapConfig config, List<TapStream> streams, TapState state) {}
+  private record Input(
+      JsonNode settings, TapConfig config, List<TapStream> streams, TapState state) {}
 
   /** Reads config, catalog and state, and reports the errors of all three together. */
   private Input input(Path configFile) {
@@ -207,7 +214,7 @@ final class TapCommand implements Callable<Integer> {
     if (!unknown.isEmpty()) {
       LOG.info("{}: ignoring unknown keys: {}", configFile, String.join(", ", unknown));
     }
-    return new Input(TapFactory.reachable(read), streams, resumed);
+    return new Input(settings, TapFactory.reachable(read), streams, resumed);
   }
 
   private static void add(Path file, List<ConfigProblem> problems, List<String> errors) {
@@ -287,7 +294,7 @@ final class TapCommand implements Callable<Integer> {
   private int run(Tables tables, Input input) {
     if (input.streams().isEmpty()) {
       LOG.warn(
-          "MR-TAP-NOTHING: the catalog selects no stream: set selected: true in the metadata of the streams to read");
+          "MR-TAP-NOTHING: the catalog selects no stream: in the metadata of each stream to read, write {\"breadcrumb\": [], \"metadata\": {\"selected\": true, …}}");
     }
     Tap tap =
         TapFactory.tap(

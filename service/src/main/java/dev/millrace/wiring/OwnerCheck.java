@@ -79,7 +79,9 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     try (Sink sink = wiring.sink(pipeline);
         CheckpointStore store = wiring.store(pipeline)) {
       ExclusiveSink exclusive = (ExclusiveSink) sink;
-      exclusive.identify(new PipelineIdentity(wiring.source(pipeline), /* overwrites= */ false));
+      exclusive.identify(
+          new PipelineIdentity(
+              wiring.source(pipeline), pipeline.source().operations(), /* overwrites= */ false));
       exclusive.refuseOtherPipeline(store);
     }
   }

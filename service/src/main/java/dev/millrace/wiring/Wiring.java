@@ -300,10 +300,11 @@ public final class Wiring {
             switch (pipeline.checkpoint()) {
               case CheckpointConfig.Source s ->
                   new MongoCheckpointStore(
-                      pipeline.source().uri().reveal(),
-                      s.namespace(),
-                      pipeline.name(),
-                      pipeline.source().scanning());
+                          pipeline.source().uri().reveal(),
+                          s.namespace(),
+                          pipeline.name(),
+                          pipeline.source().scanning())
+                      .following(pipeline.source().scope(config.own())::includes);
               case CheckpointConfig.File f -> PositionFile.format().open(f.path(), pipeline.name());
               case CheckpointConfig.InSink in ->
                   storeInTarget(pipeline, in.earlierFile().filter(Files::exists));

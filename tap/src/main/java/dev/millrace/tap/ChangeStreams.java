@@ -43,8 +43,7 @@ final class ChangeStreams {
     Set<Namespace> seen = new HashSet<>();
     for (TapStream stream : streams) {
       // A name with an asterisk is a pattern, and its projection would apply to other collections
-      // too.
-      // A change stream can serve a collection only once, and a catalog can list it twice.
+      // too. A change stream can serve a collection only once, and a catalog can list it twice.
       boolean isAlone =
           NamePattern.isPattern(stream.namespace().toString()) || !seen.add(stream.namespace());
       List<String> key =

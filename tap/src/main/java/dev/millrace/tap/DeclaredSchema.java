@@ -35,7 +35,10 @@ final class DeclaredSchema {
         name -> stream.delivers(name) || name.equals(MessageWriter.DELETED_AT);
     fields.retain(fields.propertyNames().stream().filter(arrives).toList());
     if (schema.path("required") instanceof ArrayNode required) {
-      required.removeIf(name -> !arrives.test(name.asString("")));
+      // The record of a delete has only the key.
+      Predicate<String> isInEachRecord =
+          stream.method() == TapStream.Method.LOG_BASED ? "_id"::equals : arrives;
+      required.removeIf(name -> !isInEachRecord.test(name.asString("")));
     }
     JsonMapper.shared()
         .readTree(found)

@@ -62,6 +62,12 @@ final class FieldSelection {
       deselected.add(List.of(OTHERS));
     }
     selected.addAll(List.of(this.key, List.of("_id")));
+    // Discovery does not list the fields that a projection computes, so only a name deselects them.
+    projection.forEach((field, value) -> {
+      if (TapProjection.isComputed(value)) {
+        selected.add(List.of(field.split("\\.", -1)));
+      }
+    });
     deselected.forEach(path -> deselect(id, path));
     projection.forEach((field, value) -> {
       if (value.equals(new BsonString("$$ROOT"))) {
@@ -76,8 +82,8 @@ final class FieldSelection {
         path -> Stream.concat(copy.stream(), path.stream()).toList();
     omitted.addAll(omitted.stream().map(within).toList());
     Map<List<String>, Set<String>> nested = new HashMap<>(only);
-    // The top-level list names the fields of the record, such as the copy itself.
-    nested.remove(List.<String>of());
+    // If the user has selected nothing but the copy, the list does not describe the copy's fields.
+    nested.remove(List.<String>of(), Set.copyOf(List.of("_id", key.getFirst(), copy.getFirst())));
     nested.forEach((path, names) -> only.putIfAbsent(within.apply(path), names));
   }
 

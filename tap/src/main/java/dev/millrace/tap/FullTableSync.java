@@ -211,18 +211,14 @@ final class FullTableSync {
    * thread-safe.
    */
   private final class Pages {
-
     private final UUID uuid;
-
     private final BsonValue last;
     private @Nullable BsonValue after;
     private int size = FIRST_ROWS;
     private boolean beforeLast = true;
 
     Pages(UUID uuid, @Nullable BsonValue after, BsonValue last) {
-
       this.uuid = uuid;
-
       this.after = after;
       this.last = last;
     }

@@ -6,6 +6,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
@@ -39,13 +40,14 @@ public final class OtherTaps {
   private OtherTaps() {}
 
   private static List<Key> keys(JsonNode config) {
-    // Without this key, database and start_date have the meaning that singer-io's tap gives them.
-    boolean isOfMeltanoLabs = isSet(config.path("mongodb_connection_string"));
+    // Without this key, the config may be of singer-io's tap, which ignores keys such as
+    // start_date.
+    boolean isOfMeltanoLabs = isOfMeltanoLabs(config);
     return List.of(
         new Key(
             "stream_maps",
             SDK,
-            "deselect fields in the catalog, compute them in tap-mongodb.projection, or move the maps to a mapper such as meltano-map-transformer"),
+            "set describe_all_fields: true and select the fields that you want, or move the maps to a mapper such as meltano-map-transformer"),
         new Key("flattening_enabled", SDK, "set it in the target"),
         new Key("batch_config", SDK, "let the target read RECORD messages"),
         new Key("mongo", Z3Z1MA, CONNECT),
@@ -56,14 +58,18 @@ public final class OtherTaps {
         new Key(
             "strategy",
             Z3Z1MA,
-            "set tap-mongodb.projection to {\"document\": \"$$ROOT\"} in the catalog",
+            "set tap-mongodb-projection to {\"document\": \"$$ROOT\"} in the catalog",
             it -> is(it, "envelope")),
         new Key(
             "strategy",
             Z3Z1MA,
             "set describe_all_fields: true",
             it -> is(it, "infer") && !isSet(config.path("describe_all_fields"))),
-        new Key("database", MELTANO_LABS, SELECT, any -> isOfMeltanoLabs),
+        new Key(
+            "infer_schema",
+            Z3Z1MA,
+            "set describe_all_fields: true",
+            any -> !isSet(config.path("describe_all_fields"))),
         new Key(
             "start_date",
             MELTANO_LABS,
@@ -78,7 +84,7 @@ public final class OtherTaps {
         new Key(
             "datetime_conversion",
             MELTANO_LABS,
-            "convert dates with $toLong in tap-mongodb.projection",
+            "convert dates with $toLong in tap-mongodb-projection",
             it -> is(it, "datetime_ms")),
         new Key(
             "operation_types",
@@ -109,25 +115,41 @@ public final class OtherTaps {
   }
 
   /**
-   * With {@code auth_database}, PipelineWise's tap reads only {@code database}. Millrace accepts
-   * both keys too, so it refuses only to begin a stream of another database.
+   * The taps of PipelineWise and MeltanoLabs read only {@code database}. Millrace accepts their
+   * keys for the login too, so it refuses only to begin a stream of another database.
    */
   public static Optional<ConfigProblem> inSelection(
       JsonNode config, List<TapStream> streams, TapState state) {
     String only = config.path("database").asString("");
-    if (!isSet(config.path("auth_database")) || only.isEmpty() || only.equals("admin")) {
-      return Optional.empty();
-    }
     List<TapStream> others =
         streams.stream().filter(it -> !it.namespace().database().equals(only)).toList();
-    return others.isEmpty() || others.stream().anyMatch(state::has)
-        ? Optional.empty()
-        : Optional.of(
+    boolean isOfOtherTap = isSet(config.path("auth_database")) || isOfMeltanoLabs(config);
+    return isOfOtherTap && others.stream().noneMatch(state::has)
+        ? beyondDatabase(config, others.stream().map(it -> it.namespace().database()).toList())
+        : Optional.empty();
+  }
+
+  /** Refuses a discovery that would list more databases than MeltanoLabs' tap does. */
+  public static Optional<ConfigProblem> inDiscovery(
+      JsonNode config, Supplier<List<String>> databases) {
+    return isOfMeltanoLabs(config) ? beyondDatabase(config, databases.get()) : Optional.empty();
+  }
+
+  private static Optional<ConfigProblem> beyondDatabase(JsonNode config, List<String> databases) {
+    String only = config.path("database").asString("");
+    return databases.stream()
+        .filter(it -> !Set.of("", "admin").contains(only) && !it.equals(only))
+        .findFirst()
+        .map(other ->
             new ConfigProblem(
                 "database",
-                "the only database that %s would read, but the catalog also selects %s"
-                    .formatted(PIPELINEWISE, others.getFirst().id()),
-                "a catalog that selects only %s-*, or a config without this key".formatted(only)));
+                "the only database that %s would read, but Millrace would also read %s"
+                    .formatted(isOfMeltanoLabs(config) ? MELTANO_LABS : PIPELINEWISE, other),
+                "a config without it: instead, " + SELECT));
+  }
+
+  private static boolean isOfMeltanoLabs(JsonNode config) {
+    return isSet(config.path("mongodb_connection_string"));
   }
 
   /**
@@ -146,8 +168,7 @@ public final class OtherTaps {
     JsonNode fields = stream.path("schema").path("properties");
     // That projection is the advised way to keep a column with the whole document.
     boolean lacksDocument =
-        fields.has("document")
-            && !metadata.path("tap-mongodb.projection").toString().contains("$$ROOT");
+        fields.has("document") && !TapProjection.in(metadata).toString().contains("$$ROOT");
     if (lacksDocument && fields.has("object_id") && fields.has("replication_key")) {
       return Optional.of(MELTANO_LABS);
     }

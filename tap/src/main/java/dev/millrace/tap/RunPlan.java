@@ -7,6 +7,7 @@ import dev.millrace.source.mongo.Scope;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,8 +43,15 @@ record RunPlan(
   }
 
   private static void tryProjection(TapContext context, TapStream stream) {
+    BsonDocument projection = stream.subset().projection();
+    // MongoDB 4.2 takes an expression for a 1, and reports no error.
+    boolean isTooOld =
+        context.tables().version().startsWith("MongoDB 4.2.")
+            && projection.values().stream().anyMatch(TapProjection::isComputed);
     Optional<String> reason =
-        context.pages().rejectionOf(stream.namespace(), stream.subset().projection());
+        isTooOld
+            ? Optional.of("expressions need MongoDB 4.4")
+            : context.pages().rejectionOf(stream.namespace(), projection);
     if (reason.isPresent()) {
       throw Failure.fatal(
           "MR-TAP-REFUSED",

@@ -174,7 +174,7 @@ public final class TapCatalog {
   }
 
   private Subset subset(String key, JsonNode metadata, Optional<String> replicationKey) {
-    JsonNode given = metadata.path("tap-mongodb.projection");
+    JsonNode given = TapProjection.in(metadata);
     String text = given.isContainer() ? given.toString() : given.asString("");
     if (text.isBlank() || text.equals("\"\"")) {
       return Subset.ALL;

@@ -44,7 +44,7 @@ public final class TapFactory {
    */
   public static TapConfig reachable(TapConfig config) {
     Secret direct = config.directUri().orElse(null);
-    if (direct == null || answers(config.uri()) || !answers(direct)) {
+    if (direct == null || knowsPrimary(config.uri()) || !knowsPrimary(direct)) {
       return config;
     }
     LOG.info(
@@ -52,11 +52,15 @@ public final class TapFactory {
     return config.connectingTo(direct);
   }
 
-  private static boolean answers(Secret uri) {
+  /** A member that knows no primary may be cut off, and its data may be old. */
+  private static boolean knowsPrimary(Secret uri) {
     try (MongoClient client =
         MongoFailures.opened("the source", () -> MongoClients.connect(uri.reveal()))) {
-      client.getDatabase("admin").runCommand(new BsonDocument("ping", new BsonInt32(1)));
-      return true;
+      // Unlike hello, every version has this command.
+      return client
+          .getDatabase("admin")
+          .runCommand(new BsonDocument("isMaster", new BsonInt32(1)))
+          .containsKey("primary");
     } catch (MongoException e) {
       // The run reports any other error, such as a wrong password.
       return !(e instanceof MongoTimeoutException);

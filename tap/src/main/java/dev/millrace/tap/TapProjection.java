@@ -4,6 +4,7 @@ import dev.millrace.source.Subset;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import tools.jackson.databind.JsonNode;
 
 /**
  * Reads {@code tap-mongodb.projection}, which may be any projection of {@code find} that keeps the
@@ -14,6 +15,17 @@ final class TapProjection {
       "a JSON object as MongoDB's find accepts it, such as {\"status\": 1, \"city\": \"$address.city\"}. It cannot have both 1 and 0, remove _id, or compute _id or the replication key";
 
   private TapProjection() {}
+
+  /**
+   * Finds the projection in a stream's metadata. Meltano cannot set a key with a dot, so it has a
+   * second name.
+   */
+  static JsonNode in(JsonNode metadata) {
+    return metadata.path(
+        metadata.has("tap-mongodb-projection")
+            ? "tap-mongodb-projection"
+            : "tap-mongodb.projection");
+  }
 
   /** Returns the projection to send to MongoDB; empty if the given one is invalid. */
   static Optional<BsonDocument> of(BsonDocument given, Optional<String> replicationKey) {
@@ -42,6 +54,13 @@ final class TapProjection {
 
   static boolean hasExpressions(BsonDocument projection) {
     return !projection.values().stream().allMatch(TapProjection::isFlag);
+  }
+
+  /** Whether the value makes a new field, which {@code find} can do since MongoDB 4.4. */
+  static boolean isComputed(BsonValue value) {
+    return !isFlag(value)
+        && !(value instanceof BsonDocument it
+            && (it.containsKey("$slice") || it.containsKey("$elemMatch")));
   }
 
   private static boolean isFlag(BsonValue value) {

@@ -36,7 +36,6 @@ final class TypeScan {
                   context.keepingAlive(read::keepAlive))) {
         long documents = 0;
         for (var page = ahead.next(); page.isPresent(); page = ahead.next()) {
-
           for (Row row : page.get()) {
             RawValue document = context.messages().delivered(stream, row.document());
             retries.reached(++documents);

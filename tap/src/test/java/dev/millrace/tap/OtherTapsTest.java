@@ -36,7 +36,6 @@ class OtherTapsTest {
         "prefix: 'a'",
         "operation_types: ['insert']",
         "srv: 'true'",
-        "database: 'shop', mongodb_connection_string: 'mongodb://h'",
         "start_date: '2024-01-01', mongodb_connection_string: 'mongodb://h'"
       })
   void refusesAKeyThatWouldGiveOtherData(String keys) {
@@ -86,6 +85,14 @@ class OtherTapsTest {
             catalog(wrapped, database + ", 'tap-mongodb.projection': {document: '$$ROOT'}")
                 .problems())
         .isEmpty();
+  }
+
+  @Test
+  void discoversNoDatabaseBesidesThatOfMeltanoLabs() {
+    JsonNode config = json("{database: 'shop', mongodb_connection_string: 'mongodb://h'}");
+
+    assertThat(OtherTaps.inDiscovery(config, () -> List.of("shop", "staff"))).isPresent();
+    assertThat(OtherTaps.inDiscovery(config, () -> List.of("shop"))).isEmpty();
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.Subset;
 import java.util.List;
 import java.util.Optional;
@@ -215,6 +216,19 @@ class TapInputTest {
     assertThat(stream.subset().projection())
         .isEqualTo(BsonDocument.parse(projection.replaceAll("([\\w.]+):", "'$1':")));
     assertThat(stream.fields().omitted()).hasToString(omitted);
+  }
+
+  @Test
+  void aListOfSelectedFieldsAppliesWithinACopyOfTheDocument() {
+    TapStream stream =
+        withFields(
+            "\"replication-method\": \"FULL_TABLE\", \"tap-mongodb-projection\": {\"document\": \"$$ROOT\"}",
+            field("\"name\"", "\"selected\": true") + "," + field("\"*\"", "\"selected\": false"));
+    RawValue read =
+        RawValue.of(BsonDocument.parse("{_id: 1, document: {_id: 1, name: 'a', ssn: 'b'}}"));
+
+    assertThat(FieldRemover.without(stream.fields(), read).toDocument())
+        .isEqualTo(BsonDocument.parse("{_id: 1, document: {_id: 1, name: 'a'}}"));
   }
 
   @Test

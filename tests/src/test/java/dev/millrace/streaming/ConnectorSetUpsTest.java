@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.CreateCollectionOptions;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
 import dev.millrace.harness.Relay;
 import dev.millrace.harness.RelayFixture;
 import dev.millrace.lab.Lab;
@@ -116,17 +118,24 @@ class ConnectorSetUpsTest extends RelayFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(booleans = {false, true})
-  void ignoresThePositionOfAnotherConnector(boolean hasSameNames) throws Exception {
+  @ValueSource(strings = {"database", "deployment", "operation"})
+  void ignoresThePositionOfAnotherConnector(String difference) throws Exception {
     addStream(stream, stream + ".*.*.*");
     storeToken(insertWithConnector(collection("users"), 1, it -> it));
     insert("users", 2, 2);
-    insertWithConnector(
-        otherUsers(), 9, it -> hasSameNames ? it.replace(otherDatabase, database) : it);
+    switch (difference) {
+      case "database" -> insertWithConnector(otherUsers(), 9, it -> it);
+      case "deployment" ->
+          insertWithConnector(otherUsers(), 9, it -> it.replace(otherDatabase, database));
+      default -> insertWithConnector(collection("users"), 9, it -> it.replace("insert", "update"));
+    }
 
-    running();
+    running("MONGO_WATCH_OPERATIONS=insert");
 
-    awaitMessages("users.insert.1", "users.insert.9", "users.insert.2");
+    Awaitility.await()
+        .untilAsserted(() ->
+            assertThat(messages(stream))
+                .startsWith("users.insert.1", "users.insert.9", "users.insert.2"));
   }
 
   @Test
@@ -140,7 +149,14 @@ class ConnectorSetUpsTest extends RelayFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"database", "collection", "collection and store"})
+  @ValueSource(
+      strings = {
+        "database",
+        "collection",
+        "collection and store",
+        "more collections and store",
+        "operation and store"
+      })
   void refusesASecondPipelineAndLeavesTheFirstAlone(String difference) {
     Relay first = running();
     insert("users", 1, 1);
@@ -148,7 +164,12 @@ class ConnectorSetUpsTest extends RelayFixture {
     otherUsers().insertOne(new BsonDocument());
     awaitMessages("users.insert.1");
     String[] settings = {
-      difference.equals("database") ? ofOtherDatabase() : "MONGO_WATCH_COLLECTIONS=movies",
+      switch (difference) {
+        case "database" -> ofOtherDatabase();
+        case "more collections and store" -> "MONGO_WATCH_COLLECTIONS=users,movies";
+        case "operation and store" -> "MONGO_WATCH_OPERATIONS=update";
+        default -> "MONGO_WATCH_COLLECTIONS=movies";
+      },
       "MONGO_RESUME_TOKENS_COLLECTION=" + (difference.endsWith("store") ? "own" : TOKENS)
     };
 
@@ -163,20 +184,49 @@ class ConnectorSetUpsTest extends RelayFixture {
   }
 
   @Test
-  void ofTwoPipelinesThatStartOnAnEmptyStreamTheFirstToPublishKeepsIt() {
-    Relay first = running();
-    // A higher term must not look like a takeover to the other pipeline.
-    first.stop();
-    first.run();
-    Relay second = running(ofOtherDatabase());
+  void refusesASecondPipelineBeforeTheFirstHasPublished() {
+    running();
+    Awaitility.await()
+        .until(() ->
+            collection(TOKENS).countDocuments(Filters.regex("checkpoint.mark", "stream")) > 0);
+    otherUsers().insertOne(new BsonDocument());
+
+    // On a busy machine, the first pipeline may answer too late for one attempt.
+    Awaitility.await()
+        .untilAsserted(() ->
+            assertThat(millrace(variablesWith(ofOtherDatabase()), "check").out())
+                .contains("MR-POSITION-SHARED"));
+  }
+
+  @Test
+  void aRefusedPipelineKeepsItsPositionIfItFollowsTheAdvice() throws Exception {
+    Relay late = running(ofOtherDatabase());
+    late.stop();
+    otherUsers().insertOne(new BsonDocument("_id", new BsonInt32(9)));
+    running();
     insert("users", 1, 1);
     awaitMessages("users.insert.1");
 
-    otherUsers().insertOne(new BsonDocument());
+    late.start();
+    String token = late.awaitStopped().replaceAll("(?s).*position set --token (\\w+).*", "$1");
+    String[] settings = {ofOtherDatabase(), "NATS_STREAM_NAME=" + stream + "_own"};
+    assertThat(millrace(variablesWith(settings), "position", "set", "--token", token).code())
+        .isZero();
+    running(settings).awaitEvents(1);
 
-    assertThat(second.awaitStopped()).contains("MR-POSITION-SHARED");
+    assertThat(messages(stream + "_own")).containsExactly(stream + "_own.users.insert.9");
+  }
+
+  @Test
+  void takesItsOwnTokenFromACollectionThatTwoConnectorsShare() throws Exception {
+    addStream(stream, stream + ".*.*.*");
+    storeToken(insertWithConnector(collection("users"), 1, it -> it));
     insert("users", 2, 2);
-    awaitMessages("users.insert.1", "users.insert.2");
+    storeToken(insertWithConnector(collection("movies"), 9, it -> it));
+
+    running("NATS_STREAM_NAME=" + stream + "_own").awaitEvents(1);
+
+    assertThat(messages(stream + "_own")).containsExactly(stream + "_own.users.insert.2");
   }
 
   @Test
@@ -186,7 +236,16 @@ class ConnectorSetUpsTest extends RelayFixture {
     awaitMessages("users.insert.1");
     first.stop();
 
+    // A kill would have left its owner in the store.
+    collection(TOKENS)
+        .updateMany(
+            Filters.exists("checkpoint"),
+            Updates.set("owner", BsonDocument.parse("{instance: 'killed', address: ''}")));
     running("MONGO_WATCH_COLLECTIONS=movies").stop();
+    assertThat(
+            millrace(variablesWith("MONGO_WATCH_COLLECTIONS=movies"), "position", "set", "--now")
+                .code())
+        .isZero();
     insert("movies", 2, 2);
     Relay edited = running("MONGO_WATCH_COLLECTIONS=movies");
     awaitMessages("users.insert.1", "movies.insert.2");
@@ -194,7 +253,7 @@ class ConnectorSetUpsTest extends RelayFixture {
 
     collection(TOKENS).drop();
     insert("movies", 3, 3);
-    running("MONGO_WATCH_COLLECTIONS=movies,actors");
+    running("MONGO_WATCH_COLLECTIONS=movies");
     awaitMessages("users.insert.1", "movies.insert.2", "movies.insert.3");
   }
 

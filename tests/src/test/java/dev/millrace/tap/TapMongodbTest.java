@@ -331,7 +331,11 @@ class TapMongodbTest {
 
       // As through a tunnel, the config names the replica set, but its primary is out of reach.
       singer = new SingerFolder(folder, settings(set, 1 - primary));
-      set.kill(primary);
+      set.failPoint(
+          "failCommand",
+          new BsonString("alwaysOn"),
+          BsonDocument.parse(
+              "{failCommands: ['hello', 'isMaster'], closeConnection: true, appName: 'millrace'}"));
       assertSameRows(SingerFolder.selected(catalog, TapStream.Method.FULL_TABLE), null, 2);
     }
   }

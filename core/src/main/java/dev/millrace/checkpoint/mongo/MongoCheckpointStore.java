@@ -10,12 +10,9 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
-import com.mongodb.client.model.Aggregates;
-import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.ReturnDocument;
-import com.mongodb.client.model.Sorts;
 import com.mongodb.client.result.UpdateResult;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
@@ -29,7 +26,6 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.mongo.Members;
@@ -42,6 +38,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -51,7 +48,6 @@ import org.bson.BsonNull;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
-import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -78,12 +74,6 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
 
   private static final BsonDocument UPDATED_AT = new BsonDocument("updatedAt", BsonBoolean.TRUE);
 
-  /**
-   * How many of the newest tokens of mongodb-nats-connector to compare. It keeps a token for every
-   * change, and only {@code _id} has an index.
-   */
-  private static final int COMPARED_TOKENS = 100_000;
-
   private final String uri;
   private final MongoClient client;
   private final MongoCollection<BsonDocument> collection;
@@ -104,6 +94,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
    */
   private volatile @Nullable KnownState knownState;
 
+  private Predicate<Namespace> follows = any -> true;
   private volatile boolean closed;
 
   /**
@@ -171,6 +162,15 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
             .withWriteConcern(MAJORITY);
     this.id = new BsonString(pipeline);
     this.audit = new AuditDocuments(collection, pipeline);
+  }
+
+  /**
+   * Names the pipeline's collections, by which it chooses among the tokens of several connectors.
+   */
+  @Internal
+  public MongoCheckpointStore following(Predicate<Namespace> collections) {
+    follows = collections;
+    return this;
   }
 
   @Override
@@ -505,39 +505,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
         new Owner(owner.getString("instance").getValue(), owner.getString("address").getValue()));
   }
 
-  /**
-   * Returns the token of mongodb-nats-connector that is latest in the stream. The connector itself
-   * chooses the highest ObjectId, whose token can be older if two of its processes wrote within a
-   * second.
-   */
   private Optional<Checkpoint> connectorCheckpoint() {
-    BsonDocument newest = newestOfTheConnector("^(82([0-9A-Fa-f]{2}){11,})$");
-    if (newest == null) {
-      if (newestOfTheConnector("") != null) {
-        throw Failure.fatal(
-            "MR-STATE-UNREADABLE",
-            "collection %s has documents of mongodb-nats-connector, but none of them contains a resume token: store its last token there, or delete these documents to start from the newest change"
-                .formatted(collection.getNamespace()));
-      }
-      return Optional.empty();
-    }
-    Position position = Position.of(newest.getString("value").getValue());
-    LOG.info("resuming from the position that mongodb-nats-connector stored: {}", position);
-    return Optional.of(new Checkpoint(position, Term.NONE, "", "", ""));
-  }
-
-  private @Nullable BsonDocument newestOfTheConnector(String pattern) {
-    return collection
-        .aggregate(
-            List.of(
-                Aggregates.match(
-                    Filters.and(
-                        Filters.type("_id", BsonType.OBJECT_ID), Filters.regex("value", pattern))),
-                Aggregates.sort(Sorts.descending("_id")),
-                Aggregates.limit(COMPARED_TOKENS),
-                Aggregates.sort(Sorts.descending("value")),
-                Aggregates.limit(1)))
-        .first();
+    return new ConnectorTokens(client, collection, follows).checkpoint();
   }
 
   private <T> T translatingErrors(String doing, Supplier<T> action) {

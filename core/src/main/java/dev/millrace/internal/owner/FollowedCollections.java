@@ -18,11 +18,6 @@ record FollowedCollections(List<Pattern> patterns) {
       return NamePattern.meet(database, other.database)
           && NamePattern.meet(collection, other.collection);
     }
-
-    private boolean covers(Pattern other) {
-      return NamePattern.matches(database, other.database)
-          && NamePattern.matches(collection, other.collection);
-    }
   }
 
   /** A scope that is unknown may have any collection. */
@@ -44,15 +39,10 @@ record FollowedCollections(List<Pattern> patterns) {
   }
 
   boolean includes(Namespace name) {
-    return covers(new Pattern(name.database(), name.collection()));
-  }
-
-  boolean includesAll(FollowedCollections other) {
-    return other.patterns.stream().allMatch(this::covers);
-  }
-
-  private boolean covers(Pattern other) {
-    return patterns.stream().anyMatch(it -> it.covers(other));
+    return patterns.stream()
+        .anyMatch(it ->
+            NamePattern.matches(it.database(), name.database())
+                && NamePattern.matches(it.collection(), name.collection()));
   }
 
   boolean sharesCollectionWith(FollowedCollections other) {

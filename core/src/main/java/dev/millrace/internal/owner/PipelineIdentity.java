@@ -3,22 +3,27 @@ package dev.millrace.internal.owner;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.internal.DeploymentIds;
 import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.internal.ResumeTokens;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import java.util.HashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a resume position in an {@link ExclusiveSink} is this pipeline's. It compares the
@@ -29,10 +34,13 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class PipelineIdentity {
-  public static final String CODE = "MR-POSITION-SHARED";
+  private static final String CODE = "MR-POSITION-SHARED";
+
+  private static final Logger LOG = LoggerFactory.getLogger(PipelineIdentity.class);
 
   private final SourceOpener opener;
   private final Origin origin;
+  private final Set<Operation> operations;
   private final boolean overwrites;
   private final Map<CopyState.Edits, Facts> factsByEdits = new HashMap<>();
   private @Nullable Map<Namespace, CopySource.Entry.Copyable> collections;
@@ -40,7 +48,8 @@ public final class PipelineIdentity {
   /** What this pipeline would store in a checkpoint about its source. */
   private record Facts(String deployment, String scope) {}
 
-  public PipelineIdentity(SourceOpener opener, boolean overwrites) {
+  public PipelineIdentity(SourceOpener opener, Set<Operation> operations, boolean overwrites) {
+    this.operations = operations;
     this.opener = opener;
     this.origin = Origin.of(opener, CopyState.Edits.NONE);
     this.overwrites = overwrites;
@@ -65,15 +74,15 @@ public final class PipelineIdentity {
   }
 
   /**
-   * Whether this pipeline delivers everything that the writer of the checkpoint did. It is then the
-   * same pipeline, which may have been renamed or have lost its checkpoint store.
+   * Whether this pipeline has the source, the collections and the rules that the checkpoint names.
+   * It is then the same pipeline, which may have been renamed or have lost its checkpoint store.
    */
-  public boolean succeeds(Checkpoint found) {
+  public boolean hasSettingsOf(Checkpoint found) {
     Facts own = factsFor(found);
     return !hasOtherDeployment(found)
         && (found.scope().isEmpty()
             || (DocumentFingerprints.describeSameDocuments(found.scope(), own.scope())
-                && FollowedCollections.in(own.scope()).includesAll(followedBy(found))));
+                && FollowedCollections.in(own.scope()).equals(followedBy(found))));
   }
 
   /** Whether this pipeline reads a database that the writer of the checkpoint did. */
@@ -83,11 +92,39 @@ public final class PipelineIdentity {
 
   /**
    * Whether another pipeline with the same name uses this pipeline's checkpoint store: one that has
-   * not stopped, and has no collection in common with this one.
+   * not recorded its stop, and has no collection in common with this one.
    */
-  public boolean isOfRunningNamesake(CheckpointStore.Stored stored) {
+  public boolean isOfUnstoppedNamesake(CheckpointStore.Stored stored) {
     return stored.owner().isPresent()
         && stored.checkpoint().filter(it -> !sharesCollectionWith(it)).isPresent();
+  }
+
+  /**
+   * Warns if the stored checkpoint may be that of a stopped pipeline with the same name. An edit
+   * looks the same.
+   */
+  public void warnIfOfOtherCollections(Checkpoint stored) {
+    if (!sharesCollectionWith(stored)) {
+      LOG.warn(
+          "{}: this pipeline takes over a resume position that was stored for {}. If those collections belong to a second pipeline with the same name, it will skip changes: give it its own name, and run `millrace position set --token {}` for it",
+          CODE,
+          followedBy(stored).description(),
+          stored.position().data());
+    }
+  }
+
+  /** Whether two checkpoints name a common database, which may be in different deployments. */
+  public static boolean nameSameDatabase(Checkpoint one, Checkpoint other) {
+    return followedBy(one).sharesDatabaseWith(followedBy(other));
+  }
+
+  public boolean delivers(Operation operation) {
+    return operations.contains(operation);
+  }
+
+  /** Whether the pipeline leaves out any kind of change of a document. */
+  public boolean omitsOperations() {
+    return Stream.of(Operation.values()).anyMatch(it -> it.isOnDocument() && !delivers(it));
   }
 
   private boolean sharesCollectionWith(Checkpoint found) {
@@ -108,7 +145,7 @@ public final class PipelineIdentity {
 
   /**
    * Whether an event is of this source's collection, and not of one with the same name in another
-   * MongoDB. The resume token of an event contains the UUID of its collection.
+   * MongoDB.
    */
   public boolean hasEvent(Namespace collection, Position event) {
     if (collections == null) {
@@ -123,11 +160,7 @@ public final class PipelineIdentity {
       }
     }
     CopySource.Entry.Copyable listed = collections.get(collection);
-    return listed != null
-        && event
-            .data()
-            .toLowerCase(Locale.ROOT)
-            .contains(listed.uuid().toString().replace("-", ""));
+    return listed != null && ResumeTokens.isOfCollection(event.data(), listed.uuid());
   }
 
   /**
@@ -157,7 +190,7 @@ public final class PipelineIdentity {
       String code, String followed, String place, String remedy) {
     return Failure.fatal(
         code,
-        "%s has the resume position of another pipeline, which follows %s. If both used it, they would skip changes. To run both, %s. If that pipeline will never run again, add --overwrite to `run` or `copy` once"
+        "%s belongs to another pipeline, which follows %s. If both used its resume position, they would skip changes. To run both, %s. If that was this pipeline before an edit, or will never run again, add --overwrite to `run` or `copy` once"
             .formatted(place, followed, remedy));
   }
 

@@ -41,6 +41,7 @@ import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /** Implements {@link Tables} for MongoDB, over one connection. */
 @Unlisted
@@ -185,7 +186,12 @@ public final class MongoTables implements Tables {
       if (!MongoRefusals.isForbidden(e) || MongoFailures.isMissingLogin(e)) {
         throw e;
       }
-      LOG.info("leaving out {}, because the MongoDB user may not read it", what);
+      // Few users may read admin, and few need to.
+      LOG.atLevel(what.equals("database admin") ? Level.DEBUG : Level.WARN)
+          .log(
+              "MR-SOURCE-PRIVILEGE: the catalog lacks {}, because the MongoDB user has no privilege{}. To read it, grant the role `read`",
+              what,
+              MongoRefusals.forbiddenCommand(e));
       return Optional.empty();
     }
   }

@@ -11,26 +11,22 @@ class FollowedCollectionsTest {
       delimiter = '|',
       textBlock =
           """
-          shop/users/insert          | ab12 shop/users/insert | true  | true  | true
-          shop/*/-logs/insert        | shop/a,b_*/insert      | true  | true  | true
-          shop/a,b/insert            | shop/b,c/insert        | false | true  | true
-          shop/a_*/insert            | shop/b_*/insert        | false | false | true
-          shop/*/insert              | staff/*/insert         | false | false | false
-          */shop.fs.*,staff.a/insert | shop/fs.files/insert   | true  | true  | true
-          */*/insert                 | staff/a/insert         | true  | true  | true
-          */eu_*.a/insert            | */us_*.a/insert        | false | false | false
-          shop/a/insert              | ''                     | false | true  | true
+          shop/users/insert          | ab12 shop/users/insert | true  | true
+          shop/*/-logs/insert        | shop/a,b_*/insert      | true  | true
+          shop/a,b/insert            | shop/b,c/insert        | true  | true
+          shop/a_*/insert            | shop/b_*/insert        | false | true
+          shop/*/insert              | staff/*/insert         | false | false
+          */shop.fs.*,staff.a/insert | shop/fs.files/insert   | true  | true
+          */*/insert                 | staff/a/insert         | true  | true
+          */eu_*.a/insert            | */us_*.a/insert        | false | false
+          shop/a/insert              | ''                     | true  | true
           """)
   void comparesTheCollectionsOfTwoScopes(
-      String scope,
-      String otherScope,
-      boolean includesAll,
-      boolean sharesCollection,
-      boolean sharesDatabase) {
+      String scope, String otherScope, boolean sharesCollection, boolean sharesDatabase) {
+
     FollowedCollections one = FollowedCollections.in(scope);
     FollowedCollections other = FollowedCollections.in(otherScope);
 
-    assertThat(one.includesAll(other)).isEqualTo(includesAll);
     assertThat(one.sharesCollectionWith(other)).isEqualTo(sharesCollection);
     assertThat(one.sharesDatabaseWith(other)).isEqualTo(sharesDatabase);
   }

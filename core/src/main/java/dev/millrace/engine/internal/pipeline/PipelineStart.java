@@ -91,7 +91,8 @@ public record PipelineStart(
 
       Overwrite overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
       if (sink instanceof ExclusiveSink exclusive) {
-        exclusive.identify(new PipelineIdentity(plan.source(), overwrite != null));
+        exclusive.identify(
+            new PipelineIdentity(plan.source(), plan.operations(), overwrite != null));
         if (overwrite == null) {
           leadershipTerm.refuseOtherPipeline(exclusive, store);
         }

@@ -83,13 +83,13 @@ public final class JetStreamCodes implements CodeSection {
             "MR-NATS-SUBJECTS",
             Reaction.STOPS,
             "The stream lacks a subject of the pipeline's messages, or another stream has it.",
-            "Run the command in the message, then `millrace restart`."),
+            "Change the subjects as the message says, then run `millrace restart`."),
         new Code(
             "MR-NATS-RETENTION",
             Reaction.STOPS,
             "The stream has interest or work queue retention, which deletes the resume "
                 + "position.",
-            "Use a stream with limits retention. A work queue can source from it."),
+            "For interest retention, run `nats stream edit STREAM --retention limits --discard old --max-age 7d`, with an age that suits your consumers. A work queue must source from a second stream."),
         new Code(
             "MR-NATS-NO-ACK",
             Reaction.STOPS,

@@ -37,6 +37,7 @@ import dev.millrace.targets.nats.publish.StoredSnapshotProgress;
 import dev.millrace.targets.nats.publish.WritePosition;
 import dev.millrace.targets.nats.stream.OwnMessages;
 import dev.millrace.targets.nats.stream.ResumeDecision;
+import dev.millrace.targets.nats.stream.RunningPipelines;
 import dev.millrace.targets.nats.stream.StreamAdmin;
 import dev.millrace.targets.nats.stream.StreamMark;
 import dev.millrace.targets.nats.stream.StreamSetup;
@@ -76,6 +77,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
   private final String pipeline;
   private final NatsSession session;
   private final StreamAdmin admin;
+  private final RunningPipelines running;
   private final Subjects subjects;
   private final DeadLetterSubjects deadLetters;
   private final RetriedDocuments retries = new RetriedDocuments();
@@ -83,9 +85,6 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
   private final LongSupplier nanoClock;
   private Optional<PipelineIdentity> identity = Optional.empty();
   private @Nullable Writers writers;
-
-  /** Whether the pipeline's checkpoint has a {@link StreamMark}, which a first start's lacks. */
-  private boolean isCheckpointMarked;
 
   /**
    * The components that write batches. They are created after the stream's last sequence has been
@@ -106,6 +105,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
     this.pipeline = pipeline;
     this.session = config.connect("millrace " + pipeline);
     this.admin = new StreamAdmin(session, config.neededSubjects());
+    this.running = new RunningPipelines(session);
     this.subjects = new Subjects(config.stream(), config.databaseInSubject());
     this.deadLetters = new DeadLetterSubjects(new DeadLetterMessages(admin, subjects));
   }
@@ -160,13 +160,15 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
     PipelineIdentity self = identity.orElseThrow();
     Optional<CheckpointStore.Stored> state = store.read();
     Optional<Checkpoint> stored = state.flatMap(CheckpointStore.Stored::checkpoint);
-    if (state.filter(self::isOfRunningNamesake).isPresent()) {
+    if (state.filter(self::isOfUnstoppedNamesake).isPresent()
+        && StreamMark.of(stored.orElseThrow().mark()).filter(running::isNoneRunning).isEmpty()) {
       throw self.refusal(
           stored.orElseThrow(),
           "the checkpoint store",
           "give this pipeline another name and stream, or another NATS_STREAM_NAME");
     }
-    admin.find().ifPresent(new OwnMessages(admin, stored, identity)::find);
+    admin.find().ifPresent(new OwnMessages(admin, running, stored, identity)::find);
+    stored.ifPresent(self::warnIfOfOtherCollections);
   }
 
   /**
@@ -180,13 +182,13 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
   @Override
   public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
     OwnMessages.Found found =
-        new OwnMessages(admin, stored, identity).find(setup().prepare(config.replicas()));
+        new OwnMessages(admin, running, stored, identity).find(setup().prepare(config.replicas()));
     StreamView stream = found.stream();
     JetStreamCheck.warnings(config, stream)
         .forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
     StreamTail tail = found.tail();
     Optional<Checkpoint> start = prepareWriters(stream, tail.last(), term, stored);
-    isCheckpointMarked = start.isPresent();
+
     if (allowsFastIngest(stream)
         && tail.last().orElse(null) instanceof LastMessage.Partial partial) {
       // An earlier leader may have left a non-atomic batch open. Make the server end that batch.
@@ -215,7 +217,8 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
   public void rehearse(Term term, Optional<Checkpoint> stored, Iterator<? extends Change> changes) {
     Optional<StreamView> stream = admin.find();
     if (stream.isPresent()) {
-      OwnMessages.Found found = new OwnMessages(admin, stored, identity).find(stream.get());
+      OwnMessages.Found found =
+          new OwnMessages(admin, running, stored, identity).find(stream.get());
       prepareWriters(found.stream(), found.tail().last(), term, stored);
       changes.forEachRemaining(newParcel()::add);
     }
@@ -350,16 +353,17 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
   }
 
   /**
-   * An empty batch gives the checkpoint its mark, or reports what the {@link IdleWatch} has found.
+   * Asks for an empty batch after the start, because only a batch tells the sink the checkpoint to
+   * mark and announce. A later one reports what the {@link IdleWatch} has found.
    */
   @Override
   public boolean needsParcel() {
     IdleWatch watch = writers().watch();
     watch.poll();
-    return !isCheckpointMarked || watch.error().isPresent();
+    return !running.hasAnnounced() || watch.error().isPresent();
   }
 
-  private void beforeSend(List<OutgoingMessage> messages) {
+  private void beforeSend(List<OutgoingMessage> messages, Checkpoint checkpoint) {
     Optional<MillraceException> error = writers().watch().error();
     if (error.isPresent()) {
       throw error.get();
@@ -374,7 +378,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
         }
       }
     }
-    isCheckpointMarked = true;
+    running.announce(stream.mark(), checkpoint);
   }
 
   private Writers writers() {

@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
+import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -132,9 +133,24 @@ public final class MongoPagedReads implements PagedReads {
           } catch (MongoCommandException e) {
             MongoRefusals.requireRefusal(
                 e, "listCollections", "an interrupted read of a collection begins again");
-            return Unpaged.OTHER;
+            return kindWithoutPrivilege(name);
           }
         });
+  }
+
+  /** Every user may list the names and types of the collections on which it has a privilege. */
+  private Kind kindWithoutPrivilege(Namespace name) {
+    BsonDocument command =
+        BsonDocument.parse("{listCollections: 1, nameOnly: true, authorizedCollections: true}")
+            .append("filter", new BsonDocument("name", new BsonString(name.collection())));
+    BsonArray listed =
+        client
+            .getDatabase(name.database())
+            .runCommand(command, BsonDocument.class)
+            .getDocument("cursor")
+            .getArray("firstBatch");
+    // A collection that is not listed may still exist.
+    return listed.isEmpty() ? Unpaged.OTHER : kindOf(listed.getFirst().asDocument());
   }
 
   private Kind kindOf(@Nullable BsonDocument listed) {

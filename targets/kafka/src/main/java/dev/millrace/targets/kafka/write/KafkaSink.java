@@ -181,17 +181,16 @@ public final class KafkaSink
   public void refuseOtherPipeline(CheckpointStore store) {
     PipelineIdentity self = Objects.requireNonNull(identity);
     Checkpoint found = peekAtState().checkpoint().orElse(null);
-    if (found == null || self.succeeds(found)) {
+    if (found == null || self.hasSettingsOf(found)) {
       return;
     }
     // The store is usually the state topic itself, so it cannot tell an edited pipeline from a
-    // second
-    // one. Another database counts as a second pipeline.
+    // second one. Another database counts as a second pipeline.
     boolean isEdited =
         self.sharesDatabaseWith(found)
             && store
                 .read()
-                .filter(it -> !self.isOfRunningNamesake(it))
+                .filter(it -> !self.isOfUnstoppedNamesake(it))
                 .flatMap(CheckpointStore.Stored::checkpoint)
                 .filter(it -> PipelineIdentity.haveSameWriter(found, it))
                 .isPresent();
@@ -201,6 +200,7 @@ public final class KafkaSink
           "topic " + config.stateTopic(),
           "give this pipeline another name or another `sink.state_topic`");
     }
+    self.warnIfOfOtherCollections(found);
   }
 
   /** Reads the state without creating its topic, and without waiting for open transactions. */

@@ -26,7 +26,6 @@ final class NatsOptions {
       ErrorListener listener,
       LinkTraffic traffic) {
     builder
-
         // ServerOrder chooses the server.
         .ignoreDiscoveredServers()
         .connectionName(name)

@@ -18,7 +18,6 @@ import java.util.concurrent.CompletableFuture;
  * operating system still accepts connections for a frozen server.
  */
 public final class NatsProbe implements Probe {
-
   private final List<Secret> servers;
 
   public NatsProbe(List<Secret> servers) {

@@ -39,11 +39,11 @@ public final class NatsSession implements AutoCloseable {
    */
   private static final Duration POLL_INTERVAL = Duration.ofMillis(400);
 
+  private static final int POLLS_FOR_CLIENT = 3;
   private static final int NO_RESPONDERS = 503;
   private static final int TOO_MANY_REQUESTS = 429;
 
   private final Connection connection;
-
   private final LastErrorListener errors;
   private final LinkTraffic traffic;
   private final String where;
@@ -117,11 +117,6 @@ public final class NatsSession implements AutoCloseable {
     }
   }
 
-  /** Like {@link #read}, but returns a temporary error or a missing JetStream in the reply. */
-  public Reply tryRead(String call, String body) {
-    return readFromLeader(call, body);
-  }
-
   private String infoSubject() {
     return address.api("STREAM.INFO." + address.name());
   }
@@ -133,6 +128,38 @@ public final class NatsSession implements AutoCloseable {
     } catch (IllegalStateException e) {
       return CompletableFuture.failedFuture(e);
     }
+  }
+
+  /** Replies to each request on this subject, until the connection ends. */
+  public void answer(String subject, String json) {
+    try {
+      connection
+          .createDispatcher(request -> {
+            if (request.getReplyTo() != null) {
+              connection.publish(request.getReplyTo(), json.getBytes(StandardCharsets.UTF_8));
+            }
+          })
+          .subscribe(subject);
+    } catch (IllegalStateException e) {
+      throw connectionLost(e);
+    }
+  }
+
+  /**
+   * Sends a request to another client. Returns empty if that is forbidden, or no reply comes in
+   * time.
+   */
+  public Optional<Reply> ask(String subject) {
+    long requestNumber = nextNumber();
+    if (!mayPublish(subject, null, "")) {
+      return Optional.empty();
+    }
+    // The wait is short, because the client may be a frozen leader that this one must replace.
+    Reply reply = null;
+    for (int i = 0; reply == null && i < POLLS_FOR_CLIENT; i++) {
+      reply = pollFrom(requestNumber);
+    }
+    return Optional.ofNullable(reply);
   }
 
   /** Returns an error if the connection has ended. */
@@ -282,7 +309,8 @@ public final class NatsSession implements AutoCloseable {
     return reply.isError() && NatsErrors.diagnose(reply).equals(Diagnosis.PASSING);
   }
 
-  private Reply readFromLeader(String call, String body) {
+  /** Like {@link #read}, but returns a temporary error or a missing JetStream in the reply. */
+  public Reply readFromLeader(String call, String body) {
     long first = nextNumber();
     LinkTraffic.Wait wait = traffic.beginWait();
     boolean isArriving = false;
@@ -512,8 +540,14 @@ public final class NatsSession implements AutoCloseable {
     order.advance();
     return Failure.transientFailure(
         "MR-NATS-UNREACHABLE",
-        "NATS at %s did not reply within %d s%s; Millrace connects again"
-            .formatted(where, wait.limit().toSeconds(), errors.last()),
+        "NATS at %s did not reply within %d s%s; Millrace connects again%s"
+            .formatted(
+                where,
+                wait.limit().toSeconds(),
+                errors.last(),
+                hasJetStream() || !address.domain().isEmpty()
+                    ? ""
+                    : ". That server has no JetStream. If the stream is behind a leaf node connection, set `sink.domain` or NATS_JS_DOMAIN to its domain"),
         null);
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.targets.nats.message;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.HashMap;
@@ -42,13 +43,23 @@ public record StoredMessage(
 
   /** Returns the collection that the body names; empty if it names none. */
   public Optional<Namespace> namespace() {
+    JsonNode ns = json().path("ns");
+    return ns.path("db").isString() && ns.path("coll").isString()
+        ? Optional.of(new Namespace(ns.path("db").asString(), ns.path("coll").asString()))
+        : Optional.empty();
+  }
+
+  /** Returns the operation if the message is the change of a document. */
+  public Optional<Operation> operation() {
+    return Operation.named(json().path("operationType").asString(""))
+        .filter(Operation::isOnDocument);
+  }
+
+  private JsonNode json() {
     try {
-      JsonNode ns = JsonMapper.shared().readTree(body).path("ns");
-      return ns.path("db").isString() && ns.path("coll").isString()
-          ? Optional.of(new Namespace(ns.path("db").asString(), ns.path("coll").asString()))
-          : Optional.empty();
+      return JsonMapper.shared().readTree(body);
     } catch (JacksonException notJson) {
-      return Optional.empty();
+      return JsonMapper.shared().missingNode();
     }
   }
 

@@ -14,7 +14,7 @@ import dev.millrace.targets.nats.message.OutgoingMessage.Role;
 import dev.millrace.targets.nats.message.Subjects;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /** Collects the messages of one batch, and publishes them with the checkpoint. */
@@ -30,7 +30,7 @@ public final class JetStreamBatch extends CountingParcel {
   private final DeadLetterSubjects.BatchChanges deadLetters;
   private final RetriedDocuments retries;
   private final PartialBatches partial;
-  private final Consumer<List<OutgoingMessage>> beforeSend;
+  private final BiConsumer<List<OutgoingMessage>, Checkpoint> beforeSend;
   private final List<String> skippedSubjects = new ArrayList<>();
   private final List<OutgoingMessage> messages = new ArrayList<>();
   private boolean isDivisible = true;
@@ -45,7 +45,7 @@ public final class JetStreamBatch extends CountingParcel {
   private long transactionTime = ClusterTime.NONE;
 
   /**
-   * @param beforeSend gets the messages, and throws if they must not be sent
+   * @param beforeSend gets the messages and their checkpoint, and throws if they must not be sent
    */
   public JetStreamBatch(
       Publisher publisher,
@@ -56,7 +56,7 @@ public final class JetStreamBatch extends CountingParcel {
       DeadLetterSubjects.BatchChanges deadLetters,
       RetriedDocuments retries,
       PartialBatches partial,
-      Consumer<List<OutgoingMessage>> beforeSend) {
+      BiConsumer<List<OutgoingMessage>, Checkpoint> beforeSend) {
     super(fullChanges(publisher), FULL_BYTES);
     this.fullChanges = fullChanges(publisher);
     this.partial = partial;
@@ -160,7 +160,7 @@ public final class JetStreamBatch extends CountingParcel {
 
   @Override
   public Delivery send(Checkpoint through) {
-    beforeSend.accept(messages);
+    beforeSend.accept(messages, through);
     if (rename != null) {
       moveDeadLetters(rename, through);
     }

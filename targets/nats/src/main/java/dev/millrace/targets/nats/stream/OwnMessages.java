@@ -14,11 +14,8 @@ import java.util.Optional;
  * would skip changes.
  */
 public final class OwnMessages {
-  /** What lets two pipelines run, for errors. */
-  private static final String REMEDY =
-      "give this pipeline another `sink.stream` or NATS_STREAM_NAME. Consumers can still read one stream: see \"Several pipelines\" in the manual of the NATS target";
-
   private final StreamAdmin admin;
+  private final RunningPipelines running;
   private final Optional<Checkpoint> stored;
   private final Optional<StreamMark> storedMark;
   private final Optional<PipelineIdentity> identity;
@@ -34,8 +31,12 @@ public final class OwnMessages {
    *     checkpoint can then show whose a message is
    */
   public OwnMessages(
-      StreamAdmin admin, Optional<Checkpoint> stored, Optional<PipelineIdentity> identity) {
+      StreamAdmin admin,
+      RunningPipelines running,
+      Optional<Checkpoint> stored,
+      Optional<PipelineIdentity> identity) {
     this.admin = admin;
+    this.running = running;
     this.stored = stored;
     this.storedMark = stored.flatMap(it -> StreamMark.of(it.mark()));
     this.identity = identity;
@@ -49,7 +50,11 @@ public final class OwnMessages {
     StreamTail tail = new LastMessageReader(admin, stream, stored).read(newest);
     StreamView known = StreamRecognition.recognize(stream, tail.last(), stored);
     LastMessage last = tail.last().orElse(null);
-    if (last != null && !isOwn(last)) {
+    boolean isOfOtherPipeline = last != null && !isOwn(last, known);
+    if (last == null || isOfOtherPipeline || !isByMillrace(last)) {
+      identity.filter(it -> !it.overwrites()).ifPresent(it -> refuseRunningPipeline(known, it));
+    }
+    if (last != null && isOfOtherPipeline) {
       identity.filter(it -> !mayIgnore(last, known, it)).ifPresent(it -> refuse(last, it));
       newest = Optional.of(new LastMessage.Foreign(last.sequence()));
     } else if (known.equals(stream)) {
@@ -98,18 +103,37 @@ public final class OwnMessages {
     boolean isSafe = stored.isEmpty() || stored.get().position().data().equals(position.data());
     return collection != null
         && isFollowed(collection)
+        && !hasUnwantedOperation(message)
         && (isSafe || identity.get().hasEvent(collection, position));
   }
 
-  private boolean isOwn(LastMessage message) {
-    Checkpoint found = checkpointOf(message).orElse(null);
-    if (found == null) {
-      return !isByMillrace(message) || namespaceOf(message).map(this::isFollowed).orElse(true);
+  private boolean isOwn(LastMessage message, StreamView stream) {
+    if (!isByMillrace(message)) {
+      return true;
     }
+    // Checkpoints do not name the operations, so only the message shows that its pipeline has
+    // others.
+    boolean mayHaveOtherOperations =
+        identity.filter(it -> it.omitsOperations() && !it.overwrites()).isPresent()
+            && !isCoveredByStore(message.sequence(), stream);
+    if (mayHaveOtherOperations && read(message).filter(this::hasUnwantedOperation).isPresent()) {
+      return false;
+    }
+    return checkpointOf(message)
+        .map(this::isOwn)
+        .orElseGet(() -> namespaceOf(message).map(this::isFollowed).orElse(true));
+  }
+
+  private boolean isOwn(Checkpoint found) {
     return stored.filter(it -> PipelineIdentity.haveSameWriter(found, it)).isPresent()
         || identity
-            .map(it -> (it.overwrites() && stored.isEmpty()) || it.succeeds(found))
+            .map(it -> (it.overwrites() && stored.isEmpty()) || it.hasSettingsOf(found))
             .orElseGet(this::hasNoStoredScope);
+  }
+
+  private boolean hasUnwantedOperation(StoredMessage message) {
+    return identity.isPresent()
+        && message.operation().filter(it -> !identity.get().delivers(it)).isPresent();
   }
 
   private boolean isFollowed(Namespace collection) {
@@ -123,12 +147,15 @@ public final class OwnMessages {
 
   /** Whether the stream is this pipeline's, although its last message has another's position. */
   private boolean mayIgnore(LastMessage other, StreamView stream, PipelineIdentity self) {
-    // After a move to another MongoDB, `position set` stores the same scope without a mark.
-    boolean isMoved =
+    // `position set` removes the mark, which would show that the message is from before an edit of
+    // the pipeline or a move of its database.
+    boolean isSetByOperator =
         storedMark.isEmpty()
-            && stored.isPresent()
-            && checkpointOf(other).map(Checkpoint::scope).equals(stored.map(Checkpoint::scope));
-    return self.overwrites() || isMoved || isCoveredByStore(other.sequence(), stream);
+            && !hasNoStoredScope()
+            && checkpointOf(other)
+                .filter(it -> PipelineIdentity.nameSameDatabase(it, stored.orElseThrow()))
+                .isPresent();
+    return self.overwrites() || isSetByOperator || isCoveredByStore(other.sequence(), stream);
   }
 
   /** Whether the pipeline has stored its checkpoint after this message was published. */
@@ -139,12 +166,33 @@ public final class OwnMessages {
         .isPresent();
   }
 
+  private void refuseRunningPipeline(StreamView stream, PipelineIdentity self) {
+    Optional<Checkpoint> other = running.of(stream.mark()).filter(it -> !isOwn(it));
+    if (other.isPresent()) {
+      throw self.refusal(other.get(), place(), remedy());
+    }
+  }
+
+  private String place() {
+    return "stream " + admin.address().name();
+  }
+
+  /** A pipeline that has already run would lose its position along with its stream or its name. */
+  private String remedy() {
+    String keepPosition =
+        hasNoStoredScope()
+            ? ""
+            : ", and then run `millrace position set --token %s`"
+                .formatted(stored.orElseThrow().position().data());
+    return "give this pipeline another `sink.stream` or NATS_STREAM_NAME%s. Consumers can still read one stream: see \"Several pipelines\" in the manual of the NATS target"
+        .formatted(keepPosition);
+  }
+
   private void refuse(LastMessage other, PipelineIdentity self) {
-    String place = "stream " + admin.address().name();
     throw checkpointOf(other)
-        .map(it -> self.refusal(it, place, REMEDY))
+        .map(it -> self.refusal(it, place(), remedy()))
         .orElseGet(() ->
-            PipelineIdentity.refusal(namespaceOf(other).orElse(Namespace.NONE), place, REMEDY));
+            PipelineIdentity.refusal(namespaceOf(other).orElse(Namespace.NONE), place(), remedy()));
   }
 
   private static Optional<Checkpoint> checkpointOf(LastMessage message) {
@@ -152,8 +200,10 @@ public final class OwnMessages {
   }
 
   private Optional<Namespace> namespaceOf(LastMessage message) {
-    return admin.stored(message.sequence(), message.sequence() + 1).stream()
-        .flatMap(it -> it.namespace().stream())
-        .findFirst();
+    return read(message).flatMap(StoredMessage::namespace);
+  }
+
+  private Optional<StoredMessage> read(LastMessage message) {
+    return admin.stored(message.sequence(), message.sequence() + 1).stream().findFirst();
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.nats.stream;
 
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.targets.nats.connection.NatsErrors;
 import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.connection.Reply;
@@ -31,17 +33,32 @@ final class StreamLocator {
   /** Returns the configured address if no other stream stores the subjects. */
   StreamAddress locate() {
     String info = "STREAM.INFO." + expected.name();
-    if (session.mayCall(info)) {
-      Reply reply = session.tryRead(info, "");
-      if (reply.hasNoResponders() || NatsErrors.isNoJetStream(reply.errorCode())) {
-        // A leaf node reaches the JetStream of its hub only by the name of that domain.
-        return byTrace().orElse(expected);
-      }
-      if (isExpectedStream(reply.isError() ? session.read(info, "") : reply)) {
-        return expected;
-      }
+    if (!session.mayCall(info)) {
+      return elsewhere().orElseThrow(() -> mayNotRead(info));
     }
-    return bySubject().or(this::byTrace).orElse(expected);
+    Reply reply = session.readFromLeader(info, "");
+    if (reply.hasNoResponders() || NatsErrors.isNoJetStream(reply.errorCode())) {
+      // A leaf node reaches the JetStream of its hub only by the name of that domain.
+      return byTrace().orElse(expected);
+    }
+    return isExpectedStream(reply.isError() ? session.read(info, "") : reply)
+        ? expected
+        : elsewhere().orElse(expected);
+  }
+
+  private Optional<StreamAddress> elsewhere() {
+    return bySubject().or(this::byTrace);
+  }
+
+  private MillraceException mayNotRead(String call) {
+    Failure plain =
+        NatsErrors.forbidden("publish", expected.api(call), expected.api(call), session.where())
+            .failure();
+    return Failure.transientFailure(
+        plain.code(),
+        "%s. If the stream of the subjects %s has another name, allow \"%s\" instead"
+            .formatted(plain.message(), expected.allSubjects(), expected.api("STREAM.NAMES")),
+        null);
   }
 
   private boolean isExpectedStream(Reply info) {
@@ -58,7 +75,8 @@ final class StreamLocator {
         .filter(any -> session.mayCall("STREAM.NAMES"))
         .map(it ->
             session
-                .tryRead("STREAM.NAMES", new BsonDocument("subject", new BsonString(it)).toJson())
+                .readFromLeader(
+                    "STREAM.NAMES", new BsonDocument("subject", new BsonString(it)).toJson())
                 .body()
                 .get("streams"))
         .filter(BsonValue::isArray)

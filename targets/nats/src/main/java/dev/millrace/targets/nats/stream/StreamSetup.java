@@ -107,7 +107,7 @@ public final class StreamSetup {
     String domain = admin.address().domain();
     return Failure.fatal(
         "MR-NATS-SUBJECTS",
-        "stream %s at %s has the subjects %s, which do not include %s%s. Run `nats stream edit %s --subjects %s%s`. If other streams have some of these subjects, run one pipeline for each stream, with its own MONGO_WATCH_COLLECTIONS and MONGO_RESUME_TOKENS_COLLECTION"
+        "stream %s at %s has the subjects %s, which do not include %s%s. Run `nats stream edit %s --subjects %s%s`. If other streams have some of these subjects, see \"Several connectors\" in the guide for mongodb-nats-connector"
             .formatted(
                 stream,
                 session.where(),
