@@ -6,11 +6,11 @@ import dev.millrace.json.PlainJson;
 import dev.millrace.model.RawValue;
 import dev.millrace.writer.columns.MapKeys;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BSONException;
@@ -22,26 +22,13 @@ public final class FieldSurvey {
   /** Bounds the memory. It is higher than an index's usual limit of fields. */
   private static final int MAX_INNER_FIELDS = 2_000;
 
-  /** Up to this many keys of an object cost little as fields, however rare they are. */
-  private static final int FEW_KEYS = 100;
-
   private static final int MANY_KEYS = 300;
-
-  /** A key is rare if at most one in this many objects has it. */
-  private static final int RARE = 10;
 
   /** Binary data up to this size is probably an id or a hash. */
   private static final int MAX_ID_BYTES = 64;
 
   private static final Pattern ID =
       Pattern.compile("[0-9a-f]{24}|[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}");
-
-  /** Keys recur if each of them is, on average, in this many objects. */
-  private static final int RECURRING = 5;
-
-  /** Days and times never stop coming, and an e-mail address must not become a field's name. */
-  private static final Pattern NO_FIXED_KEY =
-      Pattern.compile("(?s)\\d[-\\d:./TZ]{7,}(?<!\\d{24})|.*@.*");
 
   private static final int BSON_DATE_CHARACTERS = "2026-01-01T00:00:00.000Z".length();
 
@@ -210,18 +197,13 @@ public final class FieldSurvey {
 
   /**
    * Whether the objects have numbers under the same few keys, such as the stock by size. A map's
-   * field would compare those numbers as text. If too few objects show whether keys recur, short
-   * numbers are expected to.
+   * field would compare those numbers as text.
    */
   boolean hasNumbersUnderFixedKeys() {
-    boolean recur =
-        inner.values().stream().mapToLong(FieldSurvey::count).sum()
-                >= (long) RECURRING * inner.size()
-            || (count < RARE && inner.keySet().stream().allMatch(it -> it.matches("\\d{1,4}")));
-    return recur
-        && inner.keySet().stream().noneMatch(NO_FIXED_KEY.asMatchPredicate())
-        && !mostKeys((key, it) -> key.contains("."))
-        && descendants().count() <= FEW_KEYS
+    MapKeys.Usage keys = keys();
+    return keys.isFixed()
+        && !keys.isMostly(key -> key.contains("."))
+        && descendants().count() <= MapKeys.FEW
         && descendants().anyMatch(it -> it.votes.containsKey(FieldType.DOUBLE));
   }
 
@@ -234,17 +216,15 @@ public final class FieldSurvey {
     if (isPartOfName) {
       return false;
     }
+    MapKeys.Usage keys = keys();
     return inner.size() > MANY_KEYS
-        || mostKeys((key, it) -> MapKeys.looksLikeValue(key) || key.contains("."))
-        || (inner.size() > 2 && mostKeys((key, it) -> MapKeys.looksRandom(key)))
-        || (inner.size() > FEW_KEYS && mostKeys((key, it) -> it.count * RARE <= count));
+        || keys.isMostly(key -> MapKeys.looksLikeValue(key) || key.contains("."))
+        || keys.isScattered();
   }
 
-  private boolean mostKeys(BiPredicate<String, FieldSurvey> condition) {
-    return inner.entrySet().stream()
-            .mapToLong(
-                it -> (condition.test(it.getKey(), it.getValue()) ? 1L : -1L) * it.getValue().count)
-            .sum()
-        > 0;
+  private MapKeys.Usage keys() {
+    Map<String, Integer> counts = new HashMap<>();
+    inner.forEach((name, it) -> counts.put(name, it.count));
+    return new MapKeys.Usage(counts, count);
   }
 }
