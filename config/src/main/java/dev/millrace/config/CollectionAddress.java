@@ -4,9 +4,14 @@ import com.mongodb.MongoNamespace;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.MongoUri;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The collection that the {@code MONGODB_…} environment variables name. */
 public record CollectionAddress(Secret url, Namespace namespace) {
@@ -18,10 +23,58 @@ public record CollectionAddress(Secret url, Namespace namespace) {
   private static final String EXAMPLE =
       "a connection string such as mongodb://localhost:27017/?replicaSet=rs0";
 
+  /**
+   * The address of cratedb-toolkit, whose path names a collection and not the database of the
+   * login.
+   */
+  private static final Pattern WITH_COLLECTION =
+      Pattern.compile(
+          "(?<scheme>mongodb(?:\\+srv)?)\\+cdc(?<hosts>://[^/?]*)/?(?<database>[^/?@]*)/?(?<collection>[^/?@]*)/?(?<options>\\?.*)?");
+
+  /**
+   * Converts an address of the form {@code mongodb+cdc://host/database/collection}; any other stays
+   * as it is.
+   */
+  public static String connectionString(String url) {
+    Matcher parts = WITH_COLLECTION.matcher(url);
+    if (!parts.matches()) {
+      return url;
+    }
+    String options =
+        Objects.requireNonNullElse(parts.group("options"), "")
+            .replaceFirst("(?<=[?&])direct=", "directConnection=");
+    return parts.group("scheme") + parts.group("hosts") + "/" + options;
+  }
+
+  private static Optional<String> inUrl(Map<String, String> variables, String part) {
+    return new Variables(variables)
+        .secret(URL)
+        .map(WITH_COLLECTION::matcher)
+        .filter(Matcher::matches)
+        .map(it -> it.group(part))
+        .filter(it -> !it.isEmpty())
+        // URLDecoder would turn a plus into a space, and fail on a single percent sign.
+        .map(it ->
+            URLDecoder.decode(
+                it.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B"),
+                StandardCharsets.UTF_8));
+  }
+
   /** Validates the variables, and returns all errors. */
   public static List<ConfigProblem> faults(Map<String, String> variables) {
     Problems problems = new Problems();
-    Optional<String> url = new Variables(variables, problems).secret(URL);
+    Optional<String> url =
+        new Variables(variables, problems).secret(URL).map(CollectionAddress::connectionString);
+    for (Map.Entry<String, String> part :
+        List.of(Map.entry(DATABASE, "database"), Map.entry(COLLECTION, "collection"))) {
+      text(variables, part.getKey())
+          .filter(it -> !it.equals(inUrl(variables, part.getValue()).orElse(it)))
+          .ifPresent(it ->
+              problems.add(
+                  part.getKey(),
+                  Variables.quoted(it),
+                  "nothing, because %s names another %s".formatted(URL, part.getValue())));
+    }
     if (url.isEmpty()) {
       problems.add(URL, "nothing", EXAMPLE);
     } else {
@@ -54,14 +107,21 @@ public record CollectionAddress(Secret url, Namespace namespace) {
   /** Reads variables in which {@link #faults} has found no error. */
   public static CollectionAddress of(Map<String, String> variables) {
     return new CollectionAddress(
-        new Secret(new Variables(variables).secret(URL).orElseThrow()), namespace(variables));
+        new Secret(
+            new Variables(variables)
+                .secret(URL)
+                .map(CollectionAddress::connectionString)
+                .orElseThrow()),
+        namespace(variables));
   }
 
   /** Returns the collection's name, without validating the variables. */
   public static Namespace namespace(Map<String, String> variables) {
     return new Namespace(
-        text(variables, DATABASE).orElse(DEFAULT_DATABASE),
-        text(variables, COLLECTION).orElse(DEFAULT_COLLECTION));
+        text(variables, DATABASE).or(() -> inUrl(variables, "database")).orElse(DEFAULT_DATABASE),
+        text(variables, COLLECTION)
+            .or(() -> inUrl(variables, "collection"))
+            .orElse(DEFAULT_COLLECTION));
   }
 
   private static Optional<String> text(Map<String, String> variables, String name) {

@@ -10,4 +10,12 @@ import java.util.Map;
 public interface PipelineCommand {
   /** Builds the configuration from the options and the environment. Each reload calls it again. */
   ConfigResult read(Map<String, String> environment);
+
+  /**
+   * Whether the user has asked for what {@code millrace run --overwrite} does. It applies only to
+   * the start, and to no reload.
+   */
+  default boolean overwrites() {
+    return false;
+  }
 }

@@ -27,6 +27,14 @@ public interface DocumentJson {
     return false;
   }
 
+  /**
+   * Whether rows also carry their BSON in {@link RowFields#document}, which has the types that JSON
+   * loses.
+   */
+  default boolean keepsBson() {
+    return false;
+  }
+
   static DocumentJson extended(JsonMode mode) {
     return (bson, offset, out) -> BsonJson.document(bson, offset, mode, out);
   }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * @param cells the values for typed columns, in the order of the document's fields
  * @param items the array elements, which become rows of child tables
  * @param document the document itself if the row has no JSON yet, because its table stores only
- *     what the columns lack; otherwise null
+ *     what the columns lack, or if {@link DocumentJson#keepsBson} asks for it; otherwise null
  */
 @Unlisted
 public record RowFields(List<Cell> cells, List<Item> items, @Nullable RawValue document) {

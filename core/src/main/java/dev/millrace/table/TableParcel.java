@@ -208,6 +208,10 @@ public final class TableParcel extends CountingParcel {
         return withoutJson(change.namespace(), version, document, cells);
       }
       byte[] documentJson = json(document);
+      if (form.json().keepsBson()) {
+        RawValue copy = RawValue.document(document.copy(), 0, document.length());
+        return new Row.Put(version, documentJson, new RowFields(List.of(), List.of(), copy));
+      }
       return cells == null
           ? new Row.Put(version, documentJson)
           : new Row.Put(

@@ -4,9 +4,11 @@ import dev.millrace.internal.Unlisted;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import java.util.List;
 import java.util.function.BiPredicate;
+import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
@@ -39,6 +41,12 @@ public interface TableUpgrade extends AutoCloseable {
    * checkpoint. Only these get the snapshot that fills changed columns.
    */
   default void limitSnapshotsTo(BiPredicate<Namespace, CopyState.Edits> collections) {}
+
+  /**
+   * Gives the upgrade a {@linkplain DeclaredTypes#sample sample} of each collection, for types that
+   * rows do not show.
+   */
+  default void sampleWith(Function<Namespace, List<RawValue>> samples) {}
 
   /** Returns the tables that still differ from the configuration. */
   List<Part> left();

@@ -12,6 +12,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan.HistoryLost;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.http.Listener;
+import dev.millrace.internal.LimitedTarget;
 import dev.millrace.internal.OplogForecast;
 import dev.millrace.internal.fields.ColumnSettings;
 import dev.millrace.model.Checkpoint;
@@ -300,6 +301,10 @@ public final class Checks {
       findings.addAll(
           target.check(
               new Trial(pipeline.name(), source.stored(), source.sample().documents()), types));
+      if (target instanceof LimitedTarget limited
+          && findings.stream().noneMatch(it -> it.level() == Level.FAULT)) {
+        limited.checkRoom(pipeline.name(), source.sample().collections()).ifPresent(findings::add);
+      }
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
     } catch (RuntimeException | LinkageError e) {

@@ -364,6 +364,11 @@ public final class Wiring {
     Scope scope = pipeline.source().scope(Set.of());
     upgrade.ifPresent(it -> {
       it.limitTo(scope::includes);
+      it.sampleWith(name -> {
+        try (DeclaredTypes source = schemaTypes(pipeline)) {
+          return source.sample(name);
+        }
+      });
       it.limitSnapshotsTo((name, edits) -> scope.edited(edits).includes(name));
     });
     return upgrade;

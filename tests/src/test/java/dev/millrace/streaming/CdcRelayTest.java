@@ -206,6 +206,39 @@ class CdcRelayTest extends RelayFixture {
     assertThat(crate.tables()).contains(TABLE + "_before_millrace_2");
   }
 
+  @Test
+  @NeedsCrate
+  void acceptsARecreatedMongoDbOnlyWithOverwrite() {
+    LiveCrate crate = keep(new LiveCrate());
+    MongoServers former = keep(MongoServers.builder().start());
+    former
+        .client()
+        .getDatabase(database)
+        .getCollection("data", BsonDocument.class)
+        .insertOne(BsonDocument.parse("{_id: 99, at: {$date: 1}, sent: {$date: 2}}"));
+    Relay first =
+        started(
+            "cdc-relay",
+            "former",
+            variables(
+                former.uri(),
+                "crate://%s/%s".formatted(LiveCrate.node().getAuthority(), crate.schema())),
+            "--snapshot",
+            "only");
+    first.start();
+    assertThat(first.awaitExit()).isZero();
+    assertThat(first.said()).containsOnlyOnce("MR-CRATE-NOT-NATIVE");
+    insert("data", 1, 5);
+
+    Relay refused = cdcRelay(crate);
+    refused.start();
+    refused.awaitSaid("--overwrite");
+    refused.terminate();
+    Relay overwriting = cdcRelay(crate, "--overwrite");
+    overwriting.run();
+    awaitEqual(overwriting, crate);
+  }
+
   /** The copy goes on beside the stream. */
   private void awaitEqual(Relay relay, LiveCrate crate) {
     long there = collection("data").countDocuments();

@@ -118,7 +118,7 @@ public final class RunCommand implements Callable<Integer> {
         () -> selection.atReload(options.read(console)));
   }
 
-  private static MillraceConfig overwriting(MillraceConfig config) {
+  static MillraceConfig overwriting(MillraceConfig config) {
     if (config.pipelines().size() > 1) {
       throw CommandFailure.usage(
           "--overwrite DELETES rows, so it applies to one pipeline only: name that with --pipeline");

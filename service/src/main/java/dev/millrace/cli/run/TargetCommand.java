@@ -43,7 +43,9 @@ public final class TargetCommand implements Callable<Integer> {
       case ConfigResult.Valid valid -> {
         MillraceConfig config = valid.config();
         logging.useLog(config.log(), LogConfig.Level.TRACE);
-        yield RunCommand.run(config, () -> command.read(console.environment()));
+        yield RunCommand.run(
+            command.overwrites() ? RunCommand.overwriting(config) : config,
+            () -> command.read(console.environment()));
       }
       case ConfigResult.Faulty faulty ->
           throw CommandFailure.configErrors(

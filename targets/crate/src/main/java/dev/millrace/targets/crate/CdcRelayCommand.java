@@ -29,23 +29,25 @@ import picocli.CommandLine.TypeConversionException;
     footer = {
       "",
       "Environment variables:",
-      "  MONGODB_URL  MongoDB connection string; the database in it is only for the login. Required.",
+      "  MONGODB_URL  MongoDB connection string; the database in it is only for the login. Or mongodb+cdc://host/database/collection. Required.",
       "  MONGODB_DATABASE  Default: testdrive.",
       "  MONGODB_COLLECTION  Default: data.",
-      "  CRATEDB_SQLALCHEMY_URL  crate://user:password@host:4200, with /schema/table and ?ssl=true if needed. Required without CRATEDB_URL.",
-      "  CRATEDB_URL  http://host:4200; several nodes are separated by commas. Required without CRATEDB_SQLALCHEMY_URL.",
+      "  CRATEDB_SQLALCHEMY_URL  crate://user:password@host:4200, with /schema/table and ?ssl=true if needed. This or one of the next two is required.",
+      "  CRATEDB_URL  http://host:4200; several nodes are separated by commas.",
+      "  CRATEDB_CLUSTER_URL  Either form, as in cratedb-toolkit. CRATEDB_USERNAME, CRATEDB_PASSWORD and CRATEDB_SCHEMA supply what it lacks.",
+      "  CRATEDB_NATIVE  true: as --native. Default: false.",
       "  CRATEDB_TABLE  table or schema.table. Default: the address's, else cdc-testdrive.",
       "  MONGO_RESUME_TOKENS_COLLECTION  Collection that stores the resume position. Default: cs_resume_tokens.",
       "  HTTP_PORT  Port of the web page, health checks and HTTP API on all interfaces; 0 uses a free port. Default: 3000.",
       "  HTTP_TOKEN  Bearer token for HTTP requests that change something. Default: a random one, in a file that only this user can read.",
       "",
-      "`run`, `check`, `status` and `position` use the same variables if MONGO_URI is not set.",
+      "`run`, `check`, `status`, `position`, `verify` and `tables` use the same variables if MONGO_URI is not set.",
       "",
       "Example:",
       "  export MONGODB_URL='mongodb://localhost:27017/?replicaSet=rs0'",
       "  export CRATEDB_SQLALCHEMY_URL='crate://localhost:4200/?schema=doc'",
       "  ./millrace check",
-      "  ./millrace cdc-relay"
+      "  ./millrace cdc-relay --native"
     })
 public final class CdcRelayCommand implements PipelineCommand {
   @Option(
@@ -69,7 +71,7 @@ public final class CdcRelayCommand implements PipelineCommand {
   @Option(
       names = "--cratedb-url",
       paramLabel = "URL",
-      description = {"CrateDB to write to. Default: CRATEDB_SQLALCHEMY_URL, else CRATEDB_URL."})
+      description = {"CrateDB to write to. Default: the variables below."})
   private @Nullable String crateUrl;
 
   @Option(
@@ -90,9 +92,23 @@ public final class CdcRelayCommand implements PipelineCommand {
   @Option(
       names = "--replace-table",
       description = {
-        "If the table was created by the Python relay (it has no primary key), rename it to NAME_before_millrace and fill a new table. Does not change tables that Millrace created. Default: Millrace refuses such a table."
+        "If the table was created by the Python relay (it has no primary key), rename it to NAME_before_millrace and fill a new table with the same column types. Does not change tables that Millrace created. Default: Millrace refuses such a table."
       })
   private boolean replaceTable;
+
+  @Option(
+      names = "--native",
+      description = {
+        "Give a new table columns of the BSON types: dates are timestamps, decimals are numbers, and ObjectIds are text. Default: CRATEDB_NATIVE, else Extended JSON."
+      })
+  private boolean isNative;
+
+  @Option(
+      names = "--overwrite",
+      description = {
+        "At this start, accept another or an emptied MongoDB, take the table over from another pipeline, and make it equal to the source: DELETE the rows whose documents it lacks. Default: off."
+      })
+  private boolean overwrite;
 
   /** {@code initial}, {@code never} or {@code only}, in any letter case. */
   static final class SnapshotWord implements ITypeConverter<Snapshot> {
@@ -117,7 +133,13 @@ public final class CdcRelayCommand implements PipelineCommand {
     }
     set(variables, CdcRelay.SQLALCHEMY_URL, crateUrl);
     set(variables, CdcRelay.TABLE, table);
+    set(variables, CdcRelay.NATIVE, isNative ? "true" : null);
     return new CdcRelayReader(variables).read(new CdcRelay(snapshot, replaceTable));
+  }
+
+  @Override
+  public boolean overwrites() {
+    return overwrite;
   }
 
   private static void set(Map<String, String> variables, String name, @Nullable String option) {

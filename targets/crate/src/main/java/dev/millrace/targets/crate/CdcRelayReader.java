@@ -21,6 +21,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Secret;
+import dev.millrace.settings.Values;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.StartFrom;
@@ -40,6 +41,9 @@ import java.util.Optional;
  */
 final class CdcRelayReader {
   private static final String MONGO_URI = "MONGO_URI";
+  private static final String SCHEMA = "CRATEDB_SCHEMA";
+  private static final String USER = "CRATEDB_USERNAME";
+  private static final String PASSWORD = "CRATEDB_PASSWORD";
 
   private final Map<String, String> environment;
   private final Variables variables;
@@ -66,7 +70,12 @@ final class CdcRelayReader {
     Namespace collection = CollectionAddress.namespace(environment);
     Namespace positions = new Namespace(collection.database(), variables.positions());
     checkCollectionName(collection, positions);
-    Secret uri = new Secret(variables.secret(CollectionAddress.URL).orElse(""));
+    Secret uri =
+        new Secret(
+            variables
+                .secret(CollectionAddress.URL)
+                .map(CollectionAddress::connectionString)
+                .orElse(""));
     List<CrateUrl> nodes = nodes();
     CrateTableAddress table = table(nodes);
     CrateTarget sink =
@@ -76,11 +85,14 @@ final class CdcRelayReader {
             table
                 .schema()
                 .or(() -> nodes.stream().flatMap(node -> node.schema().stream()).findFirst())
+                .or(() -> ofToolkit(SCHEMA))
                 .orElse(CrateType.DEFAULT_SCHEMA),
             new TableOptions(JsonMode.RELAXED, new TableName(table.name()), false, false),
             CrateObjects.DYNAMIC,
             OnMisfit.TEXT,
-            relay.replacesTable() ? OnForeignTable.SET_ASIDE : OnForeignTable.REFUSE);
+            relay.replacesTable() ? OnForeignTable.SET_ASIDE : OnForeignTable.REFUSE,
+            variables.value(CdcRelay.NATIVE, Values::truth, "true or false").orElse(false),
+            Optional.empty());
     CopyPlan copy = Variables.copy(relay.snapshot(), true);
     PipelineConfig pipeline =
         new PipelineConfig(
@@ -156,16 +168,59 @@ final class CdcRelayReader {
   }
 
   private List<CrateUrl> nodes() {
-    Optional<String> key = CdcRelay.CRATE_URLS.stream().filter(variables::hasSecret).findFirst();
+    Optional<String> key = urlVariable();
     if (key.isEmpty()) {
-      variables.fault(String.join(" or ", CdcRelay.CRATE_URLS), "nothing", CrateUrl.EXPECTED);
+      boolean isOfCloud =
+          variables
+              .text("CRATEDB_CLUSTER_ID")
+              .or(() -> variables.text("CRATEDB_CLUSTER_NAME"))
+              .isPresent();
+      variables.fault(
+          isOfCloud
+              ? CdcRelay.TOOLKIT_URLS.getFirst()
+              : CdcRelay.SQLALCHEMY_URL + " or CRATEDB_URL",
+          "nothing",
+          isOfCloud
+              ? "the cluster's address, https://host:4200, because Millrace does not look up clusters in CrateDB Cloud"
+              : CrateUrl.EXPECTED);
       return List.of();
     }
-    return variables.addresses(key.get(), CrateUrl::parse, CrateUrl.EXPECTED);
+    return variables.addresses(
+        key.get(), hasToolkitUrl() ? CrateUrl::parseOfToolkit : CrateUrl::parse, CrateUrl.EXPECTED);
   }
 
-  private static Optional<DatabaseLogin> login(List<CrateUrl> nodes) {
-    return nodes.stream().flatMap(node -> node.login().stream()).findFirst();
+  private Optional<String> urlVariable() {
+    return CdcRelay.CRATE_URLS.stream().filter(variables::hasSecret).findFirst();
+  }
+
+  private boolean hasToolkitUrl() {
+    return urlVariable().filter(CdcRelay.TOOLKIT_URLS::contains).isPresent();
+  }
+
+  /**
+   * Beside any other URL, the variable may be meant for another program, and must not move an
+   * existing relay.
+   */
+  private Optional<String> ofToolkit(String key) {
+    if (!hasToolkitUrl() && variables.hasSecret(key)) {
+      variables.ignored(
+          key,
+          IgnoredSetting.because(
+              "it applies only to CRATEDB_CLUSTER_URL", "Write its value into the URL"));
+    }
+    return hasToolkitUrl() ? variables.secret(key) : Optional.empty();
+  }
+
+  private Optional<DatabaseLogin> login(List<CrateUrl> nodes) {
+    Optional<DatabaseLogin> ofUrl =
+        nodes.stream().flatMap(node -> node.login().stream()).findFirst();
+    return ofUrl
+        .filter(it -> !it.password().reveal().isEmpty())
+        .or(() ->
+            ofUrl
+                .map(DatabaseLogin::user)
+                .or(() -> ofToolkit(USER))
+                .map(user -> new DatabaseLogin(user, new Secret(ofToolkit(PASSWORD).orElse("")))));
   }
 
   private CrateTableAddress table(List<CrateUrl> nodes) {

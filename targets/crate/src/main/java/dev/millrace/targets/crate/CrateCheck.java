@@ -10,7 +10,6 @@ import dev.millrace.targets.crate.client.CrateSettings;
 import dev.millrace.targets.crate.client.ServerVersion;
 import dev.millrace.targets.crate.tables.TableNames;
 import dev.millrace.targets.crate.values.ColumnForms;
-import dev.millrace.targets.crate.values.Names;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.targets.crate.writing.ForeignTables;
 import dev.millrace.writer.catalog.NameReview;
@@ -22,7 +21,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 
-/** Checks a CrateDB target for {@code millrace check}. It creates and changes nothing. */
+/** Checks a CrateDB target for {@code millrace check}. It leaves nothing in it. */
 public final class CrateCheck {
   private CrateCheck() {}
 
@@ -30,24 +29,10 @@ public final class CrateCheck {
   public static List<Finding> run(CrateTarget config) {
     try (CrateClient client = new CrateClient(config.settings())) {
       ServerVersion version = ServerVersion.requireSupported(client);
-      JsonNode row =
-          client
-              .run(
-                  "checking",
-                  client.name(),
-                  "SELECT current_user, has_schema_privilege(?, 'CREATE')",
-                  config.schema())
-              .rows()
-              .get(0);
-      String user = row.get(0).asString();
-      return row.get(1).asBoolean()
-          ? checkTable(config, client, version.text())
-          : List.of(
-              Finding.fault(
-                  "MR-CRATE-PRIVILEGE",
-                  "user %s cannot create tables in %s: run GRANT DQL, DML, DDL ON SCHEMA %s TO %s"
-                      .formatted(
-                          user, client.name(), Names.quoted(config.schema()), Names.quoted(user))));
+      return new PrivilegeCheck(client, config.schema())
+          .error()
+          .map(List::of)
+          .orElseGet(() -> checkTable(config, client, version.text()));
     } catch (MillraceException e) {
       return List.of(Finding.fault(e.failure()));
     }

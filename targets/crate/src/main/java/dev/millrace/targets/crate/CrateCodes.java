@@ -74,6 +74,21 @@ public final class CrateCodes implements CodeSection {
             "Queries miss values of a field, because its column cannot hold them exactly. `data_misfit` has the documents.",
             "Stop the pipeline and run `millrace tables upgrade`; with `--retype` if the field has a new type."),
         new Code(
+            "MR-CRATE-NOT-NATIVE",
+            Reaction.CONTINUES,
+            "A table stores dates and decimals as text, so comparisons without a cast give wrong answers.",
+            "Cast them in queries. Or set `native: true`, stop the pipeline, and run `millrace tables upgrade`."),
+        new Code(
+            "MR-CRATE-ROUNDED",
+            Reaction.CONTINUES,
+            "A decimal has more digits than its column. `data` has the rounded value, and `data_misfit` the exact document.",
+            "Nothing, unless queries need these digits: then create the table with a `NUMERIC` of a larger scale."),
+        new Code(
+            "MR-CRATE-SHARDS",
+            Reaction.CONTINUES,
+            "The tables of all collections need more shards than the cluster allows.",
+            "Set `sink.shards: 1`, or raise `cluster.max_shards_per_node` in CrateDB."),
+        new Code(
             "MR-CRATE-COLUMNS",
             Reaction.CONTINUES,
             "A table has as many columns as CrateDB allows. Further fields are only in "

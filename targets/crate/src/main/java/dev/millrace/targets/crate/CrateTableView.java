@@ -6,7 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.targets.crate.tables.RowReader;
 import dev.millrace.targets.crate.values.Column;
-import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.values.TableForm;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.StorageView;
 import java.nio.charset.StandardCharsets;
@@ -34,8 +34,11 @@ final class CrateTableView extends StorageView {
   public void spell(Namespace namespace, RawValue document, JsonBuffer out) {
     JsonBuffer json = new JsonBuffer();
     super.spell(namespace, document, json);
-    Column data = table(namespace).flatMap(reader::data).orElse(Column.NEW);
-    out.raw(ColumnForms.comparable(json.toByteArray(), data, json()).json());
+    TableForm form =
+        table(namespace)
+            .flatMap(reader::form)
+            .orElseGet(() -> new TableForm(Column.NEW, json(), target.isNative()));
+    out.raw(form.comparable(json.toByteArray()).json());
   }
 
   @Override

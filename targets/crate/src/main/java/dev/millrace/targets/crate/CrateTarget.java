@@ -1,6 +1,8 @@
 package dev.millrace.targets.crate;
 
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.LimitedTarget;
+import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
@@ -8,7 +10,10 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.DocumentJson;
 import dev.millrace.table.TableOptions;
+import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
@@ -17,18 +22,22 @@ import dev.millrace.targets.crate.client.CrateSettings;
 import dev.millrace.targets.crate.upgrade.CrateTableUpgrade;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.TableTarget;
+import dev.millrace.writer.storage.TableStorage;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
  * A schema of a CrateDB cluster.
  *
  * @param nodes {@code http://host:4200} or {@code https://host:4200}, used in turn
+ * @param isNative whether the columns of new tables follow the BSON types, without wrappers
+ * @param shards of each new table; empty for the server's default
  */
 public record CrateTarget(
     List<URI> nodes,
@@ -37,8 +46,10 @@ public record CrateTarget(
     TableOptions tables,
     CrateObjects objects,
     OnMisfit onMisfit,
-    OnForeignTable onForeignTable)
-    implements TableTarget {
+    OnForeignTable onForeignTable,
+    boolean isNative,
+    Optional<Integer> shards)
+    implements TableTarget, LimitedTarget {
   private static final String NEW_TABLES_ONLY =
       "It has no effect on existing tables. Set it back, or fill new tables with another pipeline name and `sink.schema`";
 
@@ -60,6 +71,18 @@ public record CrateTarget(
     this(nodes, login, schema, tables, objects, onMisfit, OnForeignTable.REFUSE);
   }
 
+  /** Creates a target whose new tables have the default form and number of shards. */
+  public CrateTarget(
+      List<URI> nodes,
+      Optional<DatabaseLogin> login,
+      String schema,
+      TableOptions tables,
+      CrateObjects objects,
+      OnMisfit onMisfit,
+      OnForeignTable onForeignTable) {
+    this(nodes, login, schema, tables, objects, onMisfit, onForeignTable, false, Optional.empty());
+  }
+
   CrateSettings settings() {
     return new CrateSettings(
         nodes,
@@ -68,7 +91,9 @@ public record CrateTarget(
         tables,
         objects == CrateObjects.DYNAMIC,
         onForeignTable == OnForeignTable.SET_ASIDE,
-        onMisfit == OnMisfit.TEXT);
+        onMisfit == OnMisfit.TEXT,
+        isNative,
+        shards);
   }
 
   @Override
@@ -78,7 +103,37 @@ public record CrateTarget(
 
   @Override
   public CrateStorage openStorage(String pipeline) {
-    return new CrateStorage(settings(), pipeline);
+    return openStorage(pipeline, DeclaredTypes.NONE);
+  }
+
+  @Override
+  public CrateStorage openStorage(String pipeline, DeclaredTypes types) {
+    return new CrateStorage(settings(), pipeline, types);
+  }
+
+  /** Rows carry their BSON even without the setting, because a table stays native. */
+  @Override
+  public TableParcel.Form form(TableStorage storage) {
+    TableParcel.Form usual = TableTarget.super.form(storage);
+    return new TableParcel.Form(
+        new WithBson(usual.json()), usual.softDeletes(), usual.keepsMisfits(), usual.key(), null);
+  }
+
+  private record WithBson(DocumentJson json) implements DocumentJson {
+    @Override
+    public void write(byte[] bson, int offset, JsonBuffer out) {
+      json.write(bson, offset, out);
+    }
+
+    @Override
+    public boolean keepsBson() {
+      return true;
+    }
+  }
+
+  @Override
+  public Optional<Finding> checkRoom(String pipeline, Set<Namespace> collections) {
+    return ShardCheck.run(this, pipeline, collections);
   }
 
   @Override

@@ -13,6 +13,7 @@ import dev.millrace.targets.TargetType;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The target type {@code crate} and its settings. */
 public final class CrateType implements TargetType {
@@ -31,6 +32,19 @@ public final class CrateType implements TargetType {
   private static final Setting<String> SCHEMA =
       Setting.text("schema", "the schema of all tables.", "the name of a schema")
           .defaultsTo("the URL's, or `doc`");
+  private static final Setting<Boolean> NATIVE =
+      Setting.truth(
+              "native",
+              "`true` gives new tables [columns of the BSON types](#native-tables), without wrappers.")
+          .orElse(false);
+  private static final Setting<Integer> SHARDS =
+      Setting.value(
+              "shards",
+              "the number of [shards](#shards) of each new table.",
+              text ->
+                  Optional.of(text).filter(it -> it.matches("[1-9]\\d{0,2}")).map(Integer::valueOf),
+              "a number from 1 to 999")
+          .defaultsTo("CrateDB's");
   private static final Setting<CrateObjects> OBJECT =
       Setting.choice(
               "object",
@@ -81,8 +95,13 @@ public final class CrateType implements TargetType {
     all.addAll(DatabaseLogin.SETTINGS);
     all.add(SCHEMA);
     TableOptions.SETTINGS.stream().filter(it -> it != MisfitPolicy.SETTING).forEach(all::add);
-    all.addAll(List.of(OBJECT, ON_MISFIT, ON_FOREIGN_TABLE));
+    all.addAll(List.of(NATIVE, SHARDS, OBJECT, ON_MISFIT, ON_FOREIGN_TABLE));
     return all;
+  }
+
+  @Override
+  public Set<String> recommendedFlags() {
+    return Set.of(NATIVE.key());
   }
 
   @Override
@@ -111,7 +130,9 @@ public final class CrateType implements TargetType {
             tables,
             settings.get(OBJECT),
             settings.get(ON_MISFIT),
-            settings.get(ON_FOREIGN_TABLE));
+            settings.get(ON_FOREIGN_TABLE),
+            settings.get(NATIVE),
+            settings.find(SHARDS));
     String key = (settings.has(URL) ? URL : URLS).key();
     urls.forEach(url -> url.ignoredBy(target).forEach(it -> settings.ignored(key, it)));
     return target;

@@ -36,11 +36,23 @@ record CrateUrl(
 
   /** Returns empty for an invalid address. */
   static Optional<CrateUrl> parse(String text) {
+    return parse(text, text.startsWith("crate:"));
+  }
+
+  /**
+   * As {@link #parse(String)}. In cratedb-toolkit, an HTTP address can name the schema and the
+   * table too.
+   */
+  static Optional<CrateUrl> parseOfToolkit(String text) {
+    return parse(text, true);
+  }
+
+  private static Optional<CrateUrl> parse(String text, boolean mayHavePath) {
     try {
       URI uri = new URI(HOSTLESS.matcher(text).replaceFirst("crate://$1localhost"));
       boolean isValid =
           uri.getHost() != null
-              && uri.getPath().matches("crate".equals(uri.getScheme()) ? "(/[^/{}]+){0,2}/?" : "/?")
+              && uri.getPath().matches(mayHavePath ? "(/[^/{}]+){0,2}/?" : "/?")
               && uri.getRawFragment() == null
               && !Addresses.hasUnencodedPassword(text);
       Optional<String> scheme = scheme(uri);

@@ -248,4 +248,58 @@ class CdcRelayConfigTest {
     assertThat(pipeline(with("MONGODB_URL", url, "MONGODB_COLLECTION", "o")).source().database())
         .contains("testdrive");
   }
+
+  @Test
+  void readsTheAddressesAndVariablesOfTheToolkit() {
+    Map<String, String> variables =
+        Map.of(
+            "MONGODB_URL",
+            "mongodb+cdc://ann:p%40ss@db:1/shop/my%20orders?direct=true",
+            "CRATEDB_CLUSTER_URL",
+            "https://crate:4200/sales/orders",
+            "CRATEDB_USERNAME",
+            "bob",
+            "CRATEDB_PASSWORD",
+            "secret",
+            "CRATEDB_NATIVE",
+            "true");
+    assertThat(pipeline(variables).source().uri().reveal())
+        .isEqualTo("mongodb://ann:p%40ss@db:1/?directConnection=true");
+    assertThat(pipeline(variables).name()).isEqualTo("cdc-relay.shop.my orders");
+    assertThat(crate(variables))
+        .extracting(CrateTarget::schema, it -> it.tables().name().template(), CrateTarget::isNative)
+        .containsExactly("sales", "orders", true);
+    assertThat(crate(variables).login()).contains(new DatabaseLogin("bob", new Secret("secret")));
+  }
+
+  @Test
+  void theSchemaOfTheToolkitMovesNoRelayWithAnotherUrl() {
+    assertThat(crate(with("CRATEDB_SCHEMA", "sales")).schema()).isEqualTo("doc");
+    assertThat(
+            crate(
+                    with(
+                        "CRATEDB_SCHEMA",
+                        "sales",
+                        "CRATEDB_SQLALCHEMY_URL",
+                        "",
+                        "CRATEDB_CLUSTER_URL",
+                        "crate://"))
+                .schema())
+        .isEqualTo("sales");
+  }
+
+  @Test
+  void refusesTwoCollectionsAndAClusterWithoutAnAddress() {
+    assertThat(
+            faults(
+                Map.of(
+                    "MONGODB_URL",
+                    "mongodb+cdc://db/shop/orders",
+                    "MONGODB_COLLECTION",
+                    "users",
+                    "CRATEDB_CLUSTER_NAME",
+                    "mine")))
+        .extracting(ConfigProblem::key)
+        .containsExactly("MONGODB_COLLECTION", "CRATEDB_CLUSTER_URL");
+  }
 }

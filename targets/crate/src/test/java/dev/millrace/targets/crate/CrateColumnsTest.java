@@ -2,75 +2,23 @@ package dev.millrace.targets.crate;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
-import dev.millrace.table.TableView;
-import dev.millrace.targets.crate.client.Reply;
-import dev.millrace.targets.crate.values.SameValue;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
-import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
-import tools.jackson.databind.JsonNode;
 
 /** The columns that values get, and how {@code tables upgrade} changes them. */
-class CrateColumnsTest extends CrateFixture {
-  private final Map<String, BsonDocument> documents = new HashMap<>();
-  private final List<String> lacking = new ArrayList<>();
-
-  private void create(String fields, String further) {
-    crate.run(
-        "CREATE TABLE %s (oid TEXT PRIMARY KEY, data OBJECT(DYNAMIC) AS (%s)%s) CLUSTERED INTO 1 SHARDS"
-            .formatted(crate.quoted("orders"), fields, further));
-  }
-
-  private void write(Sink sink, String... texts) {
-    for (String text : texts) {
-      BsonDocument document = json(text);
-      documents.put(String.valueOf(document.getInt32("_id").getValue()), document);
-      deliver(sink, source.update(ORDERS, document));
-    }
-  }
-
-  private List<String> select(String expression) {
-    String table = table(ORDERS);
-    crate.run("REFRESH TABLE " + table);
-    return crate.query("SELECT %s FROM %s ORDER BY oid".formatted(expression, table)).stream()
-        .map(row -> String.valueOf(row.getFirst()))
-        .toList();
-  }
-
-  private List<String> differingRows() {
-    List<String> differing = new ArrayList<>(documents.keySet());
-    try (TableView view = crate.config().tables("orders").orElseThrow()) {
-      view.rows(
-          ORDERS,
-          documents.keySet(),
-          (key, row, version) -> {
-            JsonBuffer out = new JsonBuffer();
-            view.spell(ORDERS, RawValue.of(documents.get(key)), out);
-            lacking.addAll(view.missingValues(ORDERS, RawValue.of(documents.get(key))));
-            JsonNode expected = Reply.JSON.readTree(out.toByteArray());
-            if (SameValue.of(expected, Reply.JSON.readTree(row))) {
-              differing.remove(key);
-            }
-          });
-    }
-    return differing;
-  }
-
+class CrateColumnsTest extends ColumnsFixture {
   /** Stops after so many steps, and returns the number of tables that needed the upgrade. */
   private int upgrade(CrateTarget config, boolean retypes, int steps) {
     Map<String, ColumnType> types =

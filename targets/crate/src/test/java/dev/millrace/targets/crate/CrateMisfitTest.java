@@ -108,7 +108,7 @@ class CrateMisfitTest extends CrateFixture {
   }
 
   @Test
-  void storesDocumentsThatTheServerRejectsOnlyAsText() {
+  void storesValuesThatTheServerRejectsOnlyAsText() {
     crate.run(
         "CREATE TABLE %s (oid TEXT PRIMARY KEY, data OBJECT(DYNAMIC) AS (n BIGINT CHECK (data['n'] < 100), at TIMESTAMP)) CLUSTERED INTO 1 SHARDS"
             .formatted(crate.quoted("orders")));
@@ -124,7 +124,7 @@ class CrateMisfitTest extends CrateFixture {
     assertThat(rows("data_misfit IS NULL")).hasSize(40).contains(List.of("true"));
     assertThat(
             crate.query(
-                "SELECT count(*) FROM %s WHERE data IS NULL AND data_misfit IS NOT NULL"
+                "SELECT count(*) FROM %s WHERE (data['n'] IS NULL) <> (data['at'] IS NULL) AND data_misfit IS NOT NULL"
                     .formatted(table(ORDERS))))
         .containsExactly(List.of("21"));
   }

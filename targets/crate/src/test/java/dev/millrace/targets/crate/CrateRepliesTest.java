@@ -245,9 +245,9 @@ class CrateRepliesTest {
   void storesARejectedDocumentAsText(String reply) {
     writer(OnMisfit.TEXT, it -> it.body().get("bulk_args").size() == 3 ? reply : "bulk-taken")
         .write(puts("{\"i\": 1}", "{\"i\": 2}", "{\"i\": 3}"));
-    assertThat(writes()).hasSize(2);
-    assertThat(sent(writes().get(1)))
-        .containsExactly("[\"2\",null,\"%s\",\"{\\\"i\\\": 2}\"]".formatted(NEWER));
+    assertThat(writes()).hasSize(3);
+    assertThat(sent(writes().getLast()))
+        .containsExactly("[\"2\",{},\"%s\",\"{\\\"i\\\": 2}\"]".formatted(NEWER));
   }
 
   /** Of a shard's rows the first ten. */
@@ -261,9 +261,10 @@ class CrateRepliesTest {
                     : it.has("{\"i\":100}") ? "bulk-rows-not-told" : "bulk-twelve-taken")
         .write(puts(Collections.nCopies(12, "{\"i\": 100}").toArray(String[]::new)));
     assertThat(writes().stream().map(it -> it.body().get("bulk_args").size()))
-        .containsExactly(12, 2, 12);
+        .startsWith(12, 2, 1)
+        .endsWith(1, 12);
     assertThat(sent(writes().getLast()))
-        .contains("[\"12\",null,\"%s\",\"{\\\"i\\\": 100}\"]".formatted(NEWER));
+        .contains("[\"12\",{},\"%s\",\"{\\\"i\\\": 100}\"]".formatted(NEWER));
   }
 
   @ParameterizedTest
@@ -272,9 +273,9 @@ class CrateRepliesTest {
     writer(OnMisfit.TEXT, it -> it.has("{\"i\":3}") ? reply : "bulk-taken")
         .write(puts("{\"i\": 1}", "{\"i\": 2}", "{\"i\": 3}", "{\"i\": 4}"));
     assertThat(writes().stream().map(it -> it.body().get("bulk_args").size()))
-        .containsExactly(4, 2, 2, 1, 1, 1);
+        .containsExactly(4, 2, 2, 1, 1, 1, 1);
     assertThat(sent(writes().getLast()))
-        .containsExactly("[\"3\",null,\"%s\",\"{\\\"i\\\": 3}\"]".formatted(NEWER));
+        .containsExactly("[\"3\",{},\"%s\",\"{\\\"i\\\": 3}\"]".formatted(NEWER));
   }
 
   @Test

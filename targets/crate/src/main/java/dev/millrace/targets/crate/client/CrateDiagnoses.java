@@ -32,7 +32,12 @@ public final class CrateDiagnoses {
               "Limit of (total|max|mapping)",
               "must not be null",
               "Failed CONSTRAINT",
-              "for generated column"),
+              "for generated column",
+              "at or near point",
+              "Invalid (polygon|shape)",
+              "Shape contains",
+              "duplicate consecutive coordinates",
+              "Cannot determine orientation"),
           Pattern.CASE_INSENSITIVE);
 
   /**
@@ -64,6 +69,10 @@ public final class CrateDiagnoses {
 
   /** Whether the error names a value or a field name of a row as its cause. */
   public static boolean namesValue(CrateError error) {
+    // If a write adds a column, CrateDB 5.7 wraps the error and loses its code.
+    if (error.exception().equals("RuntimeException")) {
+      return INVALID_VALUE.matcher(error.message()).find();
+    }
     return switch (error.code()) {
       case 4003, 4008 -> true;
       case 4000 -> INVALID_VALUE.matcher(error.message()).find();

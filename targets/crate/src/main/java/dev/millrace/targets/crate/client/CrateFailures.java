@@ -32,6 +32,14 @@ public final class CrateFailures {
   static MillraceException of(CrateError error, String activity, String target) {
     String failed = "%s %s failed: ".formatted(activity, target);
     String answer = " (%s)".formatted(error.summary());
+    if (error.message().contains("maximum shards open")) {
+      return Failure.transientFailure(
+          UNKNOWN,
+          failed
+              + "the cluster has no room for more shards. Set `sink.shards: 1`, or raise CrateDB's setting cluster.max_shards_per_node"
+              + answer,
+          null);
+    }
     return switch (error.isTableBlock() ? 4037 : error.code()) {
       case 4010, 4011 ->
           Failure.fatal("MR-CRATE-PRIVILEGE", failed + "the user lacks a privilege" + answer);

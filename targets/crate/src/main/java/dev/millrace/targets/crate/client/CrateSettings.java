@@ -14,6 +14,8 @@ import java.util.Optional;
  * @param renamesForeignTables whether an existing table without the required key is renamed instead
  *     of refused
  * @param keepsMisfitsAsText whether a row stores the part of a rejected document that fits
+ * @param isNative whether new tables are native
+ * @param shards of each new table; empty for the server's default
  */
 public record CrateSettings(
     List<URI> nodes,
@@ -22,4 +24,6 @@ public record CrateSettings(
     TableOptions tables,
     boolean indexesFields,
     boolean renamesForeignTables,
-    boolean keepsMisfitsAsText) {}
+    boolean keepsMisfitsAsText,
+    boolean isNative,
+    Optional<Integer> shards) {}

@@ -1,11 +1,13 @@
 package dev.millrace.targets.crate.tables;
 
+import dev.millrace.json.JsonMode;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.Reply;
 import dev.millrace.targets.crate.client.Request;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.EmptyValues;
 import dev.millrace.targets.crate.values.Names;
+import dev.millrace.targets.crate.values.TableForm;
 import dev.millrace.targets.crate.values.Value;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,6 +36,7 @@ public final class CrateTable {
   private final boolean softDeletes;
   private final boolean hasDeletedAt;
   private TableColumns columns;
+  private @Nullable TableForm form;
 
   public CrateTable(
       CrateClient client, String schema, String name, TableColumns columns, boolean softDeletes) {
@@ -74,7 +77,7 @@ public final class CrateTable {
    * cannot hold. {@code data_misfit} then stores the whole document.
    */
   public Document storable(Document document) {
-    if (!columns.losesEmptyValues() || document.data() == null) {
+    if (!columns.losesEmptyValues() || columns.isNative() || document.data() == null) {
       return document;
     }
     Value whole = Value.parse(document.fitting());
@@ -103,10 +106,23 @@ public final class CrateTable {
   /** Reads the table's columns again. */
   public void reloadColumns() {
     columns.readAgain(client, schema, name).ifPresent(now -> columns = now);
+    form = null;
+  }
+
+  /** Returns the form for writing. In a nearly full table, it gives maps no further columns. */
+  public TableForm form(JsonMode mode) {
+    if (form == null) {
+      form = new TableForm(ColumnBudget.withMapsClosed(this), mode, columns.isNative());
+    }
+    return form;
   }
 
   /** Whether the table's limit allows this many more columns. */
   public boolean hasRoomFor(int more) {
+    return columns.count() + more <= maxColumns();
+  }
+
+  public long maxColumns() {
     Reply limit =
         client.run(
             "reading the settings of",
@@ -115,8 +131,7 @@ public final class CrateTable {
                 + " WHERE table_schema = ? AND table_name = ?",
             schema,
             name);
-    long maxColumns = limit.rows().path(0).path(0).asLong(Long.MAX_VALUE);
-    return columns.count() + more <= maxColumns;
+    return limit.rows().path(0).path(0).asLong(Long.MAX_VALUE);
   }
 
   private String columnList() {

@@ -1,6 +1,11 @@
 package dev.millrace.targets.crate.tables;
 
+import dev.millrace.model.RawValue;
 import dev.millrace.targets.crate.client.Request;
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.TableForm;
+import dev.millrace.targets.crate.values.Value;
+import dev.millrace.targets.crate.values.Wrappers;
 import java.nio.charset.StandardCharsets;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +16,7 @@ import org.jspecify.annotations.Nullable;
  * @param data the part for the column {@code data}; null if nothing fits
  * @param isMisfit whether {@code data_misfit} must store the whole document too
  * @param deletedAt the time of a soft delete; otherwise null
+ * @param bson the document with its types; null if it comes from a table
  */
 @SuppressWarnings("ArrayRecordComponent") // equals and hashCode are not used
 public record Document(
@@ -19,9 +25,11 @@ public record Document(
     byte[] json,
     byte @Nullable [] data,
     boolean isMisfit,
-    @Nullable String deletedAt) {
-  public Document(String oid, String version, byte[] json, @Nullable String deletedAt) {
-    this(oid, version, json, json, false, deletedAt);
+    @Nullable String deletedAt,
+    @Nullable RawValue bson) {
+
+  public Document with(TableForm.Fitted fitted) {
+    return with(fitted.fit().data(), fitted.needsOriginal());
   }
 
   /**
@@ -32,7 +40,7 @@ public record Document(
   }
 
   public Document with(byte @Nullable [] fitting, boolean needsText) {
-    return new Document(oid, version, json, fitting, needsText, deletedAt);
+    return new Document(oid, version, json, fitting, needsText, deletedAt, bson);
   }
 
   /** Returns the part for the column {@code data}, and throws if there is none. */
@@ -65,5 +73,10 @@ public record Document(
   /** Estimates the size in a request, without an overhead of a few hundred bytes. */
   public int bytes() {
     return (data == null ? 0 : data.length) + (isMisfit ? json.length : 0);
+  }
+
+  /** Returns a stored row's document with the types that only its columns have shown. */
+  public byte[] typedJson(Column columns) {
+    return isMisfit ? json : Wrappers.restoredIn(Value.parse(json), columns).json();
   }
 }

@@ -1,13 +1,14 @@
 package dev.millrace.targets.crate.tables;
 
-import dev.millrace.json.JsonMode;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingValues;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.values.EmptyValues;
 import dev.millrace.targets.crate.values.Names;
+import dev.millrace.targets.crate.values.TableForm;
 import dev.millrace.targets.crate.values.Value;
+import dev.millrace.targets.crate.values.Wrappers;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Map;
@@ -15,30 +16,35 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
-/** Finds the fields of a document whose values are missing or rounded in {@code data}. */
+/** Finds the fields of a document whose values are missing in {@code data}. */
 public final class LackingFields {
   private static final Value NULL = new Value.Null();
 
   private LackingFields() {}
 
   /** Returns paths as MongoDB writes them, such as {@code items.price}. */
-  public static Set<String> of(Document row, Column columns, JsonMode mode) {
+  public static Set<String> of(Document row, TableForm form) {
     Set<String> paths = new TreeSet<>();
     if (row.isMisfit()) {
-      Value stored =
-          row.data() == null
-              ? new Value.Fields(Map.of())
-              : ColumnForms.comparable(row.fitting(), columns, mode);
-      Value whole = ColumnForms.comparable(row.json(), columns, mode);
+      Value stored = row.data() == null ? new Value.Fields(Map.of()) : form.queried(row.fitting());
+      Value whole = form.queried(row.json());
       collect(
           Value.parse(row.json()),
-          EmptyValues.removedFrom(whole, columns),
-          stored,
+          withoutEmptyValues(whole, form),
+          withoutEmptyValues(stored, form),
+          form.data(),
           List.of(),
           paths);
     }
     return paths;
+  }
+
+  private static Value withoutEmptyValues(Value document, TableForm form) {
+    return form.isNative()
+        ? EmptyValues.withoutUntyped(document)
+        : EmptyValues.removedFrom(document, form.data());
   }
 
   /**
@@ -48,8 +54,15 @@ public final class LackingFields {
    *     column names
    */
   private static void collect(
-      Value original, Value whole, Value stored, List<String> path, Set<String> paths) {
-    if (whole.equals(NULL) || isSame(whole, stored)) {
+      Value original,
+      Value whole,
+      Value stored,
+      @Nullable Column column,
+      List<String> path,
+      Set<String> paths) {
+    // The server stores a value of a special type whole or not at all, but in a form of its own.
+    boolean isStored = column != null && column.isSpecial() && !stored.equals(NULL);
+    if (whole.equals(NULL) || isStored || isSame(whole, stored)) {
       return;
     }
     if (whole instanceof Value.Fields(var fields) && stored instanceof Value.Fields(var present)) {
@@ -57,32 +70,30 @@ public final class LackingFields {
       // has no field names. Use those of the converted value then.
       Map<String, Value> originals = original instanceof Value.Fields(var named) ? named : fields;
       Map<String, String> names = ColumnForms.fieldsByColumn(originals.keySet());
-      fields.forEach((column, value) -> {
-        String name = names.getOrDefault(column, column);
+      fields.forEach((key, value) -> {
+        String name = names.getOrDefault(key, key);
         collect(
             originals.getOrDefault(name, value),
             value,
-            present.getOrDefault(column, NULL),
-            Stream.concat(path.stream(), Stream.of(name)).toList(),
+            present.getOrDefault(key, NULL),
+            column == null ? null : column.child(key),
+            Names.append(path, name),
             paths);
       });
-    } else if (original instanceof Value.Elements(var originals)
-        && whole instanceof Value.Elements(var all)
+    } else if (whole instanceof Value.Elements(var all)
         && stored instanceof Value.Elements(var present)
         && all.size() == present.size()) {
       for (int i = 0; i < all.size(); i++) {
-        collect(originals.get(i), all.get(i), present.get(i), path, paths);
+        Value element =
+            original instanceof Value.Elements(var originals) ? originals.get(i) : original;
+        collect(element, all.get(i), present.get(i), column, path, paths);
       }
     } else {
-      paths.add(isNotFinite(original) ? MissingValues.ofRightType(joined(path)) : joined(path));
+      paths.add(
+          Wrappers.notFinite(original).isPresent()
+              ? MissingValues.ofRightType(joined(path))
+              : joined(path));
     }
-  }
-
-  private static boolean isNotFinite(Value value) {
-    return value instanceof Value.Fields(var wrapper)
-        && wrapper.getOrDefault("$numberDouble", wrapper.get("$numberDecimal"))
-            instanceof Value.Text(String text)
-        && text.matches("NaN|-?Infinity");
   }
 
   private static boolean isSame(Value whole, Value stored) {

@@ -6,8 +6,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateSettings;
 import dev.millrace.targets.crate.client.Reply;
-import dev.millrace.targets.crate.values.Column;
-import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.values.TableForm;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -49,15 +48,14 @@ public final class RowReader {
    * @param hasDeletedAt whether the table has {@code deleted_at}, for soft deletes
    */
   private record Found(
-      String name, String quoted, boolean hasDeletedAt, Column data, boolean isPartitioned) {}
+      String name, String quoted, boolean hasDeletedAt, TableForm form, boolean isPartitioned) {}
 
   private JsonMode json() {
     return config.tables().json();
   }
 
-  /** The type of the table's column {@code data}. */
-  public Optional<Column> data(String name) {
-    return table(name).map(Found::data);
+  public Optional<TableForm> form(String name) {
+    return table(name).map(Found::form);
   }
 
   /** The column types alone would not show values that the server rejected. */
@@ -171,9 +169,9 @@ public final class RowReader {
       return null;
     }
     try {
-      Document row = new Document(oid, "", whole, data, misfit != null, null);
-      lacking.put(oid, List.copyOf(LackingFields.of(row, table.data(), json())));
-      return ColumnForms.comparable(whole, table.data(), json()).json();
+      Document row = new Document(oid, "", whole, data, misfit != null, null, null);
+      lacking.put(oid, List.copyOf(LackingFields.of(row, table.form())));
+      return table.form().comparable(whole).json();
     } catch (JacksonException e) {
       // The text is not valid JSON, so another program has damaged data_misfit. Return it
       // unchanged, so that the comparison reports the row as different.
@@ -209,7 +207,7 @@ public final class RowReader {
         name,
         CrateTable.quoted(config.schema(), name),
         columns.has(TableColumns.DELETED_AT),
-        columns.data(),
+        new TableForm(columns.data(), json(), columns.isNative()),
         columns.isPartitioned());
   }
 }

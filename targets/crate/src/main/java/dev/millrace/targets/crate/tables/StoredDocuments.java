@@ -110,7 +110,8 @@ public final class StoredDocuments {
         json(row.get(isMisfit ? 3 : 2)),
         row.get(2).isNull() ? null : json(row.get(2)),
         isMisfit,
-        row.get(4).isNull() ? null : Instant.ofEpochMilli(row.get(4).asLong()).toString());
+        row.get(4).isNull() ? null : Instant.ofEpochMilli(row.get(4).asLong()).toString(),
+        null);
   }
 
   private static byte[] json(JsonNode text) {

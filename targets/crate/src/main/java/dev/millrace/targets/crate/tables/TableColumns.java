@@ -5,7 +5,6 @@ import dev.millrace.targets.crate.client.CrateFailures;
 import dev.millrace.targets.crate.client.Reply;
 import dev.millrace.targets.crate.values.Column;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +27,11 @@ public record TableColumns(
   public static final String MISFIT = "data_misfit";
   public static final String DELETED_AT = "deleted_at";
 
+  /**
+   * This column has no values. It marks a native table, and follows it through renames and backups.
+   */
+  public static final String NATIVE = "millrace_native";
+
   /** Reads the columns; empty if the table does not exist. */
   public static Optional<TableColumns> of(CrateClient client, String schema, String table) {
     return of(client, schema, table, () -> usableKey(client, schema, table));
@@ -47,7 +51,7 @@ public record TableColumns(
         client.run(
             "reading the columns of",
             table,
-            "SELECT column_details['name'], column_details['path'], data_type, column_details"
+            "SELECT column_details['name'], column_details['path'], data_type, column_details, ordinal_position"
                 + " FROM information_schema.columns WHERE table_schema = ? AND table_name = ?",
             schema,
             table);
@@ -57,36 +61,61 @@ public record TableColumns(
     }
     List<String> key = keyOfTable.get();
     boolean isOld = lacksPolicies(columns.rows());
+    int firstOwn = firstOwnPosition(columns.rows());
+    boolean mayHaveSizes =
+        columns
+            .rows()
+            .valueStream()
+            .anyMatch(row ->
+                !row.get(1).isEmpty()
+                    && (row.path(4).asInt(0) < firstOwn
+                        || row.get(2).asString().startsWith("numeric")));
     // Skip SHOW CREATE TABLE if there is no key: this may be a view, for which it fails.
-    Map<List<String>, String> policies =
-        isOld && !key.isEmpty()
-            ? TableDefinition.of(client, schema, table).objectPolicies()
-            : Map.of();
-    Map<String, Column> topLevel = new HashMap<>();
-    for (JsonNode row : columns.rows().values()) {
-      if (row.get(1).isEmpty()) {
-        topLevel.put(
-            row.get(0).asString(), Column.of(row.get(2).asString(), policy(row, policies)));
-      }
+    TableDefinition definition =
+        (isOld || mayHaveSizes) && !key.isEmpty()
+            ? TableDefinition.of(client, schema, table)
+            : new TableDefinition("");
+    return Optional.of(new TableColumns(tree(columns.rows(), definition, firstOwn), key, isOld));
+  }
+
+  /**
+   * CrateDB numbers all columns as they are added, so those that a user has declared precede
+   * Millrace's.
+   */
+  private static int firstOwnPosition(JsonNode rows) {
+    return rows.valueStream()
+        .filter(row -> row.get(0).asString().equals(MISFIT))
+        .mapToInt(row -> row.path(4).asInt(0))
+        .findAny()
+        .orElse(Integer.MAX_VALUE);
+  }
+
+  private static Map<String, Column> tree(JsonNode rows, TableDefinition definition, int firstOwn) {
+    Map<List<String>, String> policies = definition.objectPolicies();
+    Map<List<String>, Column.Size> sizes = definition.sizes();
+    Column table = Column.of("object", "strict");
+    for (JsonNode row : rows.values()) {
+      List<String> path = new ArrayList<>(List.of(row.get(0).asString()));
+      row.get(1).values().forEach(name -> path.add(name.asString()));
+      Column type =
+          Column.of(
+              row.get(2).asString(),
+              policies.getOrDefault(path, row.get(3).path("policy").asString("")));
+      table.put(
+          Reply.JSON.valueToTree(path),
+          new Column(
+              type.type(),
+              type.dimensions(),
+              type.children(),
+              sizes.getOrDefault(path, Column.Size.NONE),
+              row.path(4).asInt(0) < firstOwn));
     }
-    for (JsonNode row : columns.rows().values()) {
-      Column column = topLevel.get(row.get(0).asString());
-      if (!row.get(1).isEmpty() && column != null) {
-        column.put(row.get(1), Column.of(row.get(2).asString(), policy(row, policies)));
-      }
-    }
-    return Optional.of(new TableColumns(topLevel, key, isOld));
+    return table.children();
   }
 
   private static boolean lacksPolicies(JsonNode rows) {
     return rows.values().stream()
         .anyMatch(row -> row.get(2).asString().startsWith("object") && !row.get(3).has("policy"));
-  }
-
-  private static String policy(JsonNode row, Map<List<String>, String> defined) {
-    List<String> path = new ArrayList<>(List.of(row.get(0).asString()));
-    row.get(1).values().forEach(name -> path.add(name.asString()));
-    return defined.getOrDefault(path, row.get(3).path("policy").asString(""));
   }
 
   private static List<String> usableKey(CrateClient client, String schema, String table) {
@@ -150,7 +179,11 @@ public record TableColumns(
     return topLevel.containsKey(column);
   }
 
-  int count() {
+  public boolean isNative() {
+    return has(NATIVE);
+  }
+
+  public int count() {
     return topLevel.values().stream().mapToInt(Column::count).sum();
   }
 

@@ -1,5 +1,8 @@
 package dev.millrace.targets.crate.upgrade;
 
+import static dev.millrace.targets.crate.values.Names.append;
+import static dev.millrace.targets.crate.values.Names.subscripts;
+
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.values.FieldSurvey;
@@ -12,15 +15,13 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Changes the type of a column in {@code data}. CrateDB cannot do that in place, so a second
  * column, the successor, is filled and then takes the name.
  */
 record ColumnChange(List<String> path, Column type) {
-  private static final String SUCCESSOR = "__millrace_upgrade";
+  static final String SUCCESSOR = "__millrace_upgrade";
 
   /** The types that CrateDB infers from values. All others were declared by a user. */
   private static final Set<Column.Type> INFERRED =
@@ -88,16 +89,6 @@ record ColumnChange(List<String> path, Column type) {
                   : leftovers(path, child));
         });
     return found;
-  }
-
-  private static List<String> append(List<String> parent, String name) {
-    return Stream.concat(parent.stream(), Stream.of(name)).toList();
-  }
-
-  private static String subscripts(List<String> path) {
-    return path.stream()
-        .map(name -> "['" + name.replace("'", "''") + "']")
-        .collect(Collectors.joining());
   }
 
   String column() {

@@ -12,9 +12,9 @@ import dev.millrace.targets.crate.tables.StoredDocuments;
 import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.targets.crate.tables.TableDefinition;
 import dev.millrace.targets.crate.values.Column;
-import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.values.DocumentFitter;
 import dev.millrace.targets.crate.values.FieldSurvey;
+import dev.millrace.targets.crate.values.TableForm;
 import dev.millrace.targets.crate.values.Value;
 import dev.millrace.targets.crate.writing.BulkWriter;
 import dev.millrace.targets.crate.writing.SingleRowWriter;
@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Changes the types of one table's columns, and fills in the values that the old types could not
- * hold.
+ * Changes the types of the columns of a table that is not native, and fills in the values that the
+ * old types could not hold.
  *
  * <ol>
  *   <li>Each row is written with its whole document in {@code data_misfit}, and with its values in
@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * <p>Every row has its whole document at all times, so no progress needs to be stored. After an
  * interruption the pipeline can run, and the next upgrade plans again from the rows.
  */
-final class ColumnUpgrade {
+final class ColumnUpgrade implements RowUpgrade {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnUpgrade.class);
 
   private final CrateClient client;
@@ -58,7 +58,7 @@ final class ColumnUpgrade {
   /** How often each row is written: twice for a change of type. */
   private int passes = 1;
 
-  private long writes;
+  private final RowProgress progress = new RowProgress();
 
   ColumnUpgrade(CrateClient client, CrateTable table, TableColumns columns, JsonMode mode) {
     this.client = client;
@@ -74,8 +74,8 @@ final class ColumnUpgrade {
     return new StoredDocuments(client, table, columns, condition);
   }
 
-  /** Reads the table, and returns whether there is anything to do. */
-  boolean plan(Set<List<String>> retypes, TableDefinition definition) {
+  @Override
+  public boolean plan(Set<List<String>> retypes, TableDefinition definition) {
     ColumnChange.leftovers(List.of(), table.data())
         .forEach(it -> cleanup.add("ALTER TABLE %s DROP COLUMN %s".formatted(table.quoted(), it)));
     if (documents(StoredDocuments.MISFITS).next().isEmpty()) {
@@ -129,11 +129,8 @@ final class ColumnUpgrade {
     return false;
   }
 
-  /**
-   * Whether the upgrade gives the field's column the requested type, with room for all its values.
-   * True if the field has no column.
-   */
-  boolean achieves(List<String> path, ColumnType type) {
+  @Override
+  public boolean achieves(List<String> path, ColumnType type) {
     Column column = table.data();
     FieldSurvey values = survey;
     for (String name : path) {
@@ -149,43 +146,30 @@ final class ColumnUpgrade {
             .map(ColumnChange::type)
             .findFirst()
             .orElse(column);
-    // A user can request text or JSON for any values, so check that the column really gets that
-    // type.
-    return values.suits(result)
-        && switch (type) {
-          case TEXT -> result.type() == Column.Type.TEXT;
-          case JSON -> result.isObject() || result.dimensions() > 0;
-          default -> true;
-        };
+    return values.suits(result) && RowUpgrade.hasType(result, type);
   }
 
   /** The rows to write: all for a change of type, otherwise those with {@code data_misfit}. */
-  long rows() {
+  @Override
+  public long rows() {
     return changes.isEmpty() ? misfitRows : rows;
   }
 
-  long bytes() {
+  @Override
+  public long bytes() {
     return bytes;
   }
 
-  List<String> statements() {
+  @Override
+  public List<String> statements() {
     List<String> statements = new ArrayList<>(cleanup);
     changes.forEach(change -> statements.addAll(change.statements(table.quoted())));
     return statements;
   }
 
-  /**
-   * Rewrites the next rows, and returns the progress as a number of rows; 0 at the end. All results
-   * add up to {@link #rows()}, even if each row is written twice.
-   */
-  long step() {
-    long before = writes / passes;
-    long written;
-    do {
-      written = writeBatch();
-      writes += written;
-    } while (written > 0 && writes / passes == before);
-    return writes / passes - before;
+  @Override
+  public long step() {
+    return progress.advance(passes, this::writeBatch);
   }
 
   /** Returns the number of rows that it has handled; 0 at the end. */
@@ -219,7 +203,8 @@ final class ColumnUpgrade {
   }
 
   private void copy(List<Document> batch) {
-    Column complete = table.data().completedBy(successorsOnly());
+    TableForm complete =
+        new TableForm(table.data().completedBy(successorsOnly()), mode, /* isNative= */ false);
     // Skip rows without data: the server has rejected their whole document, and would again.
     write(
             batch.stream()
@@ -240,36 +225,29 @@ final class ColumnUpgrade {
     return successors;
   }
 
-  private Document withSuccessors(Document row, Column planned) {
+  private Document withSuccessors(Document row, TableForm planned) {
     Value document = Value.parse(row.json());
     for (ColumnChange change : changes) {
       document = change.copiedIn(document);
     }
-    return row.with(fit(ColumnForms.of(document.json(), planned, mode), planned, false).data());
+    return row.with(planned.rewriteAndFit(document.json(), false).fit().data());
   }
 
   /** Returns the new state of the rows that gain a value or no longer need {@code data_misfit}. */
   private List<Document> refilled(List<Document> batch) {
     Column complete = table.data().completedBy(survey.column());
     boolean hasRoom = table.hasRoomFor(complete.count() - table.data().count());
-    Column planned = hasRoom ? complete : table.data();
+    TableForm planned =
+        new TableForm(hasRoom ? complete : table.data(), mode, /* isNative= */ false);
     List<Document> better = new ArrayList<>();
     for (Document row : batch) {
-      ColumnForms.Rewritten rewritten = ColumnForms.of(row.json(), planned, mode);
-      DocumentFitter.Fit fit = fit(rewritten, planned, hasRoom);
-      Document next =
-          table.storable(row.with(fit.data(), fit.omitsAny() || rewritten.needsOriginal()));
+      Document next = table.storable(row.with(planned.rewriteAndFit(row.json(), hasRoom)));
       if (!next.isMisfit()
-          || !LackingFields.of(next, planned, mode).equals(LackingFields.of(row, planned, mode))) {
+          || !LackingFields.of(next, planned).equals(LackingFields.of(row, planned))) {
         better.add(next);
       }
     }
     return better;
-  }
-
-  private static DocumentFitter.Fit fit(
-      ColumnForms.Rewritten rewritten, Column planned, boolean hasRoom) {
-    return DocumentFitter.of(rewritten.document().json(), planned, hasRoom);
   }
 
   /**

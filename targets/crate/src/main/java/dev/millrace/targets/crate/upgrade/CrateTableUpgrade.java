@@ -6,9 +6,11 @@ import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.targets.crate.client.CrateClient;
@@ -30,6 +32,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -44,10 +47,11 @@ public final class CrateTableUpgrade implements TableUpgrade {
   private Term taken = Term.NONE;
   private final TableEntries entries;
   private final OwnerStore ownerStore;
-  private final Map<Namespace, ColumnUpgrade> columns = new HashMap<>();
+  private final Map<Namespace, RowUpgrade> columns = new HashMap<>();
   private final Map<Namespace, TableEntry> moves = new HashMap<>();
   private final Map<Namespace, Map<String, ColumnType>> retypes;
   private Predicate<Namespace> isOwn = any -> true;
+  private Function<Namespace, List<RawValue>> samples = any -> List.of();
 
   /**
    * @param retypes the fields whose type the user wants to change, such as from number to text; the
@@ -57,7 +61,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
       CrateSettings config, String pipeline, Map<Namespace, Map<String, ColumnType>> retypes) {
     this.retypes = retypes;
     this.config = config;
-    CrateStorage storage = new CrateStorage(config, pipeline);
+    CrateStorage storage = new CrateStorage(config, pipeline, DeclaredTypes.NONE);
     this.client = storage.client();
     this.records = storage.records().orElseThrow();
     this.entries = new TableEntries(records, storage, config.tables().name(), pipeline);
@@ -67,6 +71,11 @@ public final class CrateTableUpgrade implements TableUpgrade {
   @Override
   public void limitTo(Predicate<Namespace> collections) {
     isOwn = collections;
+  }
+
+  @Override
+  public void sampleWith(Function<Namespace, List<RawValue>> ofSource) {
+    samples = ofSource;
   }
 
   @Override
@@ -102,8 +111,10 @@ public final class CrateTableUpgrade implements TableUpgrade {
     CrateTable table =
         new CrateTable(
             client, config.schema(), name, existing.get(), config.tables().softDeletes());
-    ColumnUpgrade upgrade =
-        new ColumnUpgrade(client, table, existing.get(), config.tables().json());
+    RowUpgrade upgrade =
+        config.isNative() || existing.get().isNative()
+            ? new NativeUpgrade(client, table, config.tables().json(), samples.apply(namespace))
+            : new ColumnUpgrade(client, table, existing.get(), config.tables().json());
     if (upgrade.plan(pathsToRetype(namespace), TableDefinition.of(client, config.schema(), name))) {
       columns.put(namespace, upgrade);
     }
@@ -183,7 +194,7 @@ public final class CrateTableUpgrade implements TableUpgrade {
     if (Owners.read(ownerStore).isForeign(part.namespace())) {
       throw OwnerMessages.lost(ownerStore.pipeline());
     }
-    ColumnUpgrade upgrade = columns.get(part.namespace());
+    RowUpgrade upgrade = columns.get(part.namespace());
     long rows = upgrade == null ? 0 : upgrade.step();
     if (rows == 0) {
       columns.remove(part.namespace());

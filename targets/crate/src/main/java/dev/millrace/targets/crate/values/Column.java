@@ -1,7 +1,10 @@
 package dev.millrace.targets.crate.values;
 
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
@@ -9,9 +12,24 @@ import tools.jackson.databind.JsonNode;
  * A column of a table, or a field of an object column, with its nested fields.
  *
  * @param dimensions the depth of array nesting; 0 if the column is not an array
+ * @param isDeclared whether the column was in the table before Millrace first used it. Its type is
+ *     then the user's choice, and values of other types are converted to it
  */
-public record Column(Type type, int dimensions, Map<String, Column> children) {
+public record Column(
+    Type type, int dimensions, Map<String, Column> children, Size size, boolean isDeclared) {
   private static final String ARRAY = "_array";
+
+  /** CrateDB allows 100 levels of nested columns, and {@code data} itself is the first. */
+  static final int MAX_DEPTH = 99;
+
+  /** The numbers in a type such as {@code NUMERIC(10, 2)} or {@code VARCHAR(5)}. */
+  public record Size(int length, int scale) {
+    public static final Size NONE = new Size(0, 0);
+  }
+
+  public Column(Type type, int dimensions, Map<String, Column> children) {
+    this(type, dimensions, children, Size.NONE, false);
+  }
 
   /** Which values a column accepts. */
   public enum Type {
@@ -33,16 +51,13 @@ public record Column(Type type, int dimensions, Map<String, Column> children) {
     IGNORED,
     /** No type yet, because only nulls or empty arrays were written. */
     UNDEFINED,
+    GEO_POINT,
+    GEO_SHAPE,
+    FLOAT_VECTOR,
     /**
-     * Any other scalar type that a user has declared. Millrace sends it every value except objects,
-     * unchecked.
+     * Any other type, such as {@code IP}. Millrace sends it every value except objects, unchecked.
      */
-    SCALAR,
-    /**
-     * A declared type that also accepts objects, such as {@code GEO_SHAPE}. Millrace sends it every
-     * value, unchecked.
-     */
-    OTHER
+    SCALAR
   }
 
   /** A dynamic object that has no fields yet. */
@@ -83,7 +98,9 @@ public record Column(Type type, int dimensions, Map<String, Column> children) {
             case "ignored" -> Type.IGNORED;
             default -> Type.STRICT;
           };
-      case "geo_shape" -> Type.OTHER;
+      case "geo_point" -> Type.GEO_POINT;
+      case "geo_shape" -> Type.GEO_SHAPE;
+      case "float_vector" -> Type.FLOAT_VECTOR;
       default -> Type.SCALAR;
     };
   }
@@ -108,7 +125,45 @@ public record Column(Type type, int dimensions, Map<String, Column> children) {
     }
     Map<String, Column> all = new HashMap<>(children);
     planned.children.forEach((name, child) -> all.merge(name, child, Column::completedBy));
-    return new Column(type, dimensions, all);
+    return with(type, all);
+  }
+
+  public Column with(Type otherType, Map<String, Column> otherChildren) {
+    return new Column(otherType, dimensions, otherChildren, size, isDeclared);
+  }
+
+  /** Whether this column or one inside it meets the condition. */
+  public boolean contains(Predicate<Column> condition) {
+    return condition.test(this)
+        || children.values().stream().anyMatch(it -> it.contains(condition));
+  }
+
+  /** Whether the column stores a wrapper of Extended JSON, such as {@code $date}. */
+  public boolean isWrapper() {
+    return children.keySet().stream().anyMatch(Names::isWrapper);
+  }
+
+  /**
+   * Whether only the server knows which values the type accepts, and in which form it returns them.
+   */
+  public boolean isSpecial() {
+    return switch (type) {
+      case GEO_POINT, GEO_SHAPE, FLOAT_VECTOR, SCALAR -> true;
+      default -> false;
+    };
+  }
+
+  /** Returns the SQL type of a column that Millrace has chosen, without the nested columns. */
+  public String sql() {
+    String element =
+        switch (type) {
+          case DOUBLE -> "DOUBLE PRECISION";
+          case TIMESTAMP -> "TIMESTAMP WITH TIME ZONE";
+          case NUMERIC -> "NUMERIC(%s, %s)".formatted(size.length(), size.scale());
+          case DYNAMIC, STRICT, IGNORED -> "OBJECT(%s)".formatted(type);
+          default -> type.name();
+        };
+    return "ARRAY(".repeat(dimensions) + element + ")".repeat(dimensions);
   }
 
   /** Counts this column and all nested ones. */
@@ -130,8 +185,14 @@ public record Column(Type type, int dimensions, Map<String, Column> children) {
     }
     String last = path.get(path.size() - 1).asString();
     Column before = at.children.get(last);
-    at.children.put(
-        last,
-        before == null ? column : new Column(column.type, column.dimensions, before.children));
+    at.children.put(last, before == null ? column : column.with(column.type, before.children));
+  }
+
+  /** Returns the nested column at this path. */
+  public Optional<Column> at(List<String> path) {
+    return path.isEmpty()
+        ? Optional.of(this)
+        : Optional.ofNullable(child(path.getFirst()))
+            .flatMap(it -> it.at(path.subList(1, path.size())));
   }
 }

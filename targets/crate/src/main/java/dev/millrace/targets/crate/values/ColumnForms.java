@@ -9,38 +9,22 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Rewrites numbers, dates and field names into the forms that their columns accept. A value that
- * cannot be converted exactly stays unchanged, and {@link DocumentFitter} later leaves it out.
- *
- * <p>The rewrite is idempotent, so a comparison can apply it to both a document and its row.
+ * Rewrites numbers, dates and field names for a table that is not native. A value that cannot be
+ * converted stays unchanged, and {@link DocumentFitter} later leaves it out.
  */
-public final class ColumnForms {
+public final class ColumnForms extends Rewriter {
   private static final Pattern FORBIDDEN = Pattern.compile("[.\\[\n\r\t]");
 
   private final JsonMode mode;
-  private final boolean isComparing;
-  private boolean needsOriginal;
 
-  private ColumnForms(JsonMode mode, boolean isComparing) {
-    this.isComparing = isComparing;
+  ColumnForms(JsonMode mode, Purpose purpose) {
+    super(new Conversions(mode, /* isNative= */ false), purpose);
     this.mode = mode;
   }
 
-  /**
-   * @param needsOriginal whether the original must be stored too: a field was renamed, or a
-   *     fraction has changed between decimal and double, which MongoDB does not treat as equal
-   */
-  public record Rewritten(Value document, boolean needsOriginal) {}
-
-  public static Rewritten of(byte[] json, Column data, JsonMode mode) {
-    ColumnForms forms = new ColumnForms(mode, false);
-    Value document = forms.value(Value.parse(json), data);
-    return new Rewritten(document, forms.needsOriginal);
-  }
-
-  /** Like {@link #of}, and gives equal decimals the same notation. */
-  public static Value comparable(byte[] json, Column data, JsonMode mode) {
-    return new ColumnForms(mode, true).value(Value.parse(json), data);
+  @Override
+  Value rewrite(Value document, Column data) {
+    return value(document, data, 0);
   }
 
   /** Percent-encodes the characters that CrateDB forbids in the name of a column. */
@@ -74,48 +58,36 @@ public final class ColumnForms {
     return byColumn;
   }
 
-  private Value value(Value value, Column column) {
-    if (value instanceof Value.Elements(var elements)) {
-      return new Value.Elements(elements.stream().map(it -> value(it, column)).toList());
+  private Value value(Value given, Column column, int dimensions) {
+    if (given instanceof Value.Null) {
+      return given;
     }
-    Optional<String> digits =
-        switch (column.type()) {
-          case DOUBLE, REAL ->
-              Numerals.of(value)
-                  .filter(Numerals::isDouble)
-                  .map(it -> Double.valueOf(it).toString());
-          case BIGINT, INTEGER, SMALLINT, BYTE ->
-              Numerals.of(value)
-                  .filter(Numerals::isLong)
-                  .map(it -> new BigDecimal(it).toBigInteger().toString());
-          case NUMERIC ->
-              Numerals.of(value instanceof Value.Text ? value.wrappedIn(Numerals.DECIMAL) : value);
-          case TIMESTAMP -> Dates.bare(value.unwrapped(Dates.DATE)).map(String::valueOf);
-          default -> Optional.empty();
-        };
-    if (digits.isPresent()) {
-      needsOriginal |=
-          column.type() == Column.Type.DOUBLE
-              && value.unwrapped(Numerals.DECIMAL) instanceof Value.Text(String decimal)
-              && !Numerals.isBinaryExact(new BigDecimal(decimal));
-      // CrateDB reads a JSON number as a double, but text exactly.
-      boolean needsText =
-          column.type() == Column.Type.NUMERIC && !isComparing && !Numerals.isDouble(digits.get());
-      return needsText ? new Value.Text(digits.get()) : new Value.Numeral(digits.get());
+    Value value = asArrayIfDeclared(given, column, dimensions);
+    Optional<Value> converted =
+        value instanceof Value.Elements && dimensions > 0
+            ? Optional.empty()
+            : converted(value, column);
+    if (converted.isPresent()) {
+      return converted.get();
     }
-    return (column.isObject() && column.type() != Column.Type.IGNORED)
-        ? object(value, column)
-        : value;
+    if (value instanceof Value.Elements) {
+      return value.mapParts(it -> value(it, column, Math.max(0, dimensions - 1)));
+    }
+    if (column.type() == Column.Type.IGNORED) {
+      return value instanceof Value.Fields(var fields) ? fields(fields, column) : value;
+    }
+    return column.isObject() ? object(value, column) : value;
   }
 
   private Value object(Value value, Column column) {
     Optional<String> number = Numerals.of(value);
     if (number.isPresent()
         && column.wraps(Numerals.DECIMAL)
-        && (isComparing || value instanceof Value.Numeral)) {
-      needsOriginal |=
-          Numerals.isFraction(number.get())
-              && !Numerals.isBinaryExact(new BigDecimal(number.get()));
+        && (purpose != Purpose.WRITE || value instanceof Value.Numeral)) {
+      if (Numerals.isFraction(number.get())
+          && !Numerals.isBinaryExact(new BigDecimal(number.get()))) {
+        note(Converted.Loss.FORM);
+      }
       return new Value.Text(decimal(number.get())).wrappedIn(Numerals.DECIMAL);
     }
     Column dates = column.child(Dates.DATE);
@@ -125,7 +97,7 @@ public final class ColumnForms {
           (dates != null && dates.isObject())
               ? new Value.Text(millis.get().toString()).wrappedIn(Numerals.LONG)
               : new Value.Text(Dates.text(millis.get()));
-      return (dates == null ? date : value(date, dates)).wrappedIn(Dates.DATE);
+      return (dates == null ? date : value(date, dates, 0)).wrappedIn(Dates.DATE);
     }
     return value instanceof Value.Fields(var fields) ? fields(fields, column) : value;
   }
@@ -138,10 +110,13 @@ public final class ColumnForms {
   private Value fields(Map<String, Value> fields, Column object) {
     Map<String, Value> rewritten = new LinkedHashMap<>();
     fields.forEach((field, value) -> {
-      String encoded = columnName(field);
-      String name = fields.containsKey(encoded) || rewritten.containsKey(encoded) ? field : encoded;
-      needsOriginal |= !name.equals(field);
-      rewritten.put(name, value(value, columnFor(object, name, value)));
+      String name = nameOf(field, object, fields.keySet(), rewritten.keySet());
+      if (object.type() == Column.Type.IGNORED && object.child(name) == null) {
+        rewritten.put(name, value);
+      } else {
+        Column column = columnFor(object, name, value);
+        rewritten.put(name, value(value, column, column.dimensions()));
+      }
     });
     return new Value.Fields(rewritten);
   }

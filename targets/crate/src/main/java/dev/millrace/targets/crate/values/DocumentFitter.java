@@ -1,8 +1,10 @@
 package dev.millrace.targets.crate.values;
 
 import dev.millrace.json.JsonBuffer;
+import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class DocumentFitter {
   /** The longest text that CrateDB can index (a limit of Lucene), in bytes of UTF-8. */
-  private static final int MAX_TEXT_BYTES = 32_766;
-
-  /** CrateDB allows 100 levels of nested columns, and {@code data} itself is the first. */
-  private static final int MAX_DEPTH = 99;
+  static final int MAX_TEXT_BYTES = 32_766;
 
   private static final byte[] WRAPPED_DOUBLE =
       "{\"$numberDouble\": \"".getBytes(StandardCharsets.US_ASCII);
@@ -28,7 +27,7 @@ public final class DocumentFitter {
   private final @Nullable JsonBuffer out;
 
   /** The field names from the top level down to the current field. */
-  private final String[] path = new String[MAX_DEPTH + 1];
+  private final String[] path = new String[Column.MAX_DEPTH + 1];
 
   private int at;
   private int newColumns;
@@ -73,7 +72,7 @@ public final class DocumentFitter {
   }
 
   private void document(Column data) {
-    if (data.type() == Column.Type.IGNORED) {
+    if (data.type() == Column.Type.IGNORED && data.children().isEmpty()) {
       return;
     }
     object(data, 0);
@@ -122,22 +121,27 @@ public final class DocumentFitter {
   }
 
   private boolean member(Column object, String name, int depth) {
-    if (depth <= MAX_DEPTH) {
+    if (depth <= Column.MAX_DEPTH) {
       path[depth - 1] = name;
     }
     Column column = object.child(name);
     if (column != null) {
       return fitExistingColumn(column, column.dimensions(), depth);
     }
+    if (object.type() == Column.Type.IGNORED) {
+      return copyValue();
+    }
     boolean mayAddColumn =
-        object.type() == Column.Type.DYNAMIC && isValidColumnName(name) && depth <= MAX_DEPTH;
+        object.type() == Column.Type.DYNAMIC
+            && isValidColumnName(name)
+            && depth <= Column.MAX_DEPTH;
     return mayAddColumn ? fitNewColumn(depth) != Kind.MISFIT : skip();
   }
 
   /** Reads a value for an existing column, and returns whether it fits. */
   private boolean fitExistingColumn(Column column, int dimensions, int depth) {
     int start = at;
-    if (json[at] == 'n' || acceptsUnchecked(column)) {
+    if (json[at] == 'n' || (dimensions == 0 && acceptsUnchecked(column))) {
       return copyValue();
     }
     if (column.type() == Column.Type.UNDEFINED) {
@@ -163,7 +167,7 @@ public final class DocumentFitter {
     }
     boolean fits =
         switch (column.type()) {
-          case TEXT -> json[start] == '"' && fitsInIndex(start);
+          case TEXT -> json[start] == '"' && fitsInIndex(start) && fitsLength(start, column.size());
           case BOOLEAN -> json[start] == 't' || json[start] == 'f';
           case BIGINT -> isNumber(start) && Numerals.isLong(text(start));
           case INTEGER -> isNumber(start) && Numerals.isInteger(text(start), Integer.SIZE);
@@ -171,12 +175,29 @@ public final class DocumentFitter {
           case BYTE -> isNumber(start) && Numerals.isInteger(text(start), Byte.SIZE);
           case REAL -> isNumber(start);
           case TIMESTAMP ->
-              json[start] == '"' || (isNumber(start) && !Numerals.isFraction(text(start)));
-          case NUMERIC -> (isNumber(start) && Numerals.isDouble(text(start))) || json[start] == '"';
+              isNumber(start) && !Numerals.isFraction(text(start)) && Numerals.isLong(text(start));
+          case NUMERIC -> isExactNumeric(start, column.size());
+          case GEO_POINT -> json[start] == '[' && Geometries.point(parsed(start)).isPresent();
           case DOUBLE -> isNumber(start) && Numerals.isDouble(text(start));
           default -> false;
         };
     return fits && copied(start);
+  }
+
+  private boolean fitsLength(int start, Column.Size size) {
+    return size.length() == 0 || Names.of(json, start, at).length() <= size.length();
+  }
+
+  private boolean isExactNumeric(int start, Column.Size size) {
+    Optional<String> number =
+        isNumber(start)
+            ? Optional.of(text(start)).filter(Numerals::isDouble)
+            : Numerals.inText(parsed(start));
+    return number.filter(it -> Numerals.isNumeric(new BigDecimal(it), size)).isPresent();
+  }
+
+  private Value parsed(int start) {
+    return Value.parse(Arrays.copyOfRange(json, start, at));
   }
 
   /**
@@ -194,7 +215,8 @@ public final class DocumentFitter {
   /** Whether the column gets the value unchecked, so that CrateDB decides how to store it. */
   private boolean acceptsUnchecked(Column column) {
     return switch (column.type()) {
-      case OTHER, IGNORED -> true;
+      case GEO_SHAPE -> json[at] == '{' || json[at] == '"';
+      case FLOAT_VECTOR -> json[at] == '[';
       case SCALAR -> json[at] != '{';
       default -> false;
     };

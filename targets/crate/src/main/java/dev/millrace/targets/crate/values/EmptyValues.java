@@ -53,4 +53,26 @@ public final class EmptyValues {
     return value instanceof Value.Elements(var elements)
         && elements.stream().allMatch(it -> it instanceof Value.Null || isEmptyArray(it));
   }
+
+  /**
+   * Whether the value consists only of nulls, empty arrays and empty objects, from which no column
+   * can be chosen.
+   */
+  public static boolean showsNoType(Value value) {
+    return switch (Wrappers.opened(value)) {
+      case Value.Null none -> true;
+      case Value.Fields(var fields) -> fields.values().stream().allMatch(EmptyValues::showsNoType);
+      case Value.Elements(var all) -> all.stream().allMatch(EmptyValues::showsNoType);
+      default -> false;
+    };
+  }
+
+  static Value withoutNulls(Value value) {
+    return without(value, Column.NEW, (name, field, hasColumn) -> field instanceof Value.Null);
+  }
+
+  /** Removes the fields that {@linkplain #showsNoType show no type}. */
+  public static Value withoutUntyped(Value value) {
+    return without(value, Column.NEW, (name, field, hasColumn) -> showsNoType(field));
+  }
 }

@@ -2,7 +2,10 @@ package dev.millrace.targets.crate.values;
 
 import dev.millrace.targets.crate.client.Reply;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Reads field names from JSON, and quotes names for SQL. */
 public final class Names {
@@ -54,5 +57,16 @@ public final class Names {
   /** Quotes a SQL identifier. */
   public static String quoted(String name) {
     return '"' + name.replace("\"", "\"\"") + '"';
+  }
+
+  /** Returns a path of nested columns as SQL, such as {@code ['a']['b']}. */
+  public static String subscripts(List<String> path) {
+    return path.stream()
+        .map(name -> "['" + name.replace("'", "''") + "']")
+        .collect(Collectors.joining());
+  }
+
+  public static List<String> append(List<String> path, String name) {
+    return Stream.concat(path.stream(), Stream.of(name)).toList();
   }
 }

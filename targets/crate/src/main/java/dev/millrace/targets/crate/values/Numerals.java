@@ -18,6 +18,9 @@ final class Numerals {
   private static final Pattern FINITE =
       Pattern.compile("-?(0|[1-9]\\d{0,40})(\\.\\d{1,40})?([eE][+-]?\\d{1,4})?");
 
+  private static final Pattern IN_TEXT =
+      Pattern.compile("[-+]?\\d{1,40}(\\.\\d{1,40})?([eE][+-]?\\d{1,4})?");
+
   private Numerals() {}
 
   /** The digits of a finite number, with or without a wrapper of Extended JSON. */
@@ -95,5 +98,22 @@ final class Numerals {
   static boolean isBinaryExact(BigDecimal value) {
     return Double.isFinite(value.doubleValue())
         && new BigDecimal(value.doubleValue()).compareTo(value) == 0;
+  }
+
+  /** Reads a number that is stored as text, also with a plus sign or leading zeros. */
+  static Optional<String> inText(Value value) {
+    return value instanceof Value.Text(String text) && IN_TEXT.matcher(text).matches()
+        ? Optional.of(new BigDecimal(text).toString())
+        : Optional.empty();
+  }
+
+  static int integerDigits(BigDecimal number) {
+    return number.signum() == 0 ? 0 : Math.max(0, number.precision() - number.scale());
+  }
+
+  /** Whether a {@code NUMERIC} of this size holds the number without rounding. */
+  static boolean isNumeric(BigDecimal number, Column.Size size) {
+    return integerDigits(number) <= size.length() - size.scale()
+        && (number.scale() <= size.scale() || number.stripTrailingZeros().scale() <= size.scale());
   }
 }

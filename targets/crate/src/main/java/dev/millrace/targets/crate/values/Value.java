@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.UnaryOperator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -66,6 +67,20 @@ public sealed interface Value {
       case VALUE_TRUE, VALUE_FALSE -> new Bool(parser.getBooleanValue());
       default -> new Null();
     };
+  }
+
+  /**
+   * Converts the elements of an array, or the values of an object. Any other value stays as it is.
+   */
+  default Value mapParts(UnaryOperator<Value> conversion) {
+    if (this instanceof Fields(var fields)) {
+      Map<String, Value> converted = new LinkedHashMap<>(fields);
+      converted.replaceAll((name, it) -> conversion.apply(it));
+      return new Fields(converted);
+    }
+    return this instanceof Elements(var all)
+        ? new Elements(all.stream().map(conversion).toList())
+        : this;
   }
 
   /** An object with this value as its only field. */

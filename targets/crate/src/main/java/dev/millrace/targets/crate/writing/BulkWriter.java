@@ -64,6 +64,15 @@ public final class BulkWriter {
     return requests.await();
   }
 
+  /** Returns the part of a rejected document that the table accepts. The caller must write it. */
+  public Document acceptedPart(Rejection rejection) {
+    return new RejectedFields(
+            rejection.document(),
+            table.data(),
+            it -> write(List.of(it)).stream().map(Rejection::reason).findAny())
+        .acceptedPart(rejection.reason());
+  }
+
   /** Sends each request when it is full, so the server works while the caller prepares more. */
   final class Requests {
     private final List<Rejection> rejected = new ArrayList<>();

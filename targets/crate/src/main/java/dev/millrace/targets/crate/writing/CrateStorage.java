@@ -4,6 +4,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.crate.client.CrateClient;
@@ -33,6 +34,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link TableStorage} with the tables of one CrateDB schema.
@@ -42,18 +45,14 @@ import org.jspecify.annotations.Nullable;
  * queries.
  */
 public final class CrateStorage implements TableStorage, RecoveringSink, SeparableStorage {
-  /**
-   * The type of the column {@code data_misfit}, which has the whole document as JSON if the column
-   * {@code data} cannot store it.
-   */
-  private static final String MISFIT_TYPE = "TEXT INDEX OFF STORAGE WITH (columnstore = false)";
-
-  private static final String DELETED_AT_TYPE = "TIMESTAMP WITH TIME ZONE";
+  private static final Logger LOG = LoggerFactory.getLogger(CrateStorage.class);
 
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
   private final RowReader reader;
+  private final DeclaredTypes source;
+  private final ColumnPlanner planner;
 
   /** The writers of the tables that {@code createTable} has prepared, by table name. */
   private final Map<String, RowWriter> open = new HashMap<>();
@@ -68,8 +67,10 @@ public final class CrateStorage implements TableStorage, RecoveringSink, Separab
   private final Set<String> doubtful = new HashSet<>();
 
   /** Creates the storage without connecting. The first request connects. */
-  public CrateStorage(CrateSettings config, String pipeline) {
+  public CrateStorage(CrateSettings config, String pipeline, DeclaredTypes source) {
     this.client = new CrateClient(config);
+    this.source = source;
+    this.planner = new ColumnPlanner(client, config, source);
     this.config = config;
     this.records = new CrateRecords(client, config.schema(), pipeline);
     this.reader = new RowReader(client, config);
@@ -182,22 +183,17 @@ public final class CrateStorage implements TableStorage, RecoveringSink, Separab
 
   @Override
   public void createTable(String name) {
-    if (TableColumns.of(client, config.schema(), name).isEmpty()) {
-      client
-          .forTable(name)
-          .run(
-              "creating",
-              name,
-              "CREATE TABLE IF NOT EXISTS %s (oid TEXT PRIMARY KEY, data OBJECT(%s), version TEXT, data_misfit %s%s)"
-                  .formatted(
-                      quoted(name),
-                      config.indexesFields() ? "DYNAMIC" : "IGNORED",
-                      MISFIT_TYPE,
-                      config.tables().softDeletes() ? ", deleted_at " + DELETED_AT_TYPE : ""));
+    if (TableColumns.of(client, config.schema(), name).isEmpty()
+        && !new ForeignTables(client, config).installSuccessor(name)) {
+      new TableCreator(client, config).create(name);
     }
-    open.put(
-        name,
-        new RowWriter(client.forTable(name), open(name, config.tables().softDeletes()), config));
+    CrateTable table = open(name, config.tables().softDeletes());
+    if (config.isNative() && !table.columns().isNative()) {
+      LOG.warn(
+          "MR-CRATE-NOT-NATIVE: table {} keeps its dates and decimals as text, because `native` applies only to new tables. To convert it, stop the pipeline and run `millrace tables upgrade` (for cdc-relay: with CRATEDB_NATIVE=true)",
+          name);
+    }
+    open.put(name, new RowWriter(client.forTable(name), table, config, planner));
   }
 
   /** Adds the columns that Millrace needs to an existing table. */
@@ -206,27 +202,13 @@ public final class CrateStorage implements TableStorage, RecoveringSink, Separab
     if (!columns.canStoreDocuments()) {
       throw new ForeignTables(client, config).refused(name);
     }
-    // Add these in the opposite order of CREATE TABLE. That is how CrateUserTables recognizes a
-    // table that a user created.
-    boolean added = addColumn(columns, name, TableColumns.MISFIT, MISFIT_TYPE);
-    added |= addColumn(columns, name, TableColumns.VERSION, "TEXT");
-    if (config.tables().softDeletes()) {
-      added |= addColumn(columns, name, TableColumns.DELETED_AT, DELETED_AT_TYPE);
-    }
+    boolean added = new TableCreator(client, config).complete(name, columns);
     return new CrateTable(
         client.forTable(name),
         config.schema(),
         name,
         added ? columnsOf(name) : columns,
         softDeletes);
-  }
-
-  private boolean addColumn(TableColumns columns, String name, String column, String type) {
-    if (!columns.has(column)) {
-      String sql = "ALTER TABLE %s ADD COLUMN %s %s".formatted(quoted(name), column, type);
-      client.forTable(name).run("adding a column to", name, sql);
-    }
-    return !columns.has(column);
   }
 
   private TableColumns columnsOf(String name) {
@@ -327,5 +309,6 @@ public final class CrateStorage implements TableStorage, RecoveringSink, Separab
   @Override
   public void close() {
     client.close();
+    source.close();
   }
 }

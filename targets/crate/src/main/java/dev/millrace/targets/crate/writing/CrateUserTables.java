@@ -58,9 +58,13 @@ final class CrateUserTables implements UserTables {
     }
   }
 
-  /** Queries see only refreshed rows, so refresh first: either rows or their deletes may be new. */
   @Override
   public boolean hasRows(String table) {
+    return hasRows(client, schema, table);
+  }
+
+  /** Queries see only refreshed rows, so refresh first: either rows or their deletes may be new. */
+  static boolean hasRows(CrateClient client, String schema, String table) {
     String quoted = CrateTable.quoted(schema, table);
     client.runLong("refreshing", table, "REFRESH TABLE " + quoted);
     return !client
@@ -103,6 +107,7 @@ final class CrateUserTables implements UserTables {
       throw CrateFailures.starting(client.name());
     }
     positions.remove(TableColumns.DELETED_AT);
+    positions.remove(TableColumns.NATIVE);
     return positions.equals(
         Map.of(
             TableColumns.OID,
@@ -133,10 +138,11 @@ final class CrateUserTables implements UserTables {
     for (List<Document> batch = documents.next(); !batch.isEmpty(); batch = documents.next()) {
       Map<String, Row> rows = new LinkedHashMap<>();
       for (Document it : batch) {
+        byte[] json = from.columns().isNative() ? it.typedJson(from.data()) : it.json();
         if (it.deletedAt() == null) {
-          rows.put(it.oid(), new Row.Put(version, it.json()));
+          rows.put(it.oid(), new Row.Put(version, json));
         } else if (hasDeletedAt) {
-          rows.put(it.oid(), new Row.Marked(it.version(), it.json()));
+          rows.put(it.oid(), new Row.Marked(it.version(), json));
         }
       }
       pages.accept(rows);

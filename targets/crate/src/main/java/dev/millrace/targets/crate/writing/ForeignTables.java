@@ -4,10 +4,17 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateSettings;
+import dev.millrace.targets.crate.client.Request;
 import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.tables.TableColumns;
+import dev.millrace.targets.crate.tables.TableDefinition;
 import dev.millrace.targets.crate.tables.TableNames;
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.Value;
 import dev.millrace.writer.storage.Blame;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,6 +26,9 @@ import org.slf4j.LoggerFactory;
  */
 public final class ForeignTables {
   private static final Logger LOG = LoggerFactory.getLogger(ForeignTables.class);
+
+  /** Room for Millrace's own columns and new fields, even if the old table was full. */
+  private static final int SPARE_COLUMNS = 200;
 
   private final CrateClient client;
   private final CrateSettings config;
@@ -42,6 +52,9 @@ public final class ForeignTables {
     if (!config.renamesForeignTables()) {
       throw refused(name);
     }
+    columnsOf(name)
+        .filter(ForeignTables::hasRelayColumns)
+        .ifPresent(it -> prepareSuccessor(name, it));
     String aside = freeName(name);
     client.run("renaming", name, rename(name, aside));
     LOG.warn(
@@ -51,12 +64,82 @@ public final class ForeignTables {
         quoted(aside));
   }
 
+  private static boolean hasRelayColumns(TableColumns old) {
+    return old.has(TableColumns.DATA)
+        && old.data().dimensions() == 0
+        && !old.data().children().isEmpty()
+        && !old.data().contains(Column::isWrapper);
+  }
+
+  /**
+   * Creates the table that will take the name, with the old column types, on which queries rely. It
+   * precedes the rename, so that a crash cannot lose the types. It is native, because these columns
+   * have no wrappers.
+   */
+  private void prepareSuccessor(String name, TableColumns old) {
+    String successor = successorOf(name);
+    long limit =
+        Math.max(
+            new CrateTable(client, config.schema(), name, old, false).maxColumns(),
+            old.count() + SPARE_COLUMNS);
+    new TableCreator(client, config)
+        .create(
+            successor,
+            TableDefinition.of(client, config.schema(), name).typeOfData(),
+            /* isNative= */ true,
+            " WITH (\"mapping.total_fields.limit\" = %s)".formatted(limit));
+    // Only a row can create a column without a type, and a query fails if its column is missing.
+    if (hasUntyped(old.data())) {
+      var unused =
+          client.tryWrite(
+              successor,
+              "INSERT INTO %s (oid, data) VALUES ('', ?) ON CONFLICT DO NOTHING"
+                  .formatted(quoted(successor)),
+              new Request.Json(untypedFields(old.data()).json()));
+      client.run(
+          "deleting from", successor, "DELETE FROM %s WHERE oid = ''".formatted(quoted(successor)));
+    }
+  }
+
+  private static boolean hasUntyped(Column column) {
+    return column.contains(it -> it.type() == Column.Type.UNDEFINED);
+  }
+
+  private static Value untypedFields(Column column) {
+    Map<String, Value> fields = new HashMap<>();
+    column
+        .children()
+        .forEach((name, it) -> {
+          if (hasUntyped(it)) {
+            fields.put(name, untypedFields(it));
+          }
+        });
+    Value value = column.isObject() ? new Value.Fields(fields) : new Value.Null();
+    for (int i = 0; i < column.dimensions(); i++) {
+      value = new Value.Elements(List.of(value));
+    }
+    return value;
+  }
+
+  /** Gives a free name to the table that was prepared for it. Returns false if there is none. */
+  boolean installSuccessor(String name) {
+    boolean exists = columnsOf(successorOf(name)).isPresent();
+    if (exists) {
+      client.run("renaming", successorOf(name), rename(successorOf(name), name));
+    }
+    return exists;
+  }
+
+  private static String successorOf(String name) {
+    return TableNames.sanitized("millrace_next_" + name);
+  }
+
   /** Returns the error for an unsuitable table, with the commands that fix it. */
   public MillraceException refused(String name) {
     return Blame.table(
         Failure.fatal(
             "MR-CRATE-TABLE",
-            "table %s does not have the primary key `oid` and an OBJECT column `data`. Tables of the Python relay lack both: in such a table Millrace would store rows twice and lose changes. Run `millrace cdc-relay --replace-table` (in a file: `on_foreign_table: set_aside`), which renames the table. Or run %s; or DROP TABLE %s; and start again. Millrace then takes a snapshot into a new table"
+            "table %s does not have the primary key `oid` and an OBJECT column `data`. Tables of the Python relay lack both: in such a table Millrace would store rows twice and lose changes. Run `millrace cdc-relay --replace-table` (in a file: `on_foreign_table: set_aside`), which renames the table and keeps its column types. Or run %s; or DROP TABLE %s; and start again. Millrace then takes a snapshot into a new table"
                 .formatted(quoted(name), rename(name, freeName(name)), quoted(name))));
   }
 

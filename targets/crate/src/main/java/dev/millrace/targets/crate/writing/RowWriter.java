@@ -5,6 +5,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.Row;
+import dev.millrace.table.RowFields;
 import dev.millrace.table.RowVersion;
 import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateSettings;
@@ -13,10 +14,13 @@ import dev.millrace.targets.crate.tables.Document;
 import dev.millrace.targets.crate.tables.LackingFields;
 import dev.millrace.targets.crate.values.DocumentFitter;
 import dev.millrace.targets.crate.values.SurrogatePairs;
+import dev.millrace.targets.crate.values.TableForm;
+import dev.millrace.targets.crate.values.Value;
 import dev.millrace.targets.crate.writing.BulkWriter.Rejection;
 import dev.millrace.writer.storage.Blame;
 import dev.millrace.writer.storage.RowBatch;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,7 +38,8 @@ import org.slf4j.LoggerFactory;
  * one, the upsert's {@code CASE} sets the document to null.
  *
  * <p>So {@link DocumentFitter} first compares each document with the columns. {@link
- * SingleRowWriter} writes those that add columns, which then exist for all others.
+ * SingleRowWriter} writes those that add columns, which then exist for all others. {@link
+ * ColumnPlanner} declares the columns of a native table instead.
  */
 public final class RowWriter {
   private static final Logger LOG = LoggerFactory.getLogger(RowWriter.class);
@@ -51,11 +56,14 @@ public final class RowWriter {
   private final SingleRowWriter singleRows;
   private final BulkWriter bulk;
   private final RowRemover remover;
+  private final ColumnPlanner planner;
+  private boolean hasReportedRounding;
 
   /** False once a document was rejected that would exceed the table's limit of columns. */
   private boolean hasRoom = true;
 
-  public RowWriter(CrateClient client, CrateTable table, CrateSettings config) {
+  RowWriter(CrateClient client, CrateTable table, CrateSettings config, ColumnPlanner planner) {
+    this.planner = planner;
     this.mode = config.tables().json();
     this.keepsMisfitsAsText = config.keepsMisfitsAsText();
     this.table = table;
@@ -98,11 +106,16 @@ public final class RowWriter {
     prepareRefreshedRows(batch);
     rows.forEach((oid, row) -> {
       switch (row) {
-        case Row.Put put -> route(document(oid, put.version(), put.json(), null), work);
+        case Row.Put put ->
+            route(document(oid, put.version(), put.json(), put.fields(), null), work);
         case Row.Marked marked ->
             route(
                 document(
-                    oid, marked.version(), marked.json(), RowVersion.instant(marked.version())),
+                    oid,
+                    marked.version(),
+                    marked.json(),
+                    marked.fields(),
+                    RowVersion.instant(marked.version())),
                 work);
         case Row.Gone gone -> work.deletes.put(oid, gone.version());
         case Row.Misfit misfit -> throw new IllegalArgumentException("a dead letter is no row");
@@ -110,6 +123,10 @@ public final class RowWriter {
     });
     // Wait for the bulk requests first, because none may run while columns are created.
     handleRejected(work.plain.await(), work);
+    if (!work.needingColumns.isEmpty()
+        && !planner.declare(table, batch.collection(), work.needingColumns)) {
+      reportFull();
+    }
     work.needingColumns.forEach(document -> writeWithNewColumns(document, work));
     handleRejected(bulk.write(work.later), work);
     if (table.usesSoftDeletes()) {
@@ -120,7 +137,7 @@ public final class RowWriter {
     for (String oid : rows.keySet()) {
       Document row = work.lacking.get(oid);
       List<String> fields =
-          row == null ? List.of() : List.copyOf(LackingFields.of(row, table.data(), mode));
+          row == null ? List.of() : List.copyOf(LackingFields.of(row, table.form(mode)));
       for (String field : batch.reportMissingValues(oid, fields)) {
         LOG.warn(
             "MR-CRATE-MISMATCH: queries of table {} miss values of field {}, because `data` cannot hold them exactly. `data_misfit` has these documents. {}",
@@ -155,19 +172,35 @@ public final class RowWriter {
     remover.remove(later);
   }
 
-  private static Document document(
-      String oid, String version, byte[] json, @Nullable String deletedAt) {
-    return new Document(oid, version, SurrogatePairs.inUtf8(json), deletedAt);
+  private Document document(
+      String oid, String version, byte[] json, RowFields fields, @Nullable String deletedAt) {
+    byte[] whole = table.columns().isNative() ? json : SurrogatePairs.inUtf8(json);
+    return new Document(oid, version, whole, whole, false, deletedAt, fields.document());
+  }
+
+  private TableForm.Fitted fit(Document document) {
+    return table.form(mode).fit(document.json(), document.bson(), hasRoom);
   }
 
   private void route(Document document, Work work) {
-    FittedDocument next = FittedDocument.of(document, table.data(), hasRoom, mode);
-    DocumentFitter.Fit fit = next.fit();
-    fitted(next.document(), fit, work)
-        .ifPresent(fit.newColumns() > 0 ? work.needingColumns::add : work.plain::add);
+    TableForm.Fitted next = fit(document);
+    if (next.needsColumns()
+        && (table.columns().isNative() || !addsOnlyEmptyValues(document.with(next)))) {
+      work.needingColumns.add(document);
+    } else {
+      fitted(document, next, work).ifPresent(work.plain::add);
+    }
   }
 
-  private Optional<Document> fitted(Document document, DocumentFitter.Fit fit, Work work) {
+  private Optional<Document> fitted(Document whole, TableForm.Fitted next, Work work) {
+    Document document = whole.with(next);
+    DocumentFitter.Fit fit = next.fit();
+    if (next.isRounded() && !hasReportedRounding) {
+      hasReportedRounding = true;
+      LOG.warn(
+          "MR-CRATE-ROUNDED: table {} has rounded decimals in `data`, because their columns hold fewer digits. `data_misfit` has the exact documents",
+          table.name());
+    }
     work.lacking.remove(document.oid());
     if (fit.newColumns() > 0 && table.losesEmptyName(document)) {
       return applyPolicy(
@@ -201,9 +234,9 @@ public final class RowWriter {
 
   /** Writes a document that needs new columns, or queues it if earlier ones have created them. */
   private void writeWithNewColumns(Document document, Work work) {
-    FittedDocument next = FittedDocument.of(document, table.data(), hasRoom, mode);
+    TableForm.Fitted next = fit(document);
     DocumentFitter.Fit fit = next.fit();
-    Optional<Document> kept = fitted(next.document(), fit, work);
+    Optional<Document> kept = fitted(document, next, work);
     if (kept.isEmpty()) {
       return;
     }
@@ -214,10 +247,25 @@ public final class RowWriter {
     Optional<String> refused = singleRows.write(kept.get());
     table.reloadColumns();
     refused.ifPresent(reason -> {
-      checkColumnLimit(fit.newColumns());
+      if (hasRoom && !table.hasRoomFor(fit.newColumns())) {
+        reportFull();
+      }
+      if (hasRoom && keepsMisfitsAsText) {
+        createOtherColumns(kept.get(), reason);
+      }
       DocumentFitter.Fit rest = DocumentFitter.of(kept.get().fitting(), table.data(), false);
       applyPolicy(kept.get().with(rest.data()), reason, work).ifPresent(work.later::add);
     });
+  }
+
+  /** One rejected value must not keep the document's other new fields from their columns. */
+  private void createOtherColumns(Document document, String reason) {
+    Document part = document.with(DocumentFitter.of(document.fitting(), table.data(), true).data());
+    if (!addsOnlyEmptyValues(part)) {
+      // The search writes each field that the server accepts.
+      var unused = new RejectedFields(part, table.data(), singleRows::write).acceptedPart(reason);
+      table.reloadColumns();
+    }
   }
 
   private boolean addsOnlyEmptyValues(Document document) {
@@ -225,18 +273,16 @@ public final class RowWriter {
         == 0;
   }
 
-  private void checkColumnLimit(int newColumns) {
-    if (hasRoom && !table.hasRoomFor(newColumns)) {
-      hasRoom = false;
-      LOG.warn(
-          "MR-CRATE-COLUMNS: table {} has reached its maximum number of columns. Millrace stores further keys only in the column data_misfit",
-          table.name());
-    }
+  private void reportFull() {
+    hasRoom = false;
+    LOG.warn(
+        "MR-CRATE-COLUMNS: table {} has reached its maximum number of columns. Millrace stores further keys only in the column data_misfit",
+        table.name());
   }
 
   /**
    * Handles documents that the server has rejected although they seemed to fit. With {@code
-   * on_misfit: text}, writes each again with the part that fits the current columns, and as a last
+   * on_misfit: text}, writes each again without the fields that the server rejects, and as a last
    * resort with null in {@code data}.
    */
   private void handleRejected(List<Rejection> rejected, Work work) {
@@ -248,11 +294,9 @@ public final class RowWriter {
     List<Document> parts = new ArrayList<>();
     for (Rejection each : rejected) {
       reasons.put(each.document().oid(), each.reason());
-      DocumentFitter.Fit fit = DocumentFitter.of(each.document().fitting(), table.data(), false);
-      applyPolicy(each.document().with(fit.omitsAny() ? fit.data() : null), each.reason(), work)
+      applyPolicy(keepsMisfitsAsText ? acceptedPart(each) : each.document(), each.reason(), work)
           .ifPresent(parts::add);
     }
-    List<Document> empty = new ArrayList<>();
     for (Rejection each : bulk.write(parts)) {
       if (table.isPartitioned()) {
         // Store a dead letter instead of a row whose `data` is null: the partition is computed from
@@ -261,10 +305,6 @@ public final class RowWriter {
         reject(oid, reasons.getOrDefault(oid, each.reason()), work);
         continue;
       }
-      empty.add(each.document().with(null));
-      work.lacking.put(each.document().oid(), empty.getLast());
-    }
-    for (Rejection each : bulk.write(empty)) {
       throw Blame.table(
           Failure.fatal(
               "MR-CRATE-REFUSED",
@@ -275,5 +315,17 @@ public final class RowWriter {
                       work.batch.collection(),
                       each.reason())));
     }
+  }
+
+  /** A user may have changed the columns, and a bulk request must not create any. */
+  private Document acceptedPart(Rejection rejection) {
+    byte[] sent = rejection.document().fitting();
+    Document part =
+        rejection
+            .document()
+            .with(DocumentFitter.of(Value.parse(sent).json(), table.data(), false).data());
+    List<Rejection> again =
+        Arrays.equals(part.fitting(), sent) ? List.of(rejection) : bulk.write(List.of(part));
+    return again.isEmpty() ? part : bulk.acceptedPart(again.getFirst());
   }
 }

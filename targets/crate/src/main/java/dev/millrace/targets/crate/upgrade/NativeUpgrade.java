@@ -1,0 +1,306 @@
+package dev.millrace.targets.crate.upgrade;
+
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Failure;
+import dev.millrace.model.RawValue;
+import dev.millrace.table.ColumnType;
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.CrateError;
+import dev.millrace.targets.crate.client.Request;
+import dev.millrace.targets.crate.client.ServerVersion;
+import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.targets.crate.tables.Document;
+import dev.millrace.targets.crate.tables.LackingFields;
+import dev.millrace.targets.crate.tables.StoredDocuments;
+import dev.millrace.targets.crate.tables.TableColumns;
+import dev.millrace.targets.crate.tables.TableDefinition;
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.Names;
+import dev.millrace.targets.crate.values.TypeSurvey;
+import dev.millrace.targets.crate.values.Value;
+import dev.millrace.targets.crate.values.Wrappers;
+import dev.millrace.targets.crate.writing.BulkWriter;
+import dev.millrace.targets.crate.writing.NewColumns;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Makes a table native, or changes the columns of a native one. It works in the table itself, so
+ * that kept rows, a user's columns and the table's settings stay.
+ *
+ * <ol>
+ *   <li>Each row gets its whole document in {@code data_misfit}.
+ *   <li>One statement drops all old columns, so the table never has columns of both forms.
+ *   <li>The table gets its new columns, and each row's {@code data} is rebuilt from {@code
+ *       data_misfit}.
+ * </ol>
+ *
+ * <p>After an interruption, the pipeline can run, {@code verify} names the values that {@code data}
+ * lacks, and the next upgrade plans again from the rows.
+ */
+final class NativeUpgrade implements RowUpgrade {
+  private static final Logger LOG = LoggerFactory.getLogger(NativeUpgrade.class);
+
+  private final CrateClient client;
+  private final CrateTable table;
+  private final JsonMode mode;
+  private final boolean hasNumeric;
+  private final NewColumns newColumns;
+  private final TypeSurvey survey = new TypeSurvey();
+  private final List<ColumnChange> replaced = new ArrayList<>();
+  private final RowProgress progress = new RowProgress();
+  private final StoredDocuments toSave;
+  private final StoredDocuments toRefill;
+  private boolean rewritesAll;
+  private boolean hasNewColumns;
+  private long rows;
+  private long misfitRows;
+  private long bytes;
+
+  /**
+   * @param sample shows which numbers are int64 or decimals, which the rows may not
+   */
+  NativeUpgrade(CrateClient client, CrateTable table, JsonMode mode, List<RawValue> sample) {
+    this.client = client;
+    this.table = table;
+    this.mode = mode;
+    this.hasNumeric = ServerVersion.requireSupported(client).hasNumeric();
+    this.newColumns = new NewColumns(client, table);
+    this.toSave = documents(StoredDocuments.ALL);
+    this.toRefill = documents(StoredDocuments.MISFITS);
+    sample.forEach(survey::add);
+  }
+
+  private StoredDocuments documents(String condition) {
+    return new StoredDocuments(client, table, table.columns(), condition);
+  }
+
+  @Override
+  public boolean plan(Set<List<String>> retypes, TableDefinition definition) {
+    boolean isConversion = !table.columns().isNative();
+    if (table.isPartitioned()) {
+      // Rewriting a row there deletes it first, so a crash would lose the row.
+      LOG.warn(
+          "{}: table {} keeps its types, because it is partitioned. For other types, rename it, create it again, and run `millrace snapshot`",
+          isConversion ? "MR-CRATE-NOT-NATIVE" : "MR-CRATE-MISMATCH",
+          table.name());
+      return false;
+    }
+    documents(StoredDocuments.ALL)
+        .forEach(row -> {
+          survey.add(row.typedJson(table.data()), mode, row.deletedAt() != null);
+          rows++;
+          misfitRows += row.isMisfit() ? 1 : 0;
+          bytes += row.json().length;
+        });
+    for (ColumnChange change :
+        new NativeChanges(isConversion, hasNumeric, retypes).in(List.of(), table.data(), survey)) {
+      if (!change.isCustomizedIn(definition.sql()) && hasDynamicParent(change)) {
+        replaced.add(change);
+      } else if (change.type().contains(Column::isWrapper)) {
+        LOG.warn(
+            "MR-CRATE-NOT-NATIVE: table {} is not converted, because you have defined an index, a constraint, a generated column or a strict object for {}. Drop that, and run the command again",
+            table.name(),
+            change.column());
+        replaced.clear();
+        return false;
+      } else {
+        LOG.warn(
+            "MR-CRATE-MISMATCH: column {} of table {} keeps its type, because you have defined an index, a constraint or a generated column on it",
+            change.column(),
+            table.name());
+      }
+    }
+    rewritesAll = isConversion || !replaced.isEmpty();
+    return rewritesAll
+        || (misfitRows > 0 && (!newColumns.affordable(additions()).isEmpty() || canRefill()));
+  }
+
+  private boolean hasDynamicParent(ColumnChange change) {
+    return table
+        .data()
+        .at(change.path().subList(0, change.path().size() - 1))
+        .filter(it -> it.type() == Column.Type.DYNAMIC)
+        .isPresent();
+  }
+
+  private List<NewColumns.Addition> additions() {
+    return newColumns.missingIn(remaining(table.data(), List.of()), survey, hasNumeric);
+  }
+
+  private Column remaining(Column column, List<String> path) {
+    Map<String, Column> children = new HashMap<>(column.children());
+    children.keySet().removeIf(name -> isReplaced(Names.append(path, name)));
+    children.replaceAll((name, it) -> remaining(it, Names.append(path, name)));
+    return column.with(column.type(), children);
+  }
+
+  private boolean isReplaced(List<String> path) {
+    return replaced.stream().anyMatch(it -> it.path().equals(path));
+  }
+
+  private boolean canRefill() {
+    StoredDocuments misfits = documents(StoredDocuments.MISFITS);
+    for (List<Document> batch = misfits.next(); !batch.isEmpty(); batch = misfits.next()) {
+      if (batch.stream().anyMatch(this::gainsByRefill)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private boolean gainsByRefill(Document row) {
+    Document next = refilled(row);
+    if (!next.isMisfit() || row.data() == null) {
+      return true;
+    }
+    // An interrupted conversion can leave wrappers inside a map.
+    Value stored = Value.parse(row.fitting());
+    return !Wrappers.removedFrom(stored).equals(stored)
+        || !LackingFields.of(next, table.form(mode))
+            .equals(LackingFields.of(row, table.form(mode)));
+  }
+
+  private Document refilled(Document row) {
+    return row.with(table.form(mode).fit(row.json(), null, /* hasRoom= */ false));
+  }
+
+  @Override
+  public boolean achieves(List<String> path, ColumnType type) {
+    TypeSurvey values = survey;
+    for (String name : path) {
+      values = values.children().getOrDefault(name, new TypeSurvey());
+    }
+    Optional<Column> old = table.data().at(path);
+    return old.isEmpty()
+        || (values.isUniform()
+            && values
+                .column(hasNumeric)
+                .filter(it -> isReplaced(path) || it.sql().equals(old.get().sql()))
+                .filter(it -> RowUpgrade.hasType(it, type))
+                .isPresent());
+  }
+
+  @Override
+  public long rows() {
+    return rewritesAll ? rows : misfitRows;
+  }
+
+  @Override
+  public long bytes() {
+    return bytes;
+  }
+
+  @Override
+  public List<String> statements() {
+    return rows() == 0 && !rewritesAll
+        ? List.of()
+        : Stream.concat(clearance().stream(), additions().stream().map(NewColumns.Addition::sql))
+            .map(this::alter)
+            .toList();
+  }
+
+  private String alter(String clause) {
+    return "ALTER TABLE %s %s".formatted(table.quoted(), clause);
+  }
+
+  /** The changes that precede the new columns. */
+  private List<String> clearance() {
+    List<String> clauses = new ArrayList<>();
+    if (!replaced.isEmpty()) {
+      // Dropped columns still count towards the limit.
+      long limit = table.maxColumns();
+      if (table.columns().count() + additions().size() > limit / 2) {
+        clauses.add(
+            "SET (\"mapping.total_fields.limit\" = %s)".formatted(limit + table.columns().count()));
+      }
+      clauses.add(
+          replaced.stream()
+              .map(it -> "DROP COLUMN " + it.column())
+              .collect(Collectors.joining(", ")));
+    }
+    if (rewritesAll && !table.columns().isNative()) {
+      clauses.add("ADD COLUMN %s BOOLEAN".formatted(TableColumns.NATIVE));
+    }
+    return clauses;
+  }
+
+  @Override
+  public long step() {
+    return progress.advance(rewritesAll ? 2 : 1, this::writeBatch);
+  }
+
+  private long writeBatch() {
+    if (!hasNewColumns) {
+      List<Document> batch = rewritesAll ? toSave.next() : List.of();
+      if (!batch.isEmpty()) {
+        save(batch);
+        return batch.size();
+      }
+      changeColumns();
+    }
+    List<Document> batch = toRefill.next();
+    BulkWriter bulk = new BulkWriter(client, table);
+    // A row that the server rejects twice stays as it is, and verify reports what it lacks.
+    bulk.write(
+        bulk.write(batch.stream().map(this::refilled).toList()).stream()
+            .map(bulk::acceptedPart)
+            .filter(it -> it.data() != null)
+            .toList());
+    if (batch.isEmpty()) {
+      table.refresh();
+    }
+    return batch.size();
+  }
+
+  private void save(List<Document> batch) {
+    List<@Nullable Object[]> updates = new ArrayList<>();
+    batch.stream()
+        .filter(it -> !it.isMisfit())
+        .forEach(it ->
+            updates.add(
+                new Object[] {
+                  it.version(),
+                  new String(it.typedJson(table.data()), StandardCharsets.UTF_8),
+                  it.oid()
+                }));
+    if (!updates.isEmpty()) {
+      String sql =
+          "UPDATE %s SET data_misfit = CASE WHEN coalesce(version, '') = ? THEN ?::TEXT ELSE data_misfit END WHERE oid = ?"
+              .formatted(table.quoted());
+      client.finish(
+          client.begin(Request.bulk(sql, updates)),
+          "writing to",
+          table.name(),
+          CrateError::hasNoReason);
+    }
+  }
+
+  private void changeColumns() {
+    if (rewritesAll && !documents("data IS NOT NULL AND data_misfit IS NULL").next().isEmpty()) {
+      throw Failure.fatal(
+          "MR-CRATE-REFUSED",
+          "table %s keeps its types, because Millrace could not save all its documents in `data_misfit`. Stop other programs that write to it, check its constraints, and run the command again"
+              .formatted(table.name()));
+    }
+    clearance().forEach(it -> client.run("changing the columns of", table.name(), alter(it)));
+    replaced.clear();
+    table.reloadColumns();
+    if (!newColumns.add(additions())) {
+      LOG.warn(
+          "MR-CRATE-COLUMNS: some fields of table {} are only in data_misfit. Raise its `mapping.total_fields.limit`, and run the command again",
+          table.name());
+    }
+    hasNewColumns = true;
+  }
+}

@@ -1,0 +1,122 @@
+package dev.millrace.targets.crate.values;
+
+import dev.millrace.json.JsonMode;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Rewrites a document for a native table, whose values have no wrappers. The server would infer
+ * wrong types from such values, so a write leaves out each field that has no column.
+ */
+final class NativeForms extends Rewriter {
+  private final List<String> path = new ArrayList<>();
+  private String firstOmitted = "";
+  private boolean lacksColumns;
+
+  NativeForms(JsonMode mode, Purpose purpose) {
+    super(new Conversions(mode, /* isNative= */ true), purpose);
+  }
+
+  @Override
+  Value rewrite(Value document, Column data) {
+    return document instanceof Value.Fields(var fields) ? object(fields, data) : document;
+  }
+
+  /** The first field that a write has left out; empty if there is none. */
+  String firstOmitted() {
+    return firstOmitted;
+  }
+
+  boolean lacksColumns() {
+    return lacksColumns;
+  }
+
+  private Value object(Map<String, Value> fields, Column object) {
+    Map<String, Value> rewritten = new LinkedHashMap<>();
+    fields.forEach((field, value) -> {
+      String name = nameOf(field, object, fields.keySet(), rewritten.keySet());
+      path.add(name);
+      field(value, object, object.child(name)).ifPresent(it -> rewritten.put(name, it));
+      path.removeLast();
+    });
+    return new Value.Fields(rewritten);
+  }
+
+  private Optional<Value> field(Value value, Column object, @Nullable Column column) {
+    if (column == null && object.type() == Column.Type.IGNORED) {
+      return Optional.of(untyped(value));
+    }
+    // As in SQL, a null equals a missing field. Without a column, it would create one that can
+    // never become a timestamp.
+    if (Wrappers.opened(value) instanceof Value.Null none) {
+      return column != null && purpose == Purpose.WRITE ? Optional.of(none) : Optional.empty();
+    }
+    if (column == null && purpose == Purpose.WRITE && EmptyValues.showsNoType(value)) {
+      note(Converted.Loss.FORM);
+      return Optional.empty();
+    }
+    lacksColumns |= column == null && object.type() == Column.Type.DYNAMIC;
+    Optional<Value> stored =
+        column == null ? Optional.empty() : value(value, column, column.dimensions());
+    if (purpose != Purpose.WRITE) {
+      return stored.or(() -> Optional.of(EmptyValues.withoutNulls(Wrappers.removedFrom(value))));
+    }
+    if (stored.isEmpty() && firstOmitted.isEmpty()) {
+      firstOmitted = "data" + Names.subscripts(path);
+    }
+    return stored;
+  }
+
+  private Optional<Value> value(Value given, Column column, int dimensions) {
+    Value opened = Wrappers.opened(given);
+    if (opened instanceof Value.Null || column.type() == Column.Type.UNDEFINED) {
+      return Optional.of(untyped(given));
+    }
+    if (dimensions > 0) {
+      return asArrayIfDeclared(given, column, dimensions) instanceof Value.Elements(var all)
+          ? array(all, column, dimensions - 1)
+          : Optional.empty();
+    }
+    if (column.isObject()) {
+      return opened instanceof Value.Fields(var fields) && Wrappers.isObject(opened)
+          ? Optional.of(object(fields, column))
+          : Optional.empty();
+    }
+    // A number among dates may count seconds, or stand for "never".
+    boolean isUnclearTime =
+        purpose == Purpose.WRITE
+            && column.type() == Column.Type.TIMESTAMP
+            && !column.isDeclared()
+            && Numerals.of(given).isPresent();
+    return isUnclearTime ? Optional.empty() : converted(given, column);
+  }
+
+  private Optional<Value> array(List<Value> elements, Column column, int dimensions) {
+    List<Value> stored = new ArrayList<>(elements.size());
+    elements.forEach(it -> value(it, column, dimensions).ifPresent(stored::add));
+    return stored.size() == elements.size()
+        ? Optional.of(new Value.Elements(stored))
+        : Optional.empty();
+  }
+
+  /** Without a column type, the server reads each number as a long or a double. */
+  private Value untyped(Value value) {
+    return Wrappers.removedFrom(
+        value,
+        digits -> {
+          boolean isLong = !Numerals.isFraction(digits) && Numerals.isLong(digits);
+          if (isLong || purpose == Purpose.COMPARE) {
+            return new Value.Numeral(digits);
+          }
+          note(Numerals.isDouble(digits) ? Converted.Loss.NONE : Converted.Loss.DIGITS);
+          double nearest = Double.parseDouble(digits);
+          return Double.isFinite(nearest)
+              ? new Value.Numeral(Double.toString(nearest))
+              : new Value.Text(digits);
+        });
+  }
+}

@@ -1,0 +1,230 @@
+package dev.millrace.targets.crate.values;
+
+import dev.millrace.json.BsonJson;
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.json.JsonMode;
+import dev.millrace.json.MalformedBsonException;
+import dev.millrace.model.RawValue;
+import dev.millrace.writer.columns.MapKeys;
+import java.math.BigDecimal;
+import java.math.BigInteger;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Counts the BSON types in a field and in those inside it, to choose native columns and to find
+ * maps.
+ */
+public final class TypeSurvey {
+  /**
+   * Limits the memory for a map. An object with more fields exceeds a table's usual limit of
+   * columns.
+   */
+  private static final int MAX_FIELDS = 2_000;
+
+  /** The most digits that CrateDB stores in a {@code NUMERIC}. */
+  private static final int PRECISION = 38;
+
+  private static final int USUAL_SCALE = 18;
+
+  /** Later decimals may have this many more digits before the point than the largest one so far. */
+  private static final int SPARE_DIGITS = 3;
+
+  private static final Pattern PLAIN_DATE =
+      Pattern.compile("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{3}Z");
+
+  /**
+   * @param type {@code DOUBLE} for every number, and {@code DYNAMIC} for every object
+   */
+  private record Shape(Column.Type type, int dimensions) {}
+
+  /**
+   * @param votes how much the document counts for the kind of a column
+   */
+  private record Origin(JsonMode mode, int votes) {}
+
+  private final int depth;
+  private final Map<Shape, Long> votes = new LinkedHashMap<>();
+  private final Map<String, TypeSurvey> children = new LinkedHashMap<>();
+  private int occurrences;
+  private int objects;
+  private int integerDigits;
+  private boolean isInteger;
+  private boolean hasDouble;
+  private boolean hasDecimal;
+  private boolean allLongs = true;
+  private boolean allDoubles = true;
+
+  public TypeSurvey() {
+    this(0);
+  }
+
+  private TypeSurvey(int depth) {
+    this.depth = depth;
+  }
+
+  public void add(RawValue document) {
+    try {
+      JsonBuffer json = new JsonBuffer();
+      BsonJson.document(document.bytes(), document.offset(), JsonMode.CANONICAL, json);
+      add(json.toByteArray(), JsonMode.CANONICAL, /* isDeleted= */ false);
+    } catch (MalformedBsonException e) {
+      // A document of a sample becomes a dead letter when it arrives.
+    }
+  }
+
+  /**
+   * @param isDeleted a soft-deleted document chooses the kind of a column only if no other has the
+   *     field
+   */
+  public void add(byte[] json, JsonMode mode, boolean isDeleted) {
+    add(Value.parse(json), 0, new Origin(mode, isDeleted ? 0 : 1));
+  }
+
+  private void add(Value wrapped, int dimensions, Origin origin) {
+    Value value = Wrappers.opened(wrapped);
+    if (value instanceof Value.Elements(var all)) {
+      all.forEach(it -> add(it, dimensions + 1, origin));
+      return;
+    }
+    if (value instanceof Value.Fields(var fields) && Wrappers.isObject(value)) {
+      addFields(fields, Wrappers.has(wrapped, "$timestamp"), origin);
+    }
+    if (!EmptyValues.showsNoType(value)) {
+      // Programs write an empty text for a missing value of any type.
+      long weight = value.equals(new Value.Text("")) ? 0 : origin.votes();
+      votes.merge(new Shape(examine(value, origin.mode()), dimensions), weight, Long::sum);
+    }
+  }
+
+  private void addFields(Map<String, Value> fields, boolean areIntegers, Origin origin) {
+    objects++;
+    ColumnForms.fieldsByColumn(fields.keySet())
+        .forEach((name, field) -> {
+          if (depth < Column.MAX_DEPTH
+              && (children.size() < MAX_FIELDS || children.containsKey(name))) {
+            TypeSurvey child = children.computeIfAbsent(name, any -> new TypeSurvey(depth + 1));
+            child.occurrences++;
+            child.isInteger |= areIntegers || name.equals("_id") || name.equals("$id");
+            child.add(Objects.requireNonNull(fields.get(field)), 0, origin);
+          }
+        });
+  }
+
+  private Column.Type examine(Value value, JsonMode mode) {
+    if (value instanceof Value.Text(String text)) {
+      return mode == JsonMode.PLAIN && PLAIN_DATE.matcher(text).matches()
+          ? Column.Type.TIMESTAMP
+          : Column.Type.TEXT;
+    }
+    if (value instanceof Value.Bool) {
+      return Column.Type.BOOLEAN;
+    }
+    if (Dates.of(value).isPresent()) {
+      return Column.Type.TIMESTAMP;
+    }
+    if (Wrappers.isObject(value)) {
+      return Column.Type.DYNAMIC;
+    }
+    isInteger |= Wrappers.has(value, Numerals.LONG);
+    hasDouble |= Wrappers.has(value, Numerals.DOUBLE);
+    hasDecimal |= Wrappers.has(value, Numerals.DECIMAL);
+    Numerals.of(value).ifPresent(this::measure);
+    return Column.Type.DOUBLE;
+  }
+
+  private void measure(String number) {
+    // The two integers that CrateDB reserves must not turn a column of milliseconds into another
+    // type.
+    allLongs &=
+        Numerals.isLong(number)
+            || (!Numerals.isFraction(number) && new BigInteger(number).bitLength() < Long.SIZE);
+    allDoubles &= Numerals.isDouble(number);
+    int digits = Numerals.integerDigits(new BigDecimal(number));
+    integerDigits =
+        digits + SPARE_DIGITS > PRECISION ? integerDigits : Math.max(integerDigits, digits);
+  }
+
+  /** The surveys of the nested fields, by the names of their columns. */
+  public Map<String, TypeSurvey> children() {
+    return children;
+  }
+
+  public int occurrences() {
+    return occurrences;
+  }
+
+  /**
+   * Returns the native column for the most frequent kind of value, without its nested columns;
+   * empty if no value shows a type.
+   *
+   * @param hasNumeric whether the server can store {@code NUMERIC}
+   */
+  public Optional<Column> column(boolean hasNumeric) {
+    return votes.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .map(shape -> {
+          Column.Type type =
+              switch (shape.type()) {
+                case DOUBLE -> numberType(hasNumeric);
+                case DYNAMIC -> isMap() ? Column.Type.IGNORED : Column.Type.DYNAMIC;
+                default -> shape.type();
+              };
+          Column.Size size =
+              type == Column.Type.NUMERIC
+                  ? new Column.Size(
+                      PRECISION, Math.min(USUAL_SCALE, PRECISION - SPARE_DIGITS - integerDigits))
+                  : Column.Size.NONE;
+          return new Column(type, shape.dimensions(), Map.of(), size, /* isDeclared= */ false);
+        });
+  }
+
+  /**
+   * An int32 gets a double, because JavaScript stores one field as either, depending on its value.
+   */
+  private Column.Type numberType(boolean hasNumeric) {
+    if (!hasDecimal && allLongs && ((isInteger && !hasDouble) || !allDoubles)) {
+      return Column.Type.BIGINT;
+    }
+    return hasNumeric && (hasDecimal || !allDoubles) ? Column.Type.NUMERIC : Column.Type.DOUBLE;
+  }
+
+  /** Whether all values are of one kind, such as numbers or arrays of dates. */
+  public boolean isUniform() {
+    return votes.values().stream().filter(it -> it > 0).count() <= 1;
+  }
+
+  /** Whether a column of numbers is too narrow for some of them. */
+  public boolean exceeds(Column numbers) {
+    return switch (numbers.type()) {
+      case BIGINT -> !allLongs;
+      case DOUBLE -> !allDoubles && !hasDecimal;
+      case NUMERIC -> integerDigits > numbers.size().length() - numbers.size().scale();
+      default -> false;
+    };
+  }
+
+  /**
+   * Whether the keys of the objects are data. A few that recur are worth their columns, and so are
+   * wide records.
+   */
+  public boolean isMap() {
+    Map<String, Integer> counts = new HashMap<>();
+    children.forEach((name, it) -> counts.put(ColumnForms.fieldName(name), it.occurrences));
+    MapKeys.Usage keys = new MapKeys.Usage(counts, objects);
+    return depth > 0
+        && (children.size() == MAX_FIELDS
+            || keys.isMostly(MapKeys::looksLikeValue)
+            || keys.isScattered())
+        && !(keys.isFixed() && descendants() <= MapKeys.FEW);
+  }
+
+  private int descendants() {
+    return children.values().stream().mapToInt(it -> 1 + it.descendants()).sum();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.millrace.targets.crate.writing;
+
+import dev.millrace.json.JsonMode;
+import dev.millrace.model.Namespace;
+import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.FieldRules;
+import dev.millrace.table.MissingValues;
+import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.CrateSettings;
+import dev.millrace.targets.crate.client.ServerVersion;
+import dev.millrace.targets.crate.tables.CrateTable;
+import dev.millrace.targets.crate.tables.Document;
+import dev.millrace.targets.crate.values.Column;
+import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.values.TypeSurvey;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.WeakHashMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses columns for the new fields of a batch: all of them in a native table, and otherwise only
+ * maps.
+ */
+final class ColumnPlanner {
+  private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
+
+  private final CrateClient client;
+  private final CrateSettings config;
+  private final DeclaredTypes source;
+  private final Set<CrateTable> sampled = Collections.newSetFromMap(new WeakHashMap<>());
+  private @Nullable ServerVersion version;
+  private boolean hasExplainedText;
+
+  ColumnPlanner(CrateClient client, CrateSettings config, DeclaredTypes source) {
+    this.client = client;
+    this.config = config;
+    this.source = source;
+  }
+
+  /**
+   * Declares the columns of these documents and, the first time, those of a sample. Returns false
+   * if the table is full.
+   */
+  boolean declare(CrateTable table, Namespace collection, List<Document> documents) {
+    JsonMode mode = config.tables().json();
+    TypeSurvey survey = new TypeSurvey();
+    for (Document it : documents) {
+      if (it.bson() == null) {
+        survey.add(it.json(), mode, /* isDeleted= */ false);
+      } else {
+        survey.add(it.bson());
+      }
+    }
+    if (sampled.add(table)) {
+      client.turns().waitFor(() -> source.sample(collection)).forEach(survey::add);
+    }
+    NewColumns columns = new NewColumns(client.forTable(table.name()), table);
+    if (table.columns().isNative()) {
+      return columns.add(
+          columns.missingIn(table.form(mode).data(), survey, version().hasNumeric()));
+    }
+    List<NewColumns.Addition> missing =
+        columns.missingIn(table.form(mode).data(), survey, /* hasNumeric= */ true);
+    missing.stream()
+        .filter(it -> becomesText(it.column()))
+        .findFirst()
+        .ifPresent(it -> explainText(table, it.path()));
+    return columns.add(mapsWithParents(missing));
+  }
+
+  private ServerVersion version() {
+    if (version == null) {
+      version = ServerVersion.requireSupported(client);
+    }
+    return version;
+  }
+
+  private static List<NewColumns.Addition> mapsWithParents(List<NewColumns.Addition> all) {
+    Set<List<String>> paths =
+        all.stream()
+            .filter(it -> it.column().type() == Column.Type.IGNORED)
+            .map(NewColumns.Addition::path)
+            .flatMap(path ->
+                IntStream.rangeClosed(1, path.size()).mapToObj(length -> path.subList(0, length)))
+            .collect(Collectors.toSet());
+    return all.stream().filter(it -> paths.contains(it.path())).toList();
+  }
+
+  private boolean becomesText(Column ifNative) {
+    return ifNative.type() == Column.Type.TIMESTAMP
+        || (ifNative.type() == Column.Type.NUMERIC && config.tables().json() != JsonMode.PLAIN);
+  }
+
+  private void explainText(CrateTable table, List<String> path) {
+    if (!hasExplainedText && !config.isNative()) {
+      hasExplainedText = true;
+      LOG.warn(
+          "MR-CRATE-NOT-NATIVE: comparisons of dates and decimals give wrong answers without a cast (::TIMESTAMPTZ, ::NUMERIC), because Millrace stores them as text, as in field {} of table {}. For typed columns, set `native: true` (for cdc-relay: CRATEDB_NATIVE=true), and run `millrace tables upgrade`",
+          MissingValues.inSentence(
+              path.stream()
+                  .map(ColumnForms::fieldName)
+                  .map(FieldRules::escaped)
+                  .collect(Collectors.joining("."))),
+          table.name());
+    }
+  }
+}
