@@ -14,6 +14,7 @@ import dev.millrace.bench.benchmarks.KafkaBench;
 import dev.millrace.bench.benchmarks.SqlBench;
 import dev.millrace.bench.benchmarks.StreamBench;
 import dev.millrace.bench.benchmarks.TapBench;
+import dev.millrace.bench.crate.CrateBench;
 import dev.millrace.bench.iceberg.IcebergBench;
 import dev.millrace.bench.postgres.PostgresBench;
 import dev.millrace.bench.postgres.SteadyBench;
@@ -55,6 +56,7 @@ public final class Main {
         case "cutover" -> measure(CutoverBench::main, args);
         case "views" -> measure(ViewsBench::main, args);
         case "search" -> measure(SearchBench::main, args);
+        case "crate" -> measure(CrateBench::main, args);
         case "iceberg" -> measure(IcebergBench::main, args);
         case "postgres" -> measure(PostgresBench::main, args);
         case "steady" -> measure(SteadyBench::main, args);
@@ -80,6 +82,7 @@ public final class Main {
                   CutoverBench.USAGE,
                   ViewsBench.USAGE,
                   SearchBench.USAGE,
+                  CrateBench.USAGE,
                   IcebergBench.USAGE,
                   PostgresBench.USAGE,
                   SteadyBench.USAGE,

@@ -1,0 +1,2 @@
+/** Measures the CrateDB target. */
+package dev.millrace.bench.crate;
