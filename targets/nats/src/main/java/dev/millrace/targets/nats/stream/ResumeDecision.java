@@ -252,6 +252,11 @@ public final class ResumeDecision {
                 current.stream(),
                 current.created(),
                 current.sequence());
+    if (stored.isPresent() && !earlier.stream().equals(current.stream())) {
+      message +=
+          ". If you have moved the pipeline to this stream, run `millrace position set --token %s` instead, which skips nothing"
+              .formatted(stored.get().position().data());
+    }
     return new MillraceException(new Failure.PositionLost("MR-SINK-RESET", message), null);
   }
 }
