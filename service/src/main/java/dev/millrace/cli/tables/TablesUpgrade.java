@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
     name = "upgrade",
     description = {
       "Changes the tables of a stopped pipeline to the names and columns that its configuration asks for.",
-      "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it; the next start then takes a new snapshot of the collection. If the setting `document` has changed, it converts that column. After an interruption, run the command again."
+      "Tables that have only `id` and `document` get a column for each field, from the documents in the tables. Columns with another type than in `types` change it; the next start then takes a new snapshot of the collection. If the setting `document` has changed, it converts that column. With `native`, it converts tables that are not native yet. After an interruption, run the command again."
     },
     exitCodeList = {
       ExitCode.HELP_OK,

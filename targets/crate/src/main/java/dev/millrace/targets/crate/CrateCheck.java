@@ -9,6 +9,7 @@ import dev.millrace.targets.crate.client.CrateClient;
 import dev.millrace.targets.crate.client.CrateSettings;
 import dev.millrace.targets.crate.client.ServerVersion;
 import dev.millrace.targets.crate.tables.TableNames;
+import dev.millrace.targets.crate.tables.UnfinishedUpgrades;
 import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.targets.crate.writing.ForeignTables;
@@ -19,6 +20,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /** Checks a CrateDB target for {@code millrace check}. It leaves nothing in it. */
@@ -94,6 +96,10 @@ public final class CrateCheck {
             && name.isConstant()
             && foreign.exists(table)
         ? List.of(connected, Finding.fault(foreign.refused(table).failure()))
-        : List.of(connected);
+        : Stream.concat(
+                Stream.of(connected),
+                UnfinishedUpgrades.tablesIn(client, config.schema()).stream()
+                    .map(UnfinishedUpgrades::warning))
+            .toList();
   }
 }

@@ -84,6 +84,16 @@ public final class CrateCodes implements CodeSection {
             "A decimal has more digits than its column. `data` has the rounded value, and `data_misfit` the exact document.",
             "Nothing, unless queries need these digits: then create the table with a `NUMERIC` of a larger scale."),
         new Code(
+            "MR-CRATE-MAP",
+            Reaction.CONTINUES,
+            "An object whose keys are data is one column `OBJECT(IGNORED)`. Its values have no types, so comparisons without a cast can give wrong answers.",
+            "Cast them in queries. For a column for each key, declare the field as `OBJECT(DYNAMIC)` when you create the table."),
+        new Code(
+            "MR-CRATE-UPGRADE",
+            Reaction.CONTINUES,
+            "`tables upgrade` was interrupted, so `data` lacks values. `data_misfit` has the whole documents.",
+            "Stop the pipeline, and run `millrace tables upgrade` again."),
+        new Code(
             "MR-CRATE-SHARDS",
             Reaction.CONTINUES,
             "The tables of all collections need more shards than the cluster allows.",

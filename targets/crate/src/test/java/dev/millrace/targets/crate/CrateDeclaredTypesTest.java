@@ -34,6 +34,8 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
         ARRAY(TEXT) | 'one' | ["one"]
         GEO_POINT | {type: 'Point', coordinates: [45, 0]} | [45.0,0.0]
         GEO_POINT | {lat: 0, lng: NumberDecimal('45')} | [45.0,0.0]
+        GEO_POINT | {_latitude: 0, _longitude: 45} | [45.0,0.0]
+        ARRAY(GEO_POINT) | [45, 0] | [[45.0,0.0]]
         GEO_POINT | 'POINT (45 0)' | [45.0,0.0]
         ARRAY(GEO_POINT) | [{type: 'Point', coordinates: [45, 0]}, [0, 45]] | [[45.0,0.0],[0.0,45.0]]
         GEO_SHAPE | [45, 0] | {"coordinates":[45.0,0.0],"type":"Point"}
@@ -87,7 +89,7 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
         "CREATE TABLE %s (oid TEXT, data OBJECT(DYNAMIC) AS (name TEXT INDEX USING FULLTEXT))"
             .formatted(crate.quoted("orders")));
     crate.run(
-        "INSERT INTO %s VALUES ('1', {at = 1000, total = '9.10', items = [{n = 1}], gone = NULL, only_ = {tags = []}})"
+        "INSERT INTO %s VALUES ('1', {at = 1000, total = '9.10', items = [{n = 1}], gone = NULL, fee = NULL, only_ = {tags = []}})"
             .formatted(crate.quoted("orders")));
     Map<String, String> old = types();
     try (CrateStorage killed = config(false).openStorage("orders")) {
@@ -105,7 +107,7 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
                 "SELECT data['at'], data['total'], data_misfit FROM %s WHERE oid = '1'"
                     .formatted(table(ORDERS))))
         .containsExactly(Arrays.asList("1234", "9.10", null));
-    write(sink, "{_id: 2, gone: {$date: 7}, only_: {tags: ['a']}}");
+    write(sink, "{_id: 2, fee: 1}", "{_id: 2, fee: 1.5, gone: {$date: 7}, only_: {tags: ['a']}}");
     assertThat(select("data['gone']")).containsExactly("null", "7");
     assertThat(
             crate.query(
@@ -113,5 +115,16 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
         .hasSize(1);
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void twoTypesInANewArrayCostOnlyTheirField(boolean isNative) {
+    write(
+        fenced(config(isNative)),
+        "{_id: 1, name: 'a', fees: [{kind: 'b', amount: 1}, {kind: 'c', amount: {percent: 2}}]}");
+    assertThat(select("data['name'] || data['fees']['kind'][2]")).containsExactly("ac");
+    assertThat(differingRows()).isEmpty();
+    assertThat(lacking).containsExactly("fees.amount");
   }
 }

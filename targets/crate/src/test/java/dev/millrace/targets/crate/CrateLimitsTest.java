@@ -122,4 +122,10 @@ class CrateLimitsTest extends ColumnsFixture {
       crate.run("DROP USER " + user);
     }
   }
+
+  @Test
+  void aFewDatesAsKeysKeepTheirColumnsInTheDefaultFormat() {
+    write(started(), "{_id: 1, days: {'2026-01-01': 9}}");
+    assertThat(types()).containsEntry("days.2026-01-01", "double precision");
+  }
 }

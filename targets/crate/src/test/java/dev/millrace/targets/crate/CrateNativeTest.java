@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.EdgeValues;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
@@ -105,7 +106,13 @@ class CrateNativeTest extends ColumnsFixture {
                 "_id", "bigint", "at", "timestamp", "days", "timestamp_array", "cards", "object"));
     assertThat(select("data_misfit IS NULL")).containsExactly("true", "false", "true");
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking).isEmpty();
+    assertThat(lacking).containsExactly("cards", "days");
+    upgrade(100, Map.of());
+    assertThat(select("data['days']")).containsExactly("null", "[]", "[2]");
+
+    writeTogether(
+        fenced(config(true)), Stream.of(json("{_id: 1, tags: []}"), json("{_id: 2, tags: ['a']}")));
+    assertThat(select("data['tags']")).startsWith("[]");
   }
 
   @Test
@@ -169,6 +176,8 @@ class CrateNativeTest extends ColumnsFixture {
     assertThat(select("concat(note, version, deleted_at)")).isEqualTo(own).hasSize(2);
     assertThat(select("data_misfit IS NULL")).containsExactly("false", "true");
     assertThat(upgrade(0, Map.of())).isZero();
+    write(fenced(config(true)), "{_id: 3, none: {$date: 1}}");
+    assertThat(types()).containsEntry("none", "timestamp");
   }
 
   @Test
@@ -179,7 +188,9 @@ class CrateNativeTest extends ColumnsFixture {
     upgrade(3, Map.of());
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).hasSize(100);
+    assertThat(CrateCheck.run(config())).extracting(Finding::code).contains("MR-CRATE-UPGRADE");
     upgrade(100, Map.of());
+    assertThat(CrateCheck.run(config())).hasSize(1);
     assertThat(select("data['at']")).hasSize(1_100).containsOnly("5");
   }
 

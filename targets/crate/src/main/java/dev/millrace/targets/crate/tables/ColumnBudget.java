@@ -11,6 +11,7 @@ import java.util.Map;
  * when it already has a column for each key, for example if it was empty at first.
  */
 public final class ColumnBudget {
+
   private static final int MANY_KEYS = 300;
   private static final int SEVERAL_KEYS = 10;
 

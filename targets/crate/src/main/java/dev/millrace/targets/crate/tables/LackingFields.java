@@ -43,7 +43,7 @@ public final class LackingFields {
 
   private static Value withoutEmptyValues(Value document, TableForm form) {
     return form.isNative()
-        ? EmptyValues.withoutUntyped(document)
+        ? EmptyValues.withoutUntyped(document, form.data())
         : EmptyValues.removedFrom(document, form.data());
   }
 

@@ -39,6 +39,8 @@ public final class RowReader {
   /** For each row that was read, by key: the fields that its column {@code data} lacks. */
   private final Map<String, List<String>> lacking = new HashMap<>();
 
+  private final Set<String> reportedUpgrades = new HashSet<>();
+
   public RowReader(CrateClient client, CrateSettings config) {
     this.client = client;
     this.config = config;
@@ -203,6 +205,9 @@ public final class RowReader {
   }
 
   private Found found(String name, TableColumns columns) {
+    if (columns.has(UnfinishedUpgrades.MARK) && reportedUpgrades.add(name)) {
+      UnfinishedUpgrades.log(name);
+    }
     return new Found(
         name,
         CrateTable.quoted(config.schema(), name),

@@ -18,6 +18,7 @@ import dev.millrace.targets.crate.client.CrateSettings;
 import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.targets.crate.tables.TableDefinition;
+import dev.millrace.targets.crate.tables.UnfinishedUpgrades;
 import dev.millrace.targets.crate.values.ColumnForms;
 import dev.millrace.targets.crate.writing.CrateStorage;
 import dev.millrace.writer.catalog.TableEntries;
@@ -112,7 +113,9 @@ public final class CrateTableUpgrade implements TableUpgrade {
         new CrateTable(
             client, config.schema(), name, existing.get(), config.tables().softDeletes());
     RowUpgrade upgrade =
-        config.isNative() || existing.get().isNative()
+        config.isNative()
+                || existing.get().isNative()
+                || existing.get().has(UnfinishedUpgrades.MARK)
             ? new NativeUpgrade(client, table, config.tables().json(), samples.apply(namespace))
             : new ColumnUpgrade(client, table, existing.get(), config.tables().json());
     if (upgrade.plan(pathsToRetype(namespace), TableDefinition.of(client, config.schema(), name))) {

@@ -14,11 +14,10 @@ import dev.millrace.targets.crate.tables.LackingFields;
 import dev.millrace.targets.crate.tables.StoredDocuments;
 import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.targets.crate.tables.TableDefinition;
+import dev.millrace.targets.crate.tables.UnfinishedUpgrades;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.Names;
 import dev.millrace.targets.crate.values.TypeSurvey;
-import dev.millrace.targets.crate.values.Value;
-import dev.millrace.targets.crate.values.Wrappers;
 import dev.millrace.targets.crate.writing.BulkWriter;
 import dev.millrace.targets.crate.writing.NewColumns;
 import java.nio.charset.StandardCharsets;
@@ -29,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -123,7 +121,12 @@ final class NativeUpgrade implements RowUpgrade {
     }
     rewritesAll = isConversion || !replaced.isEmpty();
     return rewritesAll
+        || isMarked()
         || (misfitRows > 0 && (!newColumns.affordable(additions()).isEmpty() || canRefill()));
+  }
+
+  private boolean isMarked() {
+    return table.columns().has(UnfinishedUpgrades.MARK);
   }
 
   private boolean hasDynamicParent(ColumnChange change) {
@@ -161,12 +164,7 @@ final class NativeUpgrade implements RowUpgrade {
 
   private boolean gainsByRefill(Document row) {
     Document next = refilled(row);
-    if (!next.isMisfit() || row.data() == null) {
-      return true;
-    }
-    // An interrupted conversion can leave wrappers inside a map.
-    Value stored = Value.parse(row.fitting());
-    return !Wrappers.removedFrom(stored).equals(stored)
+    return !next.isMisfit()
         || !LackingFields.of(next, table.form(mode))
             .equals(LackingFields.of(row, table.form(mode)));
   }
@@ -203,11 +201,19 @@ final class NativeUpgrade implements RowUpgrade {
 
   @Override
   public List<String> statements() {
-    return rows() == 0 && !rewritesAll
-        ? List.of()
-        : Stream.concat(clearance().stream(), additions().stream().map(NewColumns.Addition::sql))
-            .map(this::alter)
-            .toList();
+    List<String> statements = new ArrayList<>();
+    if (rewritesAll) {
+      statements.add("-- First Millrace saves each document in data_misfit");
+    }
+    clearance().forEach(it -> statements.add(alter(it)));
+    if (rows() > 0) {
+      additions().forEach(it -> statements.add(alter(it.sql())));
+    }
+    return statements;
+  }
+
+  private void change(String clause) {
+    client.run("changing the columns of", table.name(), alter(clause));
   }
 
   private String alter(String clause) {
@@ -217,19 +223,25 @@ final class NativeUpgrade implements RowUpgrade {
   /** The changes that precede the new columns. */
   private List<String> clearance() {
     List<String> clauses = new ArrayList<>();
+    if (!rewritesAll) {
+      return clauses;
+    }
+    // Dropped columns still count towards the limit.
+    long limit = table.maxColumns();
+    if (table.columns().count() + additions().size() > limit / 2) {
+      clauses.add(
+          "SET (\"mapping.total_fields.limit\" = %s)".formatted(limit + table.columns().count()));
+    }
+    if (!isMarked()) {
+      clauses.add("ADD COLUMN %s BOOLEAN".formatted(UnfinishedUpgrades.MARK));
+    }
     if (!replaced.isEmpty()) {
-      // Dropped columns still count towards the limit.
-      long limit = table.maxColumns();
-      if (table.columns().count() + additions().size() > limit / 2) {
-        clauses.add(
-            "SET (\"mapping.total_fields.limit\" = %s)".formatted(limit + table.columns().count()));
-      }
       clauses.add(
           replaced.stream()
               .map(it -> "DROP COLUMN " + it.column())
               .collect(Collectors.joining(", ")));
     }
-    if (rewritesAll && !table.columns().isNative()) {
+    if (!table.columns().isNative()) {
       clauses.add("ADD COLUMN %s BOOLEAN".formatted(TableColumns.NATIVE));
     }
     return clauses;
@@ -259,6 +271,10 @@ final class NativeUpgrade implements RowUpgrade {
             .toList());
     if (batch.isEmpty()) {
       table.refresh();
+      if (isMarked()) {
+        change("DROP COLUMN " + UnfinishedUpgrades.MARK);
+        table.reloadColumns();
+      }
     }
     return batch.size();
   }
@@ -293,7 +309,7 @@ final class NativeUpgrade implements RowUpgrade {
           "table %s keeps its types, because Millrace could not save all its documents in `data_misfit`. Stop other programs that write to it, check its constraints, and run the command again"
               .formatted(table.name()));
     }
-    clearance().forEach(it -> client.run("changing the columns of", table.name(), alter(it)));
+    clearance().forEach(this::change);
     replaced.clear();
     table.reloadColumns();
     if (!newColumns.add(additions())) {

@@ -62,7 +62,7 @@ public final class ColumnForms extends Rewriter {
     if (given instanceof Value.Null) {
       return given;
     }
-    Value value = asArrayIfDeclared(given, column, dimensions);
+    Value value = asArrayIfSingle(given, column, dimensions);
     Optional<Value> converted =
         value instanceof Value.Elements && dimensions > 0
             ? Optional.empty()

@@ -13,8 +13,8 @@ import java.util.regex.Pattern;
  * Converts a value to the type of a column that is no object. Converting a result again does not
  * change it.
  *
- * <p>Only a {@linkplain Column#isDeclared declared} column takes another kind of value, such as a
- * number as text. In any other column, that would hide that the field has changed its type.
+ * <p>A {@linkplain Column#isDeclared declared} column takes every value that it can hold, such as a
+ * number as text. Any other column takes only those that queries then compare rightly.
  */
 record Conversions(JsonMode mode, boolean isNative) {
   private static final Pattern IPV4 = Pattern.compile("\\d{1,3}(\\.\\d{1,3}){3}");
@@ -23,14 +23,14 @@ record Conversions(JsonMode mode, boolean isNative) {
   Optional<Converted> of(Value value, Column column) {
     return switch (column.type()) {
       case DOUBLE, REAL -> number(value, column).flatMap(it -> floating(it, value, column));
-      case BIGINT ->
-          integer(value, column)
-              .or(() -> isNative || column.isDeclared() ? time(value) : Optional.empty());
+      case BIGINT -> integer(value, column).or(() -> milliseconds(value, column));
       case INTEGER, SMALLINT, BYTE -> integer(value, column);
       case NUMERIC ->
           Numerals.of(value)
               .or(() -> Numerals.inText(value))
-              .flatMap(it -> numeric(new BigDecimal(it), column.size()));
+              .flatMap(it ->
+                  numeric(
+                      new BigDecimal(it), column.size(), isNative && value instanceof Value.Text));
       case TIMESTAMP -> time(value).or(() -> integer(value, column));
       case TEXT -> text(value, column);
       case BOOLEAN -> truth(value, column);
@@ -76,7 +76,9 @@ record Conversions(JsonMode mode, boolean isNative) {
                 value instanceof Value.Text));
   }
 
-  private static Optional<Converted> numeric(BigDecimal number, Column.Size size) {
+  private static Optional<Converted> numeric(
+      BigDecimal number, Column.Size size, boolean losesForm) {
+    Converted.Loss ifExact = losesForm ? Converted.Loss.FORM : Converted.Loss.NONE;
     BigDecimal rounded =
         number.scale() > size.scale()
             ? number.setScale(size.scale(), RoundingMode.HALF_UP)
@@ -86,7 +88,14 @@ record Conversions(JsonMode mode, boolean isNative) {
         .map(it ->
             new Converted(
                 new Value.Numeral(it.toPlainString()),
-                it.compareTo(number) == 0 ? Converted.Loss.NONE : Converted.Loss.DIGITS));
+                it.compareTo(number) == 0 ? ifExact : Converted.Loss.DIGITS));
+  }
+
+  /** A native table has dates in a BIGINT of its own if the column had no type at first. */
+  private Optional<Converted> milliseconds(Value value, Column column) {
+    return column.isDeclared()
+        ? time(value)
+        : time(value).filter(any -> isNative).map(it -> Converted.of(it.value(), true));
   }
 
   /** Returns the milliseconds of a date, of a text with a date, or of a BSON timestamp. */

@@ -71,8 +71,8 @@ public final class EmptyValues {
     return without(value, Column.NEW, (name, field, hasColumn) -> field instanceof Value.Null);
   }
 
-  /** Removes the fields that {@linkplain #showsNoType show no type}. */
-  public static Value withoutUntyped(Value value) {
-    return without(value, Column.NEW, (name, field, hasColumn) -> showsNoType(field));
+  /** Removes the fields that {@linkplain #showsNoType show no type} and have no column. */
+  public static Value withoutUntyped(Value value, Column column) {
+    return without(value, column, (name, field, hasColumn) -> !hasColumn && showsNoType(field));
   }
 }

@@ -1,10 +1,8 @@
 package dev.millrace.targets.crate.values;
 
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -16,7 +14,7 @@ final class Geometries {
   private static final Value POINT = new Value.Text("Point");
   private static final String TYPE = "type";
   private static final String COORDINATES = "coordinates";
-  private static final Set<String> LATITUDES = Set.of("lat", "latitude", "y");
+  private static final Pattern LATITUDE = Pattern.compile("(?i)y|.*lat(?!ion).*");
   private static final Pattern WELL_KNOWN_TEXT =
       Pattern.compile("(?i)POINT ?\\( ?(\\S+) +([^\\s)]+) ?\\)");
 
@@ -34,9 +32,11 @@ final class Geometries {
               : Optional.empty();
       case Value.Fields(var fields) when fields.size() == 2 -> {
         List<Value> both = List.copyOf(fields.values());
-        boolean isLatitudeFirst =
-            LATITUDES.contains(fields.keySet().iterator().next().toLowerCase(Locale.ROOT));
-        yield pair(isLatitudeFirst ? both.reversed() : both, false);
+        List<Boolean> areLatitudes =
+            fields.keySet().stream().map(it -> LATITUDE.matcher(it).matches()).toList();
+        // If the names do not tell, the longitude comes first, as for MongoDB.
+        boolean isUnclear = areLatitudes.getFirst().equals(areLatitudes.getLast());
+        yield pair(areLatitudes.getFirst() && !isUnclear ? both.reversed() : both, isUnclear);
       }
       case Value.Elements(var all) -> pair(all, false);
       case Value.Text(String text) -> {
@@ -50,7 +50,7 @@ final class Geometries {
   }
 
   /** A third coordinate is an altitude, which the column cannot store. */
-  private static Optional<Converted> pair(List<Value> coordinates, boolean hasMore) {
+  private static Optional<Converted> pair(List<Value> coordinates, boolean losesForm) {
     if (coordinates.size() < 2 || coordinates.size() > 3) {
       return Optional.empty();
     }
@@ -60,7 +60,7 @@ final class Geometries {
                 .map(latitude ->
                     Converted.of(
                         new Value.Elements(List.of(longitude, latitude)),
-                        hasMore || coordinates.size() > 2)));
+                        losesForm || coordinates.size() > 2)));
   }
 
   private static Optional<Value> degrees(Value value, int limit) {

@@ -16,6 +16,7 @@ final class NativeForms extends Rewriter {
   private final List<String> path = new ArrayList<>();
   private String firstOmitted = "";
   private boolean lacksColumns;
+  private final List<List<String>> withheld = new ArrayList<>();
 
   NativeForms(JsonMode mode, Purpose purpose) {
     super(new Conversions(mode, /* isNative= */ true), purpose);
@@ -29,6 +30,10 @@ final class NativeForms extends Rewriter {
   /** The first field that a write has left out; empty if there is none. */
   String firstOmitted() {
     return firstOmitted;
+  }
+
+  List<List<String>> withheld() {
+    return withheld;
   }
 
   boolean lacksColumns() {
@@ -57,6 +62,7 @@ final class NativeForms extends Rewriter {
     }
     if (column == null && purpose == Purpose.WRITE && EmptyValues.showsNoType(value)) {
       note(Converted.Loss.FORM);
+      withheld.add(List.copyOf(path));
       return Optional.empty();
     }
     lacksColumns |= column == null && object.type() == Column.Type.DYNAMIC;
@@ -74,10 +80,10 @@ final class NativeForms extends Rewriter {
   private Optional<Value> value(Value given, Column column, int dimensions) {
     Value opened = Wrappers.opened(given);
     if (opened instanceof Value.Null || column.type() == Column.Type.UNDEFINED) {
-      return Optional.of(untyped(given));
+      return Optional.of(untyped(withFractions(given)));
     }
     if (dimensions > 0) {
-      return asArrayIfDeclared(given, column, dimensions) instanceof Value.Elements(var all)
+      return asArrayIfSingle(given, column, dimensions) instanceof Value.Elements(var all)
           ? array(all, column, dimensions - 1)
           : Optional.empty();
     }
@@ -118,5 +124,19 @@ final class NativeForms extends Rewriter {
               ? new Value.Numeral(Double.toString(nearest))
               : new Value.Text(digits);
         });
+  }
+
+  /**
+   * The server gives a column without a type that of its first value. An int32 must leave room for
+   * fractions.
+   */
+  private static Value withFractions(Value wrapped) {
+    Value value = Wrappers.opened(wrapped);
+    return Dates.of(value).isPresent()
+        ? value
+        : Numerals.of(value)
+            .filter(it -> Numerals.isInteger(it, Integer.SIZE))
+            .<Value>map(it -> new Value.Numeral(Double.valueOf(it).toString()))
+            .orElseGet(() -> value.mapParts(NativeForms::withFractions));
   }
 }

@@ -91,7 +91,8 @@ final class NativeJson {
       case BIGINT ->
           type == BsonBytes.INT32
               ? plain(type, at)
-              : (type == BsonBytes.INT64 || type == BsonBytes.DATE_TIME) && int64(at);
+              : (type == BsonBytes.INT64 || (type == BsonBytes.DATE_TIME && column.isDeclared()))
+                  && int64(at);
       case DOUBLE ->
           type == BsonBytes.DECIMAL128
               ? decimal(at, column)

@@ -57,9 +57,13 @@ abstract sealed class Rewriter permits ColumnForms, NativeForms {
         });
   }
 
-  /** A declared array takes a single value as its only element, as MongoDB's queries do. */
-  final Value asArrayIfDeclared(Value value, Column column, int dimensions) {
-    if (dimensions == 1 && column.isDeclared() && !(value instanceof Value.Elements)) {
+  /**
+   * A native or declared array takes a single value as its only element, as MongoDB's queries do.
+   */
+  final Value asArrayIfSingle(Value value, Column column, int dimensions) {
+    if (dimensions == 1
+        && (column.isDeclared() || conversions.isNative())
+        && isSingle(value, column)) {
       note(Converted.Loss.FORM);
       return new Value.Elements(List.of(value));
     }
@@ -76,5 +80,10 @@ abstract sealed class Rewriter permits ColumnForms, NativeForms {
     }
     note(Converted.Loss.FORM);
     return encoded;
+  }
+
+  private static boolean isSingle(Value value, Column column) {
+    return !(value instanceof Value.Elements)
+        || (column.type() == Column.Type.GEO_POINT && Geometries.point(value).isPresent());
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.targets.crate.values;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.RawValue;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** How one table stores documents, with its columns as they were last read. */
@@ -16,11 +17,17 @@ public final class TableForm {
    *
    * @param needsOriginal whether {@code data} does not show the whole document exactly
    * @param needsColumns whether the document has fields for which the table should get columns
+   * @param withheld the empty arrays and objects that a native table lacks, because they show no
+   *     type for a column
    */
   public record Fitted(
-      DocumentFitter.Fit fit, boolean needsOriginal, boolean isRounded, boolean needsColumns) {
+      DocumentFitter.Fit fit,
+      boolean needsOriginal,
+      boolean isRounded,
+      boolean needsColumns,
+      List<List<String>> withheld) {
     private static Fitted unchanged(byte[] data) {
-      return new Fitted(new DocumentFitter.Fit(data, 0, ""), false, false, false);
+      return new Fitted(new DocumentFitter.Fit(data, 0, ""), false, false, false, List.of());
     }
   }
 
@@ -63,7 +70,7 @@ public final class TableForm {
     Rewriter forms = new ColumnForms(mode, Rewriter.Purpose.WRITE);
     DocumentFitter.Fit fit =
         DocumentFitter.of(forms.rewrite(Value.parse(json), data).json(), data, hasRoom);
-    return fitted(fit, forms, false);
+    return fitted(fit, forms, false, List.of());
   }
 
   private Fitted fitNative(byte[] json, boolean hasRoom) {
@@ -75,15 +82,18 @@ public final class TableForm {
             ? fit
             : new DocumentFitter.Fit(fit.data(), fit.newColumns(), forms.firstOmitted()),
         forms,
-        hasRoom && forms.lacksColumns());
+        hasRoom && forms.lacksColumns(),
+        forms.withheld());
   }
 
-  private static Fitted fitted(DocumentFitter.Fit fit, Rewriter forms, boolean lacksColumns) {
+  private static Fitted fitted(
+      DocumentFitter.Fit fit, Rewriter forms, boolean lacksColumns, List<List<String>> withheld) {
     return new Fitted(
         fit,
         fit.omitsAny() || forms.loss() != Converted.Loss.NONE,
         forms.loss() == Converted.Loss.DIGITS,
-        lacksColumns || fit.newColumns() > 0);
+        lacksColumns || fit.newColumns() > 0,
+        withheld);
   }
 
   /** Returns the same value for a document and for its row, but for the notation of numbers. */

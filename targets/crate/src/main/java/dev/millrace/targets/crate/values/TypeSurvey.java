@@ -26,10 +26,19 @@ public final class TypeSurvey {
    */
   private static final int MAX_FIELDS = 2_000;
 
+  /** Half of a table's usual limit. */
+  private static final int MAX_NAMED_COLUMNS = 500;
+
   /** The most digits that CrateDB stores in a {@code NUMERIC}. */
   private static final int PRECISION = 38;
 
   private static final int USUAL_SCALE = 18;
+
+  /**
+   * A number that leaves room for fewer decimal places stays out of the column, so that the others
+   * are not rounded.
+   */
+  private static final int MIN_SCALE = 6;
 
   /** Later decimals may have this many more digits before the point than the largest one so far. */
   private static final int SPARE_DIGITS = 3;
@@ -53,6 +62,7 @@ public final class TypeSurvey {
   private int occurrences;
   private int objects;
   private int integerDigits;
+  private int scale;
   private boolean isInteger;
   private boolean hasDouble;
   private boolean hasDecimal;
@@ -144,9 +154,13 @@ public final class TypeSurvey {
         Numerals.isLong(number)
             || (!Numerals.isFraction(number) && new BigInteger(number).bitLength() < Long.SIZE);
     allDoubles &= Numerals.isDouble(number);
-    int digits = Numerals.integerDigits(new BigDecimal(number));
+    BigDecimal decimal = new BigDecimal(number);
+    scale = Math.max(scale, decimal.stripTrailingZeros().scale());
+    int digits = Numerals.integerDigits(decimal);
     integerDigits =
-        digits + SPARE_DIGITS > PRECISION ? integerDigits : Math.max(integerDigits, digits);
+        digits + SPARE_DIGITS + MIN_SCALE > PRECISION
+            ? integerDigits
+            : Math.max(integerDigits, digits);
   }
 
   /** The surveys of the nested fields, by the names of their columns. */
@@ -178,7 +192,9 @@ public final class TypeSurvey {
           Column.Size size =
               type == Column.Type.NUMERIC
                   ? new Column.Size(
-                      PRECISION, Math.min(USUAL_SCALE, PRECISION - SPARE_DIGITS - integerDigits))
+                      PRECISION,
+                      Math.min(
+                          USUAL_SCALE, Math.max(scale, PRECISION - SPARE_DIGITS - integerDigits)))
                   : Column.Size.NONE;
           return new Column(type, shape.dimensions(), Map.of(), size, /* isDeclared= */ false);
         });
@@ -214,14 +230,31 @@ public final class TypeSurvey {
    * wide records.
    */
   public boolean isMap() {
-    Map<String, Integer> counts = new HashMap<>();
-    children.forEach((name, it) -> counts.put(ColumnForms.fieldName(name), it.occurrences));
-    MapKeys.Usage keys = new MapKeys.Usage(counts, objects);
+    MapKeys.Usage keys = keys();
     return depth > 0
         && (children.size() == MAX_FIELDS
             || keys.isMostly(MapKeys::looksLikeValue)
             || keys.isScattered())
         && !(keys.isFixed() && descendants() <= MapKeys.FEW);
+  }
+
+  /**
+   * Whether queries may well name the keys of this map, such as years or languages, and a table has
+   * room for them.
+   */
+  public boolean isSmallAndReadable() {
+    MapKeys.Usage keys = keys();
+    if (keys.isMostly(it -> it.matches("[-\\d:./TZ]{1,20}"))) {
+      return descendants() <= MapKeys.FEW;
+    }
+    return descendants() <= MAX_NAMED_COLUMNS
+        && !keys.isMostly(it -> MapKeys.looksLikeValue(it) || MapKeys.looksRandom(it));
+  }
+
+  private MapKeys.Usage keys() {
+    Map<String, Integer> counts = new HashMap<>();
+    children.forEach((name, it) -> counts.put(ColumnForms.fieldName(name), it.occurrences));
+    return new MapKeys.Usage(counts, objects);
   }
 
   private int descendants() {

@@ -62,7 +62,9 @@ final class ColumnPlanner {
     }
     NewColumns columns = new NewColumns(client.forTable(table.name()), table);
     if (table.columns().isNative()) {
-      return columns.add(
+      return add(
+          table,
+          columns,
           columns.missingIn(table.form(mode).data(), survey, version().hasNumeric()));
     }
     List<NewColumns.Addition> missing =
@@ -71,7 +73,19 @@ final class ColumnPlanner {
         .filter(it -> becomesText(it.column()))
         .findFirst()
         .ifPresent(it -> explainText(table, it.path()));
-    return columns.add(mapsWithParents(missing));
+    return add(table, columns, mapsWithParents(missing));
+  }
+
+  private static boolean add(
+      CrateTable table, NewColumns columns, List<NewColumns.Addition> additions) {
+    additions.stream()
+        .filter(it -> it.column().type() == Column.Type.IGNORED)
+        .forEach(it ->
+            LOG.warn(
+                "MR-CRATE-MAP: comparisons and sums inside field {} of table {} need a cast, such as ::DOUBLE. Its keys are data, so it gets one column without types",
+                shown(it.path()),
+                table.name()));
+    return columns.add(additions);
   }
 
   private ServerVersion version() {
@@ -81,10 +95,15 @@ final class ColumnPlanner {
     return version;
   }
 
+  /**
+   * The default format promises a column for each key, so a small map that queries may rely on
+   * keeps them.
+   */
   private static List<NewColumns.Addition> mapsWithParents(List<NewColumns.Addition> all) {
     Set<List<String>> paths =
         all.stream()
-            .filter(it -> it.column().type() == Column.Type.IGNORED)
+            .filter(it ->
+                it.column().type() == Column.Type.IGNORED && !it.values().isSmallAndReadable())
             .map(NewColumns.Addition::path)
             .flatMap(path ->
                 IntStream.rangeClosed(1, path.size()).mapToObj(length -> path.subList(0, length)))
@@ -102,12 +121,16 @@ final class ColumnPlanner {
       hasExplainedText = true;
       LOG.warn(
           "MR-CRATE-NOT-NATIVE: comparisons of dates and decimals give wrong answers without a cast (::TIMESTAMPTZ, ::NUMERIC), because Millrace stores them as text, as in field {} of table {}. For typed columns, set `native: true` (for cdc-relay: CRATEDB_NATIVE=true), and run `millrace tables upgrade`",
-          MissingValues.inSentence(
-              path.stream()
-                  .map(ColumnForms::fieldName)
-                  .map(FieldRules::escaped)
-                  .collect(Collectors.joining("."))),
+          shown(path),
           table.name());
     }
+  }
+
+  private static String shown(List<String> path) {
+    return MissingValues.inSentence(
+        path.stream()
+            .map(ColumnForms::fieldName)
+            .map(FieldRules::escaped)
+            .collect(Collectors.joining(".")));
   }
 }

@@ -11,6 +11,7 @@ import dev.millrace.targets.crate.tables.StoredDocuments;
 import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.targets.crate.tables.TableDefinition;
 import dev.millrace.targets.crate.tables.TableNames;
+import dev.millrace.targets.crate.tables.UnfinishedUpgrades;
 import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.UserTables;
 import java.util.HashMap;
@@ -49,6 +50,9 @@ final class CrateUserTables implements UserTables {
       names.add(TableNames.sanitized(config.tables().name().template()));
     }
     names.forEach(this::makeRoom);
+    UnfinishedUpgrades.tablesIn(client, schema).stream()
+        .filter(tables::contains)
+        .forEach(UnfinishedUpgrades::log);
   }
 
   @Override
@@ -108,6 +112,7 @@ final class CrateUserTables implements UserTables {
     }
     positions.remove(TableColumns.DELETED_AT);
     positions.remove(TableColumns.NATIVE);
+    positions.remove(UnfinishedUpgrades.MARK);
     return positions.equals(
         Map.of(
             TableColumns.OID,

@@ -121,7 +121,9 @@ public final class ForeignTables {
     return value;
   }
 
-  /** Gives a free name to the table that was prepared for it. Returns false if there is none. */
+  /**
+   * Renames the table from {@link #prepareSuccessor} to this name. Returns false if there is none.
+   */
   boolean installSuccessor(String name) {
     boolean exists = columnsOf(successorOf(name)).isPresent();
     if (exists) {
@@ -139,7 +141,7 @@ public final class ForeignTables {
     return Blame.table(
         Failure.fatal(
             "MR-CRATE-TABLE",
-            "table %s does not have the primary key `oid` and an OBJECT column `data`. Tables of the Python relay lack both: in such a table Millrace would store rows twice and lose changes. Run `millrace cdc-relay --replace-table` (in a file: `on_foreign_table: set_aside`), which renames the table and keeps its column types. Or run %s; or DROP TABLE %s; and start again. Millrace then takes a snapshot into a new table"
+            "table %s does not have the primary key `oid` and an OBJECT column `data`. Tables of the Python relay lack the key: in such a table Millrace would store rows twice and lose changes. Run `millrace cdc-relay --replace-table` (in a file: `on_foreign_table: set_aside`), which renames the table and keeps its column types. Or run %s; or DROP TABLE %s; and start again. Millrace then takes a snapshot into a new table"
                 .formatted(quoted(name), rename(name, freeName(name)), quoted(name))));
   }
 

@@ -25,6 +25,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -57,13 +58,14 @@ public final class RowWriter {
   private final BulkWriter bulk;
   private final RowRemover remover;
   private final ColumnPlanner planner;
-  private boolean hasReportedRounding;
+  private final ValueWarnings warnings;
 
   /** False once a document was rejected that would exceed the table's limit of columns. */
   private boolean hasRoom = true;
 
   RowWriter(CrateClient client, CrateTable table, CrateSettings config, ColumnPlanner planner) {
     this.planner = planner;
+    this.warnings = new ValueWarnings(table);
     this.mode = config.tables().json();
     this.keepsMisfitsAsText = config.keepsMisfitsAsText();
     this.table = table;
@@ -87,6 +89,9 @@ public final class RowWriter {
     private final List<Document> later = new ArrayList<>();
 
     private final List<Document> needingColumns = new ArrayList<>();
+
+    /** Documents with empty values whose columns other documents of the batch may create. */
+    private final List<Document> awaitingColumns = new ArrayList<>();
 
     /** The documents of which some values are left out of the column {@code data}, by id. */
     private final Map<String, Document> lacking = new HashMap<>();
@@ -127,7 +132,9 @@ public final class RowWriter {
         && !planner.declare(table, batch.collection(), work.needingColumns)) {
       reportFull();
     }
-    work.needingColumns.forEach(document -> writeWithNewColumns(document, work));
+    warnings.columnsAdded();
+    Stream.concat(work.needingColumns.stream(), work.awaitingColumns.stream())
+        .forEach(document -> writeWithNewColumns(document, work));
     handleRejected(bulk.write(work.later), work);
     if (table.usesSoftDeletes()) {
       remover.softDelete(work.deletes);
@@ -187,6 +194,8 @@ public final class RowWriter {
     if (next.needsColumns()
         && (table.columns().isNative() || !addsOnlyEmptyValues(document.with(next)))) {
       work.needingColumns.add(document);
+    } else if (!next.withheld().isEmpty()) {
+      work.awaitingColumns.add(document);
     } else {
       fitted(document, next, work).ifPresent(work.plain::add);
     }
@@ -195,12 +204,7 @@ public final class RowWriter {
   private Optional<Document> fitted(Document whole, TableForm.Fitted next, Work work) {
     Document document = whole.with(next);
     DocumentFitter.Fit fit = next.fit();
-    if (next.isRounded() && !hasReportedRounding) {
-      hasReportedRounding = true;
-      LOG.warn(
-          "MR-CRATE-ROUNDED: table {} has rounded decimals in `data`, because their columns hold fewer digits. `data_misfit` has the exact documents",
-          table.name());
-    }
+    warnings.written(next);
     work.lacking.remove(document.oid());
     if (fit.newColumns() > 0 && table.losesEmptyName(document)) {
       return applyPolicy(

@@ -80,6 +80,7 @@ class TableFormTest {
           9007199254740993, 0.5               | NUMERIC(38, 18)
           0, NumberDecimal('1')               | NUMERIC(38, 18)
           NumberDecimal('1E+24')              | NUMERIC(38, 10)
+          NumberDecimal('9E+33'), 9.91        | NUMERIC(38, 18)
           '', '', null, {$date: 1}            | TIMESTAMP WITH TIME ZONE
           [], [[true]]                        | ARRAY(ARRAY(BOOLEAN))
           {'2026-01-01': 1}                   | OBJECT(IGNORED)
