@@ -28,7 +28,7 @@ public final class CrateDiagnoses {
               "by zero",
               "Mixed dataTypes",
               "with incompatible types",
-              "cannot be cast to",
+              "cannot be cast to|ClassCastException",
               "is not convertible to",
               "nested arrays",
               "Cannot (add|create) column",

@@ -9,6 +9,8 @@ import org.jspecify.annotations.Nullable;
  * is null, a {@code Long}, a {@code Boolean}, a {@code String} or {@link Json}.
  */
 public final class Request {
+  private static final int USUAL_PARAMETER_BYTES = 32;
+
   private Request() {}
 
   /** JSON in UTF-8, put into the body as it is. */
@@ -24,7 +26,8 @@ public final class Request {
 
   /** Builds a bulk request, which runs the statement once for each row of parameters. */
   public static byte[] bulk(String sql, List<@Nullable Object[]> rows) {
-    JsonBuffer body = new JsonBuffer(1 << 16);
+    JsonBuffer body =
+        new JsonBuffer(sql.length() + rows.stream().mapToInt(Request::estimatedBytes).sum());
     body.ascii("{\"stmt\": ").quoted(sql).ascii(", \"bulk_args\": [");
     String separator = "";
     for (@Nullable Object[] row : rows) {
@@ -33,6 +36,15 @@ public final class Request {
       separator = ",\n";
     }
     return body.ascii("]}").toByteArray();
+  }
+
+  /** A buffer that is large enough need not be copied as it grows. */
+  private static int estimatedBytes(@Nullable Object[] row) {
+    int bytes = 0;
+    for (@Nullable Object parameter : row) {
+      bytes += parameter instanceof Json json ? json.utf8().length : USUAL_PARAMETER_BYTES;
+    }
+    return bytes;
   }
 
   private static void write(@Nullable Object[] parameters, JsonBuffer body) {

@@ -30,6 +30,9 @@ import org.slf4j.LoggerFactory;
 final class ColumnPlanner {
   private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
 
+  /** This many documents with new fields show which objects are maps. */
+  private static final int DOCUMENTS_FOR_MAPS = 1_000;
+
   private final CrateClient client;
   private final CrateSettings config;
   private final DeclaredTypes source;
@@ -50,7 +53,11 @@ final class ColumnPlanner {
   boolean declare(CrateTable table, Namespace collection, List<Document> documents) {
     JsonMode mode = config.tables().json();
     TypeSurvey survey = new TypeSurvey();
-    for (Document it : documents) {
+    int needed =
+        table.columns().isNative()
+            ? documents.size()
+            : Math.min(documents.size(), DOCUMENTS_FOR_MAPS);
+    for (Document it : documents.subList(0, needed)) {
       if (it.bson() == null) {
         survey.add(it.json(), mode, /* isDeleted= */ false);
       } else {
