@@ -127,4 +127,11 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).containsExactly("fees.amount");
   }
+
+  @Test
+  void takesNoSecondsInADoubleForMilliseconds() {
+    create("at TIMESTAMPTZ", "");
+    write(started(), "{_id: 1, at: 1720739862000.0}", "{_id: 2, at: 1720739862.0}");
+    assertThat(select("data['at']")).containsExactly("1720739862000", "null");
+  }
 }

@@ -31,7 +31,8 @@ record Conversions(JsonMode mode, boolean isNative) {
               .flatMap(it ->
                   numeric(
                       new BigDecimal(it), column.size(), isNative && value instanceof Value.Text));
-      case TIMESTAMP -> time(value).or(() -> integer(value, column));
+      case TIMESTAMP ->
+          time(value).or(() -> integer(value, column).filter(any -> !mayCountSeconds(value)));
       case TEXT -> text(value, column);
       case BOOLEAN -> truth(value, column);
       case GEO_POINT -> Geometries.point(Wrappers.removedFrom(value));
@@ -89,6 +90,15 @@ record Conversions(JsonMode mode, boolean isNative) {
             new Converted(
                 new Value.Numeral(it.toPlainString()),
                 it.compareTo(number) == 0 ? ifExact : Converted.Loss.DIGITS));
+  }
+
+  /**
+   * JavaScript stores milliseconds as a double, and Python seconds. A small one would land in 1970.
+   */
+  private static boolean mayCountSeconds(Value value) {
+    return Numerals.of(value)
+        .filter(it -> Numerals.isFraction(it) && Math.abs(Double.parseDouble(it)) < 1e11)
+        .isPresent();
   }
 
   /** A native table has dates in a BIGINT of its own if the column had no type at first. */
