@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 
@@ -234,5 +235,13 @@ class CrateColumnsTest extends ColumnsFixture {
     assertThat(select("data_misfit")).allMatch(it -> it.contains("\"a.b\""));
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).containsExactly("a\\.b", "a\\.b");
+  }
+
+  @Test
+  void anEmptyArrayFindsTheColumnThatItsBatchCreates() {
+    Sink sink = started();
+    write(sink, "{_id: 1}");
+    writeTogether(sink, Stream.of(json("{_id: 1, tags: ['a']}"), json("{_id: 2, tags: []}")));
+    assertThat(select("data['tags']")).endsWith("[]");
   }
 }

@@ -43,8 +43,8 @@ import org.slf4j.LoggerFactory;
  *       data_misfit}.
  * </ol>
  *
- * <p>After an interruption, the pipeline can run, {@code verify} names the values that {@code data}
- * lacks, and the next upgrade plans again from the rows.
+ * <p>After an interruption, the pipeline can run, {@link UnfinishedUpgrades} warns that {@code
+ * data} lacks values, and the next upgrade plans again from the rows.
  */
 final class NativeUpgrade implements RowUpgrade {
   private static final Logger LOG = LoggerFactory.getLogger(NativeUpgrade.class);

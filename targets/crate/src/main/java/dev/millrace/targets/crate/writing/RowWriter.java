@@ -181,6 +181,7 @@ public final class RowWriter {
 
   private Document document(
       String oid, String version, byte[] json, RowFields fields, @Nullable String deletedAt) {
+    // A native table never sends this JSON as `data`, so it can spare the search.
     byte[] whole = table.columns().isNative() ? json : SurrogatePairs.inUtf8(json);
     return new Document(oid, version, whole, whole, false, deletedAt, fields.document());
   }
@@ -194,7 +195,7 @@ public final class RowWriter {
     if (next.needsColumns()
         && (table.columns().isNative() || !addsOnlyEmptyValues(document.with(next)))) {
       work.needingColumns.add(document);
-    } else if (!next.withheld().isEmpty()) {
+    } else if (next.needsColumns() || !next.withheld().isEmpty()) {
       work.awaitingColumns.add(document);
     } else {
       fitted(document, next, work).ifPresent(work.plain::add);
