@@ -272,6 +272,9 @@ class CrateNativeTest extends ColumnsFixture {
       uses.forEach(it -> all.add(it.append("_id", new BsonInt32(all.size() + 2))));
     }
     writeTogether(sink, all.stream());
+    // Until a refresh, CrateDB 6.2 returns a null under the key "1" with the name of its first
+    // column.
+    crate.run("REFRESH TABLE " + table(ORDERS));
     assertThat(differingRows().stream().map(documents::get)).isEmpty();
     assertThat(select("data['_id']")).doesNotContain("null");
   }
