@@ -40,9 +40,12 @@ public record CollectionAddress(Secret url, Namespace namespace) {
     if (!parts.matches()) {
       return url;
     }
+    // These two options only tune the toolkit's own client.
     String options =
         Objects.requireNonNullElse(parts.group("options"), "")
-            .replaceFirst("(?<=[?&])direct=", "directConnection=");
+            .replaceFirst("(?<=[?&])direct=", "directConnection=")
+            .replaceAll("(?<=[?&])(batch-size|timeout)=\\d+&?", "")
+            .replaceFirst("[?&]$", "");
     return parts.group("scheme") + parts.group("hosts") + "/" + options;
   }
 

@@ -254,7 +254,7 @@ class CdcRelayConfigTest {
     Map<String, String> variables =
         Map.of(
             "MONGODB_URL",
-            "mongodb+cdc://ann:p%40ss@db:1/shop/my%20orders?direct=true",
+            "mongodb+cdc://ann:p%40ss@db:1/shop/my%20orders?batch-size=5&direct=true&timeout=9",
             "CRATEDB_CLUSTER_URL",
             "https://crate:4200/sales/orders",
             "CRATEDB_USERNAME",
