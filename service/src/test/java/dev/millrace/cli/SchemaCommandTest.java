@@ -74,7 +74,7 @@ class SchemaCommandTest {
         .flatMap(page -> BLOCK.matcher(Repository.read(page)).results())
         .map(block -> block.group(1))
         // The others are for Kubernetes and Meltano.
-        .filter(yaml -> !yaml.matches("(?s)(spec|default_environment|schema):.*"));
+        .filter(yaml -> !yaml.matches("(?s)(spec|default_environment|schema|metadata):.*"));
   }
 
   @ParameterizedTest

@@ -6,6 +6,7 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.RawValue;
 import dev.millrace.writer.columns.MapKeys;
+import dev.millrace.writer.columns.internal.KeyUsage;
 import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.HashMap;
@@ -230,12 +231,12 @@ public final class TypeSurvey {
    * wide records.
    */
   public boolean isMap() {
-    MapKeys.Usage keys = keys();
+    KeyUsage keys = keys();
     return depth > 0
         && (children.size() == MAX_FIELDS
             || keys.isMostly(MapKeys::looksLikeValue)
             || keys.isScattered())
-        && !(keys.isFixed() && descendants() <= MapKeys.FEW);
+        && !(keys.isFixed() && descendants() <= KeyUsage.FEW);
   }
 
   /**
@@ -243,18 +244,18 @@ public final class TypeSurvey {
    * room for them.
    */
   public boolean isSmallAndReadable() {
-    MapKeys.Usage keys = keys();
+    KeyUsage keys = keys();
     if (keys.isMostly(it -> it.matches("[-\\d:./TZ]{1,20}"))) {
-      return descendants() <= MapKeys.FEW;
+      return descendants() <= KeyUsage.FEW;
     }
     return descendants() <= MAX_NAMED_COLUMNS
         && !keys.isMostly(it -> MapKeys.looksLikeValue(it) || MapKeys.looksRandom(it));
   }
 
-  private MapKeys.Usage keys() {
+  private KeyUsage keys() {
     Map<String, Integer> counts = new HashMap<>();
     children.forEach((name, it) -> counts.put(ColumnForms.fieldName(name), it.occurrences));
-    return new MapKeys.Usage(counts, objects);
+    return new KeyUsage(counts, objects);
   }
 
   private int descendants() {

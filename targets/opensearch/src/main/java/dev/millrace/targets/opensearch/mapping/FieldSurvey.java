@@ -5,6 +5,7 @@ import dev.millrace.json.MalformedBsonException;
 import dev.millrace.json.PlainJson;
 import dev.millrace.model.RawValue;
 import dev.millrace.writer.columns.MapKeys;
+import dev.millrace.writer.columns.internal.KeyUsage;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -200,10 +201,10 @@ public final class FieldSurvey {
    * field would compare those numbers as text.
    */
   boolean hasNumbersUnderFixedKeys() {
-    MapKeys.Usage keys = keys();
+    KeyUsage keys = keys();
     return keys.isFixed()
         && !keys.isMostly(key -> key.contains("."))
-        && descendants().count() <= MapKeys.FEW
+        && descendants().count() <= KeyUsage.FEW
         && descendants().anyMatch(it -> it.votes.containsKey(FieldType.DOUBLE));
   }
 
@@ -216,15 +217,15 @@ public final class FieldSurvey {
     if (isPartOfName) {
       return false;
     }
-    MapKeys.Usage keys = keys();
+    KeyUsage keys = keys();
     return inner.size() > MANY_KEYS
         || keys.isMostly(key -> MapKeys.looksLikeValue(key) || key.contains("."))
         || keys.isScattered();
   }
 
-  private MapKeys.Usage keys() {
+  private KeyUsage keys() {
     Map<String, Integer> counts = new HashMap<>();
     inner.forEach((name, it) -> counts.put(name, it.count));
-    return new MapKeys.Usage(counts, count);
+    return new KeyUsage(counts, count);
   }
 }
