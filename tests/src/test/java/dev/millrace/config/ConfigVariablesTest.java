@@ -158,7 +158,7 @@ class ConfigVariablesTest {
                 "MONGO_URI", "mongodb://root:hunter2/x@h/shop",
                 "MONGO_WATCH_OPERATIONS", "insert,upsert",
                 "NATS_SERVER_URL", "http://u:hunter2@h",
-                "NATS_STREAM_NAME", "a.b",
+                "NATS_STREAM_NAME", "a b",
                 "HTTP_PORT", "70000",
                 "RAFT_CLUSTER_SIZE", "many"));
 
