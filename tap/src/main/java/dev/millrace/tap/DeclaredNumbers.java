@@ -57,7 +57,11 @@ final class DeclaredNumbers {
     return RawValue.of(edited);
   }
 
-  /** Returns whether it has changed a value. The schemas are the alternatives for the object. */
+  /**
+   * Removes NaN and Infinity from one field of an object, and returns whether it has found any.
+   *
+   * @param schemas the schema of the object, and those in its {@code anyOf} and {@code oneOf}
+   */
   private static boolean editField(BsonDocument object, String field, List<JsonNode> schemas) {
     List<JsonNode> own = within(schemas, it -> it.path("properties").path(field));
     BsonValue value = Objects.requireNonNull(object.get(field));

@@ -103,7 +103,8 @@ final class NativeUpgrade implements RowUpgrade {
         });
     for (ColumnChange change :
         new NativeChanges(isConversion, hasNumeric, retypes).in(List.of(), table.data(), survey)) {
-      if (!change.isCustomizedIn(definition.sql()) && hasDynamicParent(change)) {
+      if (!change.isCustomizedIn(definition.sql())
+          && table.data().hasDynamicParentOf(change.path())) {
         replaced.add(change);
       } else if (change.type().contains(Column::isWrapper)) {
         LOG.warn(
@@ -127,14 +128,6 @@ final class NativeUpgrade implements RowUpgrade {
 
   private boolean isMarked() {
     return table.columns().has(UnfinishedUpgrades.MARK);
-  }
-
-  private boolean hasDynamicParent(ColumnChange change) {
-    return table
-        .data()
-        .at(change.path().subList(0, change.path().size() - 1))
-        .filter(it -> it.type() == Column.Type.DYNAMIC)
-        .isPresent();
   }
 
   private List<NewColumns.Addition> additions() {

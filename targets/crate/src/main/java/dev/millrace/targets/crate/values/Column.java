@@ -195,4 +195,9 @@ public record Column(
         : Optional.ofNullable(child(path.getFirst()))
             .flatMap(it -> it.at(path.subList(1, path.size())));
   }
+
+  /** Whether the object that has, or would have, the column at this path accepts new columns. */
+  public boolean hasDynamicParentOf(List<String> path) {
+    return at(path.subList(0, path.size() - 1)).filter(it -> it.type == Type.DYNAMIC).isPresent();
+  }
 }

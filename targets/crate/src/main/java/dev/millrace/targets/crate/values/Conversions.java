@@ -158,7 +158,10 @@ record Conversions(JsonMode mode, boolean isNative) {
         : Optional.empty();
   }
 
-  /** The user has chosen floats, so rounding to them is no reason to store each embedding twice. */
+  /**
+   * Rounds the numbers to floats, and reports no loss. Almost every embedding needs rounding, so a
+   * loss would copy almost every document into {@code data_misfit}.
+   */
   private static Optional<Converted> vector(Value value) {
     if (!(value instanceof Value.Elements(var all))) {
       return Optional.empty();

@@ -35,11 +35,7 @@ final class Dates {
 
   /** Reads both forms of Extended JSON. */
   static Optional<Long> of(Value value) {
-    return (value instanceof Value.Fields(var fields)
-            && fields.size() == 1
-            && fields.containsKey(DATE))
-        ? bare(value.unwrapped(DATE))
-        : Optional.empty();
+    return Wrappers.has(value, DATE) ? bare(value.unwrapped(DATE)) : Optional.empty();
   }
 
   /**

@@ -98,21 +98,14 @@ public final class NewColumns {
             .collect(
                 Collectors.groupingBy(it -> it.path().size(), TreeMap::new, Collectors.toList()))
             .values()) {
-      boolean hasRoom = declare(level.stream().filter(this::hasParent).toList());
+      boolean hasRoom =
+          declare(level.stream().filter(it -> table.data().hasDynamicParentOf(it.path())).toList());
       table.reloadColumns();
       if (!hasRoom) {
         return false;
       }
     }
     return wanted.stream().skip(affordable.size()).allMatch(Addition::isInMap);
-  }
-
-  private boolean hasParent(Addition addition) {
-    return table
-        .data()
-        .at(addition.path().subList(0, addition.path().size() - 1))
-        .filter(it -> it.type() == Column.Type.DYNAMIC)
-        .isPresent();
   }
 
   private boolean declare(List<Addition> columns) {

@@ -322,7 +322,11 @@ public final class RowWriter {
     }
   }
 
-  /** A user may have changed the columns, and a bulk request must not create any. */
+  /**
+   * Returns the part of a rejected document that the table accepts. It first fits the document to
+   * the current columns, which a user may have changed, because a bulk request must not create a
+   * column.
+   */
   private Document acceptedPart(Rejection rejection) {
     byte[] sent = rejection.document().fitting();
     Document part =

@@ -196,7 +196,10 @@ public final class ChainPublisher implements Publisher {
         : NatsErrors.refused(reply, writePosition.stream(), session.where());
   }
 
-  /** The terms of two pipelines cannot be compared. The next start reports the other pipeline. */
+  /**
+   * Whether this pipeline may have published the message. Each pipeline counts its own terms, so a
+   * higher term in another pipeline's message does not mean that a new leader has taken over.
+   */
   private boolean mayBeOwn(LastMessage message) {
     return message.state().map(it -> checkpoints.mayBeOfSamePipeline(it.checkpoint())).orElse(true);
   }
