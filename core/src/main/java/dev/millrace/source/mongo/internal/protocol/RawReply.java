@@ -8,6 +8,10 @@ import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Objects;
+import org.bson.BsonArray;
 import org.bson.BsonBinaryReader;
 import org.bson.BsonDocument;
 import org.bson.BsonReader;
@@ -48,6 +52,7 @@ public final class RawReply {
   /** The cluster time at which the cursor reads; 0 if the reply has none. */
   public long atClusterTime;
 
+  private int cursorAt;
   private int tokenAt;
   private long operationTime;
   private long clusterTime;
@@ -73,6 +78,7 @@ public final class RawReply {
   }
 
   private void readCursor(int document) {
+    cursorAt = document;
     for (int at = document + 4; bytes[at] != 0; ) {
       byte type = bytes[at];
       int name = at + 1;
@@ -117,6 +123,23 @@ public final class RawReply {
     bytes[batchEnd - 1] = 0;
     tokenAt = new EventFields(bytes, event).tokenAt;
     cursorId = nextCursor;
+  }
+
+  /** Returns a copy with other events. */
+  RawReply withBatch(BsonArray events) {
+    RawValue array =
+        Objects.requireNonNull(
+            BsonBytes.valueAt(RawValue.of(new BsonDocument("events", events)), "events"));
+    int growth = array.length() - (batchEnd - batchStart);
+    return new RawReply(
+        ByteBuffer.allocate(bytes.length + growth)
+            .order(ByteOrder.LITTLE_ENDIAN)
+            .put(bytes, 0, batchStart)
+            .put(array.bytes(), array.offset(), array.length())
+            .put(bytes, batchEnd, bytes.length - batchEnd)
+            .putInt(0, bytes.length + growth)
+            .putInt(cursorAt, BsonBytes.readInt32(bytes, cursorAt) + growth)
+            .array());
   }
 
   /** The position after this reply: its post-batch resume token. */

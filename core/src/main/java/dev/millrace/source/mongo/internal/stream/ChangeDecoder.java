@@ -4,6 +4,8 @@ import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Change;
 import dev.millrace.model.Change.Created.Contents;
 import dev.millrace.model.Event;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
@@ -186,6 +188,9 @@ public final class ChangeDecoder {
       return null;
     }
     Namespace namespace = described.namespace();
+    if (operation != Operation.RENAME) {
+      requireOwnDatabase(namespace);
+    }
     Event event = f.event(operation, namespace);
     return switch (operation) {
       case DROP_DATABASE ->
@@ -301,12 +306,13 @@ public final class ChangeDecoder {
   private @Nullable Namespace namespaceInScope(EventFields f) {
     int length = f.nsAt == 0 ? 0 : f.lengthAt(f.nsAt);
     if (length == 0) {
-      return null;
+      throw unattributed("no collection");
     }
     if (!Arrays.equals(
         lastNamespaceBytes, 0, lastNamespaceBytes.length, f.bytes, f.nsAt, f.nsAt + length)) {
       lastNamespaceBytes = Arrays.copyOfRange(f.bytes, f.nsAt, f.nsAt + length);
       lastNamespace = f.namespace(f.nsAt);
+      requireOwnDatabase(lastNamespace);
       lastInScope = isIncluded(lastNamespace);
       if (lastInScope && positions != null) {
         lastInScope =
@@ -331,6 +337,24 @@ public final class ChangeDecoder {
     boolean needsQuery = document == null || !positions.decidesByDocument();
     Boolean ahead = (lookup != null && needsQuery) ? lookup.storesPositions(f, namespace) : null;
     return ahead != null ? ahead : positions.storesPositions(namespace, document);
+  }
+
+  /**
+   * The stream of one database has no events of others, so such an event may belong to any
+   * collection.
+   */
+  private void requireOwnDatabase(Namespace namespace) {
+    if (!scope.isDeployment() && !namespace.database().equals(scope.database())) {
+      throw unattributed(
+          "%s in the change stream of database %s".formatted(namespace, scope.database()));
+    }
+  }
+
+  private static MillraceException unattributed(String named) {
+    return Failure.fatal(
+        "MR-SOURCE-EVENT",
+        "Millrace cannot tell which collection has changed, because an event names %s. If a proxy changes names, connect to MongoDB directly"
+            .formatted(named));
   }
 
   private boolean isIncluded(Namespace namespace) {

@@ -7,6 +7,7 @@ import com.mongodb.client.MongoDatabase;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.connection.KeepAlive;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import dev.millrace.source.mongo.internal.protocol.EventDatabase;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import dev.millrace.source.mongo.internal.protocol.StreamCommands;
@@ -26,6 +27,7 @@ public final class CursorSession implements AutoCloseable {
   private final Duration timeout;
   private final KeepAlive keepAlive;
   private final Request getMore;
+  private final EventDatabase names;
 
   /** The cursor's id; 0 while no cursor is open. */
   private final AtomicLong openCursor = new AtomicLong();
@@ -48,6 +50,7 @@ public final class CursorSession implements AutoCloseable {
       Duration timeout,
       Request getMore) {
     this.getMore = getMore;
+    this.names = new EventDatabase(database.getName());
     this.client = client;
     this.database = database;
     this.session = session;
@@ -77,7 +80,7 @@ public final class CursorSession implements AutoCloseable {
       killCursor();
       throw MongoFailures.closed("reading the change stream", null);
     }
-    return reply;
+    return names.corrected(reply);
   }
 
   /**
