@@ -2,6 +2,7 @@ package dev.millrace.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Checkpoint;
@@ -84,6 +85,35 @@ public final class SettingChanges {
               + next.value()
               + next.changed().map(it -> "@" + it.time() + "." + it.revision()).orElse(""));
     }
+  }
+
+  /** Returns the checkpoint with new values for the settings whose keys have this prefix. */
+  @Internal
+  public static Checkpoint replacing(
+      String prefix, Checkpoint stored, List<LastingSetting> settings) {
+    StringJoiner next =
+        new SettingChanges(
+                Optional.of(stored),
+                settings.stream().filter(it -> it.key().startsWith(prefix)).toList())
+            .toStore;
+    ENTRY
+        .matcher(stored.settings())
+        .results()
+        .filter(it -> !it.group(1).startsWith(prefix))
+        .forEach(it -> next.add(it.group()));
+    if (parse(next.toString()).equals(parse(stored.settings()))) {
+      return stored;
+    }
+    return new Checkpoint(
+        stored.position(),
+        stored.term(),
+        stored.deployment(),
+        stored.scope(),
+        stored.mark(),
+        stored.copy(),
+        next.toString(),
+        stored.landmark(),
+        stored.exactness());
   }
 
   /** The next {@link Checkpoint#settings}. */

@@ -91,6 +91,10 @@ public final class OwnerSettings {
         !lacksColumns || before.containsKey(RowSettings.COLLECTIONS));
   }
 
+  public boolean areSame() {
+    return differences.isEmpty();
+  }
+
   /** Refuses every difference. */
   public void requireSame() {
     refuse(

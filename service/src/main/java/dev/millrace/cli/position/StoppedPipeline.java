@@ -8,7 +8,9 @@ import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOwners;
+import dev.millrace.config.CheckpointConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.engine.SettingChanges;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -71,6 +73,27 @@ public final class StoppedPipeline implements AutoCloseable {
   /** Releases the term, so that another process can run the pipeline. */
   public void release(Begun begun) {
     store.release(begun.term());
+  }
+
+  /**
+   * Records the configured settings of the target, because a command has applied them to the
+   * tables.
+   */
+  public void recordTargetSettings(Begun begun) {
+    Optional<Checkpoint> last = store.read().flatMap(Stored::checkpoint);
+    if (last.isEmpty() || withTargetSettings(last.get()).equals(last.get())) {
+      return;
+    }
+    if (pipeline.target().storesPosition()
+        && !(pipeline.checkpoint() instanceof CheckpointConfig.InSink)) {
+      // The new term must not put an older position above the target's.
+      last = fenceTarget(new Begun(begun.term(), last));
+    }
+    last.ifPresent(it -> store.save(withTargetSettings(it).in(begun.term())));
+  }
+
+  private Checkpoint withTargetSettings(Checkpoint stored) {
+    return SettingChanges.replacing("sink.", stored, pipeline.recordedSettings());
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.millrace.cli.tables;
 
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
@@ -7,6 +8,7 @@ import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
+import dev.millrace.cli.common.OwnerSettings;
 import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.cli.common.Table;
 import dev.millrace.cli.position.StoppedPipeline;
@@ -95,6 +97,9 @@ final class TablesUpgrade implements Callable<Integer> {
       List<String> skipped = upgrade.skippedTables();
       skipped.forEach(this::explainSkipped);
       if (parts.isEmpty()) {
+        if (!dryRun) {
+          recordSettings(wiring, pipeline);
+        }
         console
             .out()
             .println(
@@ -118,6 +123,7 @@ final class TablesUpgrade implements Callable<Integer> {
           upgrade(upgrade, begun.term(), part);
         }
         upgrade.complete(begun.term());
+        stopped.recordTargetSettings(begun);
         stopped.release(begun);
       }
     }
@@ -131,6 +137,29 @@ final class TablesUpgrade implements Callable<Integer> {
                 ? "Complete. To bring the rows up to date, run `millrace copy`."
                 : "Complete. Start the pipeline again.");
     return ExitCode.OK;
+  }
+
+  /**
+   * New settings can leave every table as it is, or an earlier upgrade was interrupted before its
+   * last step.
+   */
+  private static void recordSettings(Wiring wiring, PipelineConfig pipeline) {
+    try (CheckpointStore store = wiring.store(pipeline)) {
+      boolean mayRun =
+          store
+              .read()
+              .flatMap(CheckpointStore.Stored::owner)
+              .filter(it -> !it.address().isEmpty())
+              .isPresent();
+      if (mayRun || OwnerSettings.of(wiring, pipeline, store).areSame()) {
+        return;
+      }
+    }
+    try (StoppedPipeline stopped = StoppedPipeline.open(wiring, pipeline)) {
+      Begun begun = stopped.takeTerm();
+      stopped.recordTargetSettings(begun);
+      stopped.release(begun);
+    }
   }
 
   private void warnOfOtherTypes(TableUpgrade configured) {
