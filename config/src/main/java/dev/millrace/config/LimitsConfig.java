@@ -1,6 +1,5 @@
 package dev.millrace.config;
 
-import dev.millrace.targets.Target;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -33,11 +32,4 @@ public record LimitsConfig(
           Optional.empty(),
           false,
           false);
-
-  private static final Duration USUAL_GATHER = Duration.ofMillis(100);
-
-  /** The value of {@link #gather}, or else the default for this target. */
-  public Duration gatherFor(Target target) {
-    return gather.orElse(target.gathersChanges() ? USUAL_GATHER : Duration.ZERO);
-  }
 }

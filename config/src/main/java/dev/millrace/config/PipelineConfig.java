@@ -1,13 +1,16 @@
 package dev.millrace.config;
 
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.internal.FilterFingerprints;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.source.FullDocument;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.Scanning;
 import dev.millrace.source.StartFrom;
 import dev.millrace.targets.Target;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -31,6 +34,7 @@ public record PipelineConfig(
     CopyPlan copy,
     Optional<AuditConfig> audit,
     LoginFiles logins) {
+  private static final Duration USUAL_GATHER = Duration.ofMillis(100);
 
   /** Creates a pipeline whose logins do not come from files. */
   public PipelineConfig(
@@ -111,6 +115,18 @@ public record PipelineConfig(
     return new KeptRows(source.operations(), target.keepsDropped());
   }
 
+  /**
+   * The value of {@code limits.gather}, or its default. A lookup after a pause can miss a
+   * document's state, which matters to a history and to the rows of deleted documents.
+   */
+  public Duration gather() {
+    boolean recordsStates = target.keepsHistory() || target.softDeletes() || keptRows().any();
+    boolean mayMissStates = recordsStates && source.fullDocument() != FullDocument.POST_IMAGE;
+    return limits
+        .gather()
+        .orElse(target.gathersChanges() && !mayMissStates ? USUAL_GATHER : Duration.ZERO);
+  }
+
   /** All settings that the checkpoint records. */
   public List<LastingSetting> recordedSettings() {
     List<LastingSetting> all = new ArrayList<>(lastingSettings());
@@ -118,6 +134,7 @@ public record PipelineConfig(
     all.forEach(it -> further.remove(it.key()));
     further.forEach(
         (key, value) -> all.add(new LastingSetting(key, value, LastingSetting.Effect.AT_ONCE, "")));
+    all.addAll(FilterFingerprints.toSettings(source.subset()));
     return all;
   }
 

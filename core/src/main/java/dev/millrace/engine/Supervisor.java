@@ -7,6 +7,7 @@ import dev.millrace.engine.internal.pipeline.LeadershipTerm;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.Rehearsal;
 import dev.millrace.engine.internal.pipeline.RestartPolicy;
+import dev.millrace.engine.internal.pipeline.StopRecord;
 import dev.millrace.engine.internal.pipeline.SupervisorStatus;
 import dev.millrace.engine.internal.pipeline.TargetWatchdog;
 import dev.millrace.engine.internal.snapshot.OperatorRequests;
@@ -58,6 +59,7 @@ public final class Supervisor implements AutoCloseable {
   private final Object monitor = new Object();
   private final Thread thread;
   private final TargetWatchdog watchdog;
+  private final StopRecord stopRecord = new StopRecord();
 
   /** Updates need no lock, because only the supervising thread writes this field once it runs. */
   private volatile SupervisorStatus status = SupervisorStatus.waiting(0);
@@ -329,7 +331,7 @@ public final class Supervisor implements AutoCloseable {
       Lead lead = leadership.await();
       lead.onLoss(this::onLeadershipLost);
       // Restarts that share this object use the same term.
-      LeadershipTerm leadershipTerm = new LeadershipTerm(owner, lead);
+      LeadershipTerm leadershipTerm = new LeadershipTerm(owner, lead, stopRecord);
       try {
         last = runWhileLeader(lead, leadershipTerm);
       } finally {
@@ -441,7 +443,7 @@ public final class Supervisor implements AutoCloseable {
         // Another process has acquired a higher term, although this instance is still the leader.
         // Take the pipeline back with a new term.
         case RestartPolicy.Next.TakeBack back -> {
-          leadershipTerm = new LeadershipTerm(owner, lead);
+          leadershipTerm = leadershipTerm.next();
           retry(failure, back.pause(), lead);
         }
       }
@@ -555,7 +557,7 @@ public final class Supervisor implements AutoCloseable {
 
   /**
    * Stops the pipeline and waits for its end, at most for the plan's {@code stopWithin} plus five
-   * seconds. Thread-safe.
+   * seconds. If the stop is not recorded by then, that can take four more. Thread-safe.
    */
   @Override
   public void close() {
@@ -572,6 +574,7 @@ public final class Supervisor implements AutoCloseable {
     }
     try {
       thread.join(plan.stopWithin().plusSeconds(5).toMillis());
+      stopRecord.storeIfDue(plan);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -24,6 +24,11 @@ public final class DeploymentIds {
     return isUnique(one) && isUnique(other) && formOf(one).equals(formOf(other));
   }
 
+  /** Adds the id of the user, if there is one, to the name of a replica set. */
+  public static String withUser(String setName, String userId) {
+    return userId.isEmpty() ? setName : setName + "/" + userId;
+  }
+
   private static String formOf(String id) {
     return id.substring(0, id.lastIndexOf(':') + 1);
   }

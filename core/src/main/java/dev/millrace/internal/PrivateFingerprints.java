@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -24,9 +25,12 @@ import java.util.TreeMap;
  *     details explain; empty if there are no private fields or no details
  * @param byPattern the sum of the rules' hashes, by {@code database.collection}. All patterns that
  *     match apply. A collection's sum stays the same if a rule moves to another of its patterns.
+ * @param paths the paths of the private fields, by the same patterns. Checkpoints do not record
+ *     them
  */
-public record PrivateFingerprints(String ofAll, Map<String, Long> byPattern) {
-  public static final PrivateFingerprints NONE = new PrivateFingerprints("", Map.of());
+public record PrivateFingerprints(
+    String ofAll, Map<String, Long> byPattern, Map<String, Set<String>> paths) {
+  public static final PrivateFingerprints NONE = new PrivateFingerprints("", Map.of(), Map.of());
 
   private static final String KEY = "source.private";
   private static final String PREFIX = KEY + ".";
@@ -50,7 +54,7 @@ public record PrivateFingerprints(String ofAll, Map<String, Long> byPattern) {
             Long.parseUnsignedLong(value, 16));
       }
     });
-    return new PrivateFingerprints(settings.getOrDefault(KEY, ""), byPattern);
+    return new PrivateFingerprints(settings.getOrDefault(KEY, ""), byPattern, Map.of());
   }
 
   public List<LastingSetting> toSettings() {
@@ -75,5 +79,25 @@ public record PrivateFingerprints(String ofAll, Map<String, Long> byPattern) {
         .filter(it -> hasAllRules || NamePattern.matches(it.getKey(), collection.toString()))
         .mapToLong(Map.Entry::getValue)
         .sum();
+  }
+
+  /** Whether these rules hide every field of the collection that the others do, in any way. */
+  boolean hidesAllOf(PrivateFingerprints other, Namespace collection) {
+    List<String> own = pathsIn(collection);
+    return other.pathsIn(collection).stream()
+        .allMatch(path -> own.stream().anyMatch(it -> covers(it, path)));
+  }
+
+  private static boolean covers(String outer, String path) {
+    return outer.endsWith("." + PrivateFields.EVERY)
+        ? path.startsWith(outer.substring(0, outer.length() - 1))
+        : (path + ".").startsWith(outer + ".");
+  }
+
+  private List<String> pathsIn(Namespace collection) {
+    return paths.entrySet().stream()
+        .filter(it -> NamePattern.matches(it.getKey(), collection.toString()))
+        .flatMap(it -> it.getValue().stream())
+        .toList();
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.testing;
 
+import dev.millrace.internal.owner.OwnSource;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Ownership;
 import dev.millrace.internal.owner.OwningSink;
@@ -18,7 +19,12 @@ public final class Guards {
     OwningSink owning = (OwningSink) sink;
     OwnerStore store = owning.owners().orElseThrow();
     Ownership ownership =
-        new Ownership(store, Writer.named(store.pipeline()), any -> true, Optional.empty());
+        new Ownership(
+            store,
+            new OwnSource(Writer.named(store.pipeline()), Optional::empty),
+            any -> true,
+            true,
+            Optional.empty());
     ownership.register();
     owning.guardWith(ownership.guard());
     return ownership;

@@ -5,6 +5,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.ExclusiveTarget;
 import dev.millrace.internal.owner.Origin;
+import dev.millrace.internal.owner.OwnSource;
 import dev.millrace.internal.owner.OwnedTables;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.internal.owner.OwnerStore;
@@ -19,7 +20,6 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
-import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -100,25 +101,27 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   }
 
   private List<Finding> findings(OwnerStore store, Owners owners, CopyState progress) {
-    Map<Namespace, CopySource.Entry.Copyable> contested =
-        wiring.list(pipeline, progress.edits()).copyable();
+    Map<Namespace, UUID> listed = OwnSource.uuidsIn(wiring.list(pipeline, progress.edits()));
+    Map<Namespace, UUID> contested = new TreeMap<>(listed);
     contested.keySet().removeIf(it -> owners.othersOf(it).isEmpty());
     if (contested.isEmpty()) {
       return List.of();
     }
-    Succession succession = new Succession(store, owners, self(progress.edits()));
+    Succession succession =
+        new Succession(
+            store, owners, new OwnSource(self(progress.edits()), () -> Optional.of(listed)));
     Map<Namespace, String> refused = new TreeMap<>();
     Map<Namespace, String> shared = new TreeMap<>();
     Map<Namespace, String> passing = new TreeMap<>();
-    contested.forEach((name, entry) -> {
+    contested.forEach((name, uuid) -> {
       List<Writer> others = owners.othersOf(name);
       if (owners.isShared(name)) {
         shared.put(name, OwnerMessages.sharing(others));
       } else {
         succession
-            .obstacle(name, entry.uuid(), Succession.hasWanted(progress, name))
+            .obstacle(name, uuid)
             .ifPresentOrElse(
-                it -> refused.put(name, OwnerMessages.refusal(store, others, it)),
+                it -> refused.put(name, succession.refusal(name, it)),
                 () ->
                     passing.put(
                         name,
@@ -138,11 +141,10 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
   private Writer self(CopyState.Edits edits) {
     SourceOpener opener = wiring.changes(pipeline);
     try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), edits)) {
-      return new Writer(
+      return Writer.starting(
           pipeline.name(),
-          source.deployment(),
-          Origin.of(opener, edits).hosts(),
-          Writer.rulesIn(source.scope()),
+          source,
+          Origin.of(opener, edits),
           pipeline.target().softDeletes() || pipeline.keptRows().any(),
           "");
     }

@@ -32,6 +32,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.CheckedOpener;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
@@ -93,10 +94,8 @@ public final class Wiring {
             pipeline.name(),
             limiter.ofSnapshots(
                 new WarningOpener(source(pipeline), edits -> checkFields(pipeline, edits))),
-            () -> {
-              new MappingCheck(this, pipeline).requireHarmless();
-              return sink(pipeline);
-            },
+            new CheckedOpener(
+                new MappingCheck(this, pipeline)::requireHarmless, () -> sink(pipeline)),
             () -> store(pipeline),
             pipeline.source().start(),
             pipeline.source().operations(),
@@ -105,7 +104,7 @@ public final class Wiring {
             limits.saveEvery(),
             limits.stopWithin(),
             pipeline.copy())
-        .gathering(limits.gatherFor(pipeline.target()))
+        .gathering(pipeline.gather())
         .storing(pipeline.recordedSettings());
   }
 

@@ -46,6 +46,9 @@ class ConfigFileTest extends ConfigFixture {
           type: stdout                             | {}             | 0
           type: sqlite, file: a.db                 | {gather: 0}    | 0
           type: nats                               | {gather: 20ms} | 20
+          type: sqlite, file: a.db, soft_deletes: true                | {} | 0
+          type: sqlite, file: a.db, on_drop: keep                     | {} | 0
+          type: sqlite, file: a.db, collections: {a: {history: true}} | {} | 0
           """)
   void gathersAsTheTargetPrefersUnlessItIsSet(String sink, String limits, long millis)
       throws IOException {
@@ -54,7 +57,7 @@ class ConfigFileTest extends ConfigFixture {
             "pipelines: [{name: a, source: {uri: 'mongodb://h/shop'}, sink: {%s}, limits: %s}]"
                 .formatted(sink, limits));
 
-    assertThat(pipeline.limits().gatherFor(pipeline.target())).hasMillis(millis);
+    assertThat(pipeline.gather()).hasMillis(millis);
   }
 
   @Test

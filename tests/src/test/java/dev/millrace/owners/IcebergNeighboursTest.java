@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.GuardsData;
@@ -94,6 +95,22 @@ class IcebergNeighboursTest {
       Ran taking = Ran.of(Stream.concat(copy.stream(), Stream.of("--overwrite")).toList());
       assertThat(taking.code()).as(taking.err()).isZero();
       assertThat(shop.keys("orders")).isEmpty();
+    }
+  }
+
+  @Test
+  void anArchiveTakesATableWithItsKeptRows() throws IOException {
+    OwnerCases.insert(source, "orders", 0, 5);
+    try (Neighbour old = pipeline("old", OwnerCases.ARCHIVE);
+        Neighbour next = pipeline("next", OwnerCases.ARCHIVE)) {
+      old.start().awaitRows("orders", 5).awaitConsistent().close();
+      source.getCollection("orders").deleteMany(Filters.lt("n", 3));
+      OwnerCases.insert(source, "orders", 5, 6);
+
+      next.start().awaitSuspended("orders");
+      next.startOverwriting().awaitConsistent().awaitRows("orders", 6).close();
+      OwnerCases.insert(source, "orders", 6, 7);
+      old.startOverwriting().awaitRows("orders", 7);
     }
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
@@ -89,6 +90,19 @@ class KafkaNeighboursTest {
 
       // After a stop, other collections of the same database are an edit of the pipeline.
       otherCollection.start().awaitRows("users", 1);
+    }
+  }
+
+  @Test
+  void anArchiveTakesATopicWithItsKeptKeys() throws IOException {
+    OwnerCases.insert(source, "orders", 0, 3);
+    try (Neighbour old = pipeline("old", OwnerCases.ARCHIVE);
+        Neighbour next = pipeline("next", OwnerCases.ARCHIVE)) {
+      old.start().awaitConsistent().close();
+      source.getCollection("orders").deleteOne(Filters.eq(0));
+
+      next.startOverwriting().awaitConsistent().close();
+      assertThat(next.keys("orders")).hasSize(3);
     }
   }
 }

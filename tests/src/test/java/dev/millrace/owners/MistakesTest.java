@@ -15,6 +15,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Timeout;
@@ -24,8 +25,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Runs pipelines from two sources into one target, with the steps of a {@link CarelessUser}. A seed
- * repeats its steps, but not their timing.
+ * Runs pipelines from two sources into one target, with the steps of a {@link CarelessUser} or a
+ * {@link CarefulOperator}. A seed repeats its steps, but not their timing.
  */
 @GuardsData
 @NeedsServers
@@ -38,6 +39,7 @@ class MistakesTest {
       System.getProperty("mistakes.targets", "sqlite,postgres,mongodb");
 
   private static MongoServers stagingServer;
+  private static MongoServers serverWithUsers;
 
   @TempDir Path folder;
 
@@ -46,11 +48,13 @@ class MistakesTest {
     stagingServer = MongoServers.replicaSet();
     // The rows of staging then have versions that no write of production can exceed.
     stagingServer.putClusterTimeAnHourAhead();
+    serverWithUsers = MongoServers.builder().auth().start();
   }
 
   @AfterAll
   static void stopStaging() {
     stagingServer.close();
+    serverWithUsers.close();
   }
 
   static Stream<Arguments> runs() {
@@ -75,10 +79,41 @@ class MistakesTest {
         new CarelessUser(all, pipelines, random, log).act(STEPS);
       }
     } catch (Exception | AssertionError e) {
-      throw new AssertionError(
-          "%s%nRepeat with -Dmistakes.targets=%s -Dmistakes.seed=%d -Dmistakes.runs=1 -Dmistakes.steps=%d%n%s"
-              .formatted(e.getMessage(), type, seed, STEPS, String.join("\n", log)),
-          e);
+      throw repeatable(e, type, seed, log);
+    }
+  }
+
+  static Stream<Arguments> operatedRuns() {
+    return runs()
+        .flatMap(run ->
+            Stream.of(CarefulOperator.Kind.values())
+                .map(kind -> Arguments.of(run.get()[0], run.get()[1], kind)));
+  }
+
+  @ParameterizedTest
+  @MethodSource("operatedRuns")
+  @Repetition(except = "sqlite")
+  void whatOperatorsRightlyDoLeavesEachTableCurrent(
+      String type, long seed, CarefulOperator.Kind kind) {
+    Random random = new Random(new Random(seed * 31 + kind.name().hashCode()).nextLong());
+    String database = Lab.freshName("operated");
+    serverWithUsers.runOnPrimary(
+        BsonDocument.parse(
+            "{createUser: '%1$s', pwd: 'secret', roles: [{role: 'read', db: '%1$s'}]}"
+                .formatted(database)));
+    List<MovingSource.Server> servers =
+        List.of(
+            new MovingSource.Server(stagingServer, stagingServer.uri(database)),
+            new MovingSource.Server(
+                serverWithUsers, serverWithUsers.uri(database, "secret", database)));
+    List<String> log = new ArrayList<>();
+    try (MovingSource source =
+            new MovingSource(database, kind, seed % 2 == 0 ? servers.reversed() : servers);
+        SharedTarget target = target(type, database);
+        CarefulOperator operator = new CarefulOperator(folder, kind, source, target, random)) {
+      operator.act(Math.ceilDiv(STEPS, 16), log);
+    } catch (Exception | AssertionError e) {
+      throw repeatable(e, type, seed, log);
     }
   }
 
@@ -105,5 +140,12 @@ class MistakesTest {
       case "mongodb" -> SharedTarget.mongodb(database);
       default -> throw new IllegalArgumentException("no such target: " + type);
     };
+  }
+
+  private static AssertionError repeatable(Throwable e, String type, long seed, List<String> log) {
+    return new AssertionError(
+        "%s%nRepeat with -Dmistakes.targets=%s -Dmistakes.seed=%d -Dmistakes.runs=1 -Dmistakes.steps=%d%n%s"
+            .formatted(e.getMessage(), type, seed, STEPS, String.join("\n", log)),
+        e);
   }
 }

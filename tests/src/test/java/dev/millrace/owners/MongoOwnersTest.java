@@ -25,6 +25,12 @@ class MongoOwnersTest extends OwnerCases {
     return sinkOf(database);
   }
 
+  @Override
+  void forgetOwners() {
+    own.getCollection("owners").drop();
+    own.getCollection("pipelines").drop();
+  }
+
   private String sinkOf(String source) {
     return "type: mongodb, uri: '%s', database: %s, namespaces: {%s: %s}"
         .formatted(Lab.mongo().uri(), own.getName(), source, copy.getName());
@@ -40,8 +46,7 @@ class MongoOwnersTest extends OwnerCases {
     owner.close();
     copy.getCollection("orders").createIndex(Indexes.ascending("n"));
     if (isOfEarlierRelease) {
-      own.getCollection("owners").drop();
-      own.getCollection("pipelines").drop();
+      forgetOwners();
     }
 
     try (Neighbour other =

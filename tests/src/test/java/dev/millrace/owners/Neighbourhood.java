@@ -141,7 +141,7 @@ final class Neighbourhood implements AutoCloseable {
         .until(() -> target.reader().labels(table), any -> true);
   }
 
-  private static ConditionFactory patiently() {
+  static ConditionFactory patiently() {
     return await()
         .atMost(PATIENCE)
         .pollInSameThread()

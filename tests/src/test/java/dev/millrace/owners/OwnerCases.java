@@ -26,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 @NeedsServers
 @GuardsData
 abstract class OwnerCases {
+  static final String ARCHIVE = ", operations: [insert, update, replace]";
+
   final String database = Lab.freshName("owners");
   private final MongoClient productionClient = MongoClients.create(Lab.mongo().uri());
   private final MongoClient stagingClient = MongoClients.create(Lab.standalone().uri());
@@ -36,6 +38,9 @@ abstract class OwnerCases {
 
   /** The keys of {@code sink} in a file, which all pipelines of a test share. */
   abstract String sink();
+
+  /** Leaves the state as a release without owners has written it. */
+  abstract void forgetOwners() throws Exception;
 
   @AfterEach
   void stopAll() {
@@ -151,5 +156,78 @@ abstract class OwnerCases {
 
     assertThat(repair.code()).as(repair.err()).isZero();
     assertThat(reports.keys("report")).hasSize(3);
+  }
+
+  @Test
+  void anArchiveKeepsItsRowsWhenItsSourceMoves() throws IOException {
+    insert(staging, "orders", 0, 5);
+    insert(production, "orders", 4, 6);
+    pipeline("before", Lab.standalone(), ", scan: auto" + ARCHIVE, "", "")
+        .start()
+        .awaitConsistent()
+        .close();
+    Neighbour next = ofProduction("after", ARCHIVE);
+
+    assertThat(next.start().awaitSuspended("orders")).contains("with its kept rows");
+    next.startOverwriting().awaitConsistent().awaitRows("orders", 6);
+  }
+
+  @Test
+  void aRenamedPipelineWithoutSnapshotsDeliversADrop() throws IOException {
+    Neighbour old = streaming("old").start();
+    insert(production, "orders", 0, 5);
+    old.awaitRows("orders", 5).close();
+
+    Neighbour next = streaming("next").start();
+    production.getCollection("orders").drop();
+    next.awaitRows("orders", 0);
+  }
+
+  @Test
+  void aJobThatRanBeforeTheUpgradeKeepsNoDropFromTheTable() throws Exception {
+    Neighbour service = streaming("service").start();
+    insert(production, "orders", 0, 5);
+    service.awaitRows("orders", 5).close();
+    Neighbour job = streaming("job").start();
+    insert(production, "orders", 5, 6);
+    job.awaitRows("orders", 6).close();
+    forgetOwners();
+
+    production.getCollection("orders").drop();
+    insert(production, "orders", 10, 12);
+    service.start().awaitRows("orders", 2);
+  }
+
+  Neighbour streaming(String name) throws IOException {
+    return pipeline(name, Lab.mongo(), "", "", ", snapshot: never");
+  }
+
+  /** Not every target can leave the state of two such pipelines by a takeover. */
+  void collectTwoRegions() throws Exception {
+    try (MongoServers region = MongoServers.replicaSet();
+        Neighbour east = streaming("east");
+        Neighbour west = pipeline("west", region, "", "", ", snapshot: never")) {
+      MongoDatabase other = region.client().getDatabase(database);
+      east.start();
+      insert(production, "events", 0, 1);
+      east.awaitRows("events", 1).close();
+      other.createCollection("events");
+      west.startOverwriting();
+      insert(other, "events", 1, 2);
+      west.awaitRows("events", 2).close();
+      forgetOwners();
+
+      west.start();
+      east.start();
+      for (String name : List.of("events", "next_month")) {
+        insert(production, name, 2, 3);
+        insert(other, name, 3, 4);
+      }
+      east.awaitRows("events", 4).awaitRows("next_month", 2);
+
+      other.getCollection("events").drop();
+      insert(other, "events", 4, 5);
+      east.awaitRows("events", 5);
+    }
   }
 }

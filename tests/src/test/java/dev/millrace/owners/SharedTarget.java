@@ -1,6 +1,7 @@
 package dev.millrace.owners;
 
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Filters;
 import dev.millrace.lab.Lab;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.testing.Patience;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -22,6 +24,9 @@ record SharedTarget(String sink, List<String> arguments, Reader reader) implemen
   interface Reader extends AutoCloseable {
     /** Empty if the table does not exist. Can fail while a pipeline drops or renames it. */
     Set<String> labels(String table) throws SQLException;
+
+    /** The pipelines that count as running for a successor on another machine. */
+    List<String> unstopped() throws SQLException;
 
     @Override
     void close() throws SQLException;
@@ -55,7 +60,8 @@ record SharedTarget(String sink, List<String> arguments, Reader reader) implemen
         "type: mongodb, uri: '%s', namespaces: {%s: %s}, database: %s"
             .formatted(Lab.mongo().uri(), source, database, state),
         List.of(Lab.mongo().uri(database), "--set=database=" + state),
-        new MongoReader(Lab.mongo().client().getDatabase(database)));
+        new MongoReader(
+            Lab.mongo().client().getDatabase(database), Lab.mongo().client().getDatabase(state)));
   }
 
   @Override
@@ -64,6 +70,11 @@ record SharedTarget(String sink, List<String> arguments, Reader reader) implemen
   }
 
   private record SqlReader(Connection connection, String listColumns) implements Reader {
+    @Override
+    public List<String> unstopped() throws SQLException {
+      return Queries.texts(connection, "SELECT pipeline FROM millrace_pipelines WHERE run <> ''");
+    }
+
     @Override
     public Set<String> labels(String table) throws SQLException {
       return Queries.texts(connection, listColumns, table).contains("label")
@@ -77,7 +88,15 @@ record SharedTarget(String sink, List<String> arguments, Reader reader) implemen
     }
   }
 
-  private record MongoReader(MongoDatabase database) implements Reader {
+  private record MongoReader(MongoDatabase database, MongoDatabase state) implements Reader {
+    @Override
+    public List<String> unstopped() {
+      return state
+          .getCollection("pipelines")
+          .distinct("pipeline", Filters.ne("run", ""), String.class)
+          .into(new ArrayList<>());
+    }
+
     @Override
     public Set<String> labels(String table) {
       return database.getCollection(table).distinct("label", String.class).into(new TreeSet<>());

@@ -27,7 +27,7 @@ abstract class SqlOwnerCases extends OwnerCases {
     }
   }
 
-  /** Leaves the state as a release without owners has written it. */
+  @Override
   void forgetOwners() throws SQLException {
     execute("DROP TABLE millrace_owners", "DROP TABLE millrace_pipelines");
   }

@@ -1,14 +1,20 @@
 package dev.millrace.owners;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
+import com.mongodb.client.model.Filters;
+import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import org.bson.Document;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The owners of tables in SQLite, and the rules that no target can influence. */
 class SqliteOwnersTest extends SqlOwnerCases {
@@ -40,7 +46,7 @@ class SqliteOwnersTest extends SqlOwnerCases {
   }
 
   @Test
-  void aRivalWithAFilterDoesNotGetTheTableWhileItsOwnerRestarts() throws IOException {
+  void aRivalWithAFilterDoesNotGetTheTableWhileItsOwnerRestarts() throws Exception {
     insert(production, "orders", 0, 5);
     Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
     Neighbour rival = ofProduction("rival", ", filter: {n: 1}").start();
@@ -49,7 +55,8 @@ class SqliteOwnersTest extends SqlOwnerCases {
 
     shop.close();
 
-    assertThat(rival.command("check").out()).contains("MR-TABLE-FOREIGN", "other settings");
+    rival.start();
+    assertThat(query("SELECT pipeline FROM millrace_owners")).containsExactly("shop");
   }
 
   @Test
@@ -105,5 +112,71 @@ class SqliteOwnersTest extends SqlOwnerCases {
     assertThat(query("SELECT pipeline FROM millrace_commits WHERE exact")).isEmpty();
 
     shop.startOverwriting().awaitRows("orders", 1);
+  }
+
+  @Test
+  void twoRegionsWithoutSnapshotsContinueAfterTheUpgrade() throws Exception {
+    collectTwoRegions();
+  }
+
+  @Test
+  void aTrialRunUnmasksNothingAndItsTablesReturn() throws Exception {
+    insert(production, "orders", 0, 2);
+    insert(production, "users", 0, 1);
+    Neighbour shop = ofProduction("shop", ", private: {collections: {users: {mask: [n]}}}");
+    shop.start().awaitConsistent().close();
+
+    Neighbour trial = ofProduction("trial", ", filter: {n: 0}").start();
+    assertThat(trial.awaitSuspended("users")).contains("private fields");
+    trial.awaitRows("orders", 1).close();
+    assertThat(query("SELECT n FROM users")).containsExactly("***");
+
+    shop.start().awaitRows("orders", 2);
+  }
+
+  @Test
+  void theClaimsOfDroppedCollectionsDoNotPileUp() throws Exception {
+    insert(production, "orders", 0, 1);
+    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
+    for (int i = 0; i < 30; i++) {
+      insert(production, "job" + i, 0, 1);
+      production.getCollection("job" + i).drop();
+    }
+    insert(production, "orders", 1, 2);
+    shop.awaitRows("orders", 2).close();
+
+    assertThat(query("SELECT collection_name FROM millrace_owners"))
+        .contains("orders", "job29")
+        .hasSizeLessThanOrEqualTo(20);
+  }
+
+  @Test
+  void onlyAChangedFilterHoldsRowsAndOnlyUntilItMatches() throws IOException {
+    insert(production, "jobs", 0, 3);
+    ofProduction("shop", "").start().awaitConsistent().close();
+    Neighbour held = ofProduction("shop", ", filter: {n: 9}, projection: {a: 0}").start();
+    await().until(() -> held.snapshots().collections().toString().contains("MR-FILTER-HELD"));
+    assertThat(held.keys("jobs")).hasSize(3);
+    insert(production, "jobs", 9, 10);
+    held.awaitRows("jobs", 1).awaitConsistent().close();
+
+    production.getCollection("jobs").deleteOne(Filters.eq(9));
+    ofProduction("shop", ", filter: {n: 9}, projection: {b: 0}").start().awaitRows("jobs", 0);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"itemCount, sink", "itemCount, source", "count, sink"})
+  void verifyAcceptsTheSettingsOfAnUpgrade(String field, String store) throws IOException {
+    production.getCollection("orders").insertOne(new Document(field, 1));
+    Neighbour before = pipeline("shop", Lab.mongo(), "", "", ", checkpoint: " + store);
+    before.start().awaitConsistent().close();
+    Neighbour after =
+        pipeline("shop", Lab.mongo(), "", ", snake_case: true", ", checkpoint: " + store);
+
+    assertThat(after.command("tables", "upgrade").code()).isZero();
+
+    Ran verified = after.command("verify");
+    assertThat(verified.code()).as(verified.err()).isZero();
+    assertThat(before.command("verify").err()).contains("MR-SETTINGS-DIFFER");
   }
 }

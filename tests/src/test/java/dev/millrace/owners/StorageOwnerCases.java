@@ -3,13 +3,10 @@ package dev.millrace.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
-import java.io.IOException;
 import org.junit.jupiter.api.Test;
 
 /** Adds what matters if each pipeline has its checkpoint in its own source. */
 abstract class StorageOwnerCases extends OwnerCases {
-  /** Leaves the state as a release without owners has written it. */
-  abstract void forgetOwners();
 
   @Test
   void aNamesakeWithAnotherSourceDoesNotStopTheOwner() throws Exception {
@@ -27,7 +24,7 @@ abstract class StorageOwnerCases extends OwnerCases {
   }
 
   @Test
-  void theCatalogOfAnEarlierReleaseProtectsItsTables() throws IOException {
+  void theCatalogOfAnEarlierReleaseProtectsItsTables() throws Exception {
     insert(production, "orders", 0, 2);
     insert(staging, "orders", 100, 101);
     Neighbour owner = ofProduction("production", "").start().awaitConsistent();
@@ -38,5 +35,10 @@ abstract class StorageOwnerCases extends OwnerCases {
 
     insert(production, "orders", 2, 3);
     owner.start().awaitRows("orders", 3).awaitConsistent();
+  }
+
+  @Test
+  void twoRegionsWithoutSnapshotsContinueAfterTheUpgrade() throws Exception {
+    collectTwoRegions();
   }
 }

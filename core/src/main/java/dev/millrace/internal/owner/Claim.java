@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * The record of who owns one table. It outlives a drop of the collection, so that no other pipeline
  * gets the table while an import or a restore replaces the collection.
  *
- * @param pipelines the owner. There are several only if they already shared the table when the
- *     target began to record owners
+ * @param pipelines the owner. There are several only if they already shared a table when the target
+ *     began to record owners
  * @param collection the source's collection or view whose documents the table has
  * @param uuid that collection's UUID; null if unknown
  */
@@ -73,6 +73,18 @@ public record Claim(
 
   List<String> othersThan(String pipeline) {
     return pipelines.stream().filter(it -> !it.equals(pipeline)).toList();
+  }
+
+  Claim joinedBy(String pipeline) {
+    return new Claim(
+        Stream.concat(pipelines.stream(), Stream.of(pipeline)).distinct().toList(),
+        collection,
+        uuid,
+        State.FOLLOWED);
+  }
+
+  Claim without(String pipeline) {
+    return new Claim(othersThan(pipeline), collection, uuid, state);
   }
 
   Claim with(State next) {

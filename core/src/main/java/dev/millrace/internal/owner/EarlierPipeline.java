@@ -1,5 +1,6 @@
 package dev.millrace.internal.owner;
 
+import dev.millrace.internal.RowRules;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -46,10 +48,21 @@ public record EarlierPipeline(Writer writer, Map<String, Use> tables, long reach
             pipeline,
             stored.deployment(),
             "",
-            Writer.rulesIn(stored.scope()),
+            RowRules.in(stored),
             !stored.copy().keptBy().isEmpty(),
             hasStopped ? "" : Run.UNKNOWN);
     return new EarlierPipeline(writer, tables, stored.position().clusterTime());
+  }
+
+  /**
+   * Returns those of the target's collections that a pipeline without snapshots follows, because
+   * its checkpoint lists none.
+   */
+  public static List<Namespace> streamedAmong(Collection<Namespace> present, Checkpoint stored) {
+    // A checkpoint without a mark has only a position, and its pipeline may have written nothing.
+    return stored.copy().active() || stored.mark().isEmpty()
+        ? List.of()
+        : present.stream().filter(FollowedCollections.exactlyIn(stored.scope())).toList();
   }
 
   /** Returns this pipeline with further tables, of which its checkpoint has no record. */
@@ -72,17 +85,19 @@ public record EarlierPipeline(Writer writer, Map<String, Use> tables, long reach
 
   /**
    * The {@link Succession} for a target without claims. Nothing there shows whether two pipelines
-   * run side by side, so they must have equal rules.
+   * run side by side, so they must have equal rules for the collection.
    *
    * @param next a pipeline that {@link #replicates} the table
    */
   public boolean yieldsTo(EarlierPipeline next, String table) {
     Use use = tables.get(table);
     return use != null
-        && Succession.isSameSource(next.writer, writer, use.uuid(), next.use(table).uuid())
+        && new OwnSource(next.writer, () -> Optional.of(next.uuids())).isReadBy(writer, this::uuids)
         && !Succession.areViewAndCollection(use.uuid(), next.use(table).uuid())
         && (next.writer.keepsRows() || !writer.keepsRows())
-        && (use.isLeft() || (writer.run().isEmpty() && writer.rules().equals(next.writer.rules())));
+        && (use.isLeft()
+            || (writer.run().isEmpty()
+                && writer.rules().agreeWith(next.writer.rules(), use.collection())));
   }
 
   /** Derives the claim of a table from the pipelines that have written it. */
@@ -111,6 +126,12 @@ public record EarlierPipeline(Writer writer, Map<String, Use> tables, long reach
    */
   private boolean hasWrittenAfter(String table, long time) {
     return !use(table).isLeft() && ClusterTime.seconds(reached) > ClusterTime.seconds(time);
+  }
+
+  private Map<Namespace, UUID> uuids() {
+    Map<Namespace, UUID> uuids = new HashMap<>();
+    tables.values().forEach(it -> uuids.compute(it.collection(), (name, none) -> it.uuid()));
+    return uuids;
   }
 
   private Use use(String table) {

@@ -3,6 +3,7 @@ package dev.millrace.internal.owner;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.List;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -22,12 +23,30 @@ record FollowedCollections(List<Pattern> patterns) {
 
   /** A scope that is unknown may have any collection. */
   static FollowedCollections in(String scope) {
-    String[] parts = scope.substring(Writer.rulesIn(scope).length()).strip().split("/", -1);
+    String[] parts = partsOf(scope);
     if (parts.length < 2) {
       return new FollowedCollections(List.of(new Pattern(ANY, ANY)));
     }
     return new FollowedCollections(
         Stream.of(parts[1].split(",", -1)).map(it -> pattern(parts[0], it)).toList());
+  }
+
+  /** As {@link #includes}, without the collections that the scope leaves out. */
+  static Predicate<Namespace> exactlyIn(String scope) {
+    String[] parts = partsOf(scope);
+    FollowedCollections named = in(scope);
+    FollowedCollections leftOut =
+        new FollowedCollections(
+            parts.length > 2 && parts[2].startsWith("-")
+                ? Stream.of(parts[2].substring(1).split(",-"))
+                    .map(it -> pattern(parts[0], it))
+                    .toList()
+                : List.of());
+    return it -> named.includes(it) && !leftOut.includes(it);
+  }
+
+  private static String[] partsOf(String scope) {
+    return scope.substring(Writer.rulesIn(scope).length()).strip().split("/", -1);
   }
 
   /** In the scope of a whole deployment, each pattern begins with its database. */

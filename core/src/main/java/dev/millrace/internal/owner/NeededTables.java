@@ -6,11 +6,13 @@ import dev.millrace.model.Namespace;
 import dev.millrace.table.TableStep;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the tables that a batch fills, and those from which it only removes rows. */
@@ -19,6 +21,8 @@ final class NeededTables {
   private final Predicate<Namespace> follows;
   private final Map<Namespace, Ownership.Request> requests = new HashMap<>();
   private final Set<Namespace> removed = new HashSet<>();
+  private final Set<Namespace> ended = new LinkedHashSet<>();
+  private final Set<Namespace> replaced = new HashSet<>();
 
   /**
    * @param progress the snapshot progress at the end of the batch
@@ -34,19 +38,31 @@ final class NeededTables {
       case TableStep.Rows it -> it.byNamespace().keySet().forEach(this::fills);
       case TableStep.Create it -> fills(it.namespace());
       case TableStep.Rename it -> {
-        removed.add(it.from());
+        ends(it.from());
+        replaced.add(it.to());
         fills(it.to());
       }
-      // A table passes only at the start of a snapshot, which replaces its former owner's rows.
-      case TableStep.Reset it when uuidOf(it.namespace(), progress) != null ->
-          requests.put(
-              it.namespace(), new Ownership.Request(uuidOf(it.namespace(), progress), true));
+      // A table passes at the start of a snapshot, which replaces its former owner's rows.
+      case TableStep.Reset it when uuidOf(it.namespace(), progress) != null -> {
+        replaced.add(it.namespace());
+        requests.put(it.namespace(), new Ownership.Request(uuidOf(it.namespace(), progress), true));
+      }
       case TableStep.Reset it -> removed.add(it.namespace());
       case TableStep.Sweep it -> removed.add(it.namespace());
-      case TableStep.Drop it -> removed.add(it.namespace());
+      case TableStep.Drop it -> ends(it.namespace());
       case TableStep.DropDatabase it -> {}
       case TableStep.Commit it -> {}
     }
+  }
+
+  private void ends(Namespace name) {
+    removed.add(name);
+    ended.add(name);
+  }
+
+  /** The collections that were dropped or renamed. */
+  Set<Namespace> ended() {
+    return ended;
   }
 
   private void fills(Namespace name) {
@@ -71,6 +87,14 @@ final class NeededTables {
    */
   Set<Namespace> removed() {
     return removed;
+  }
+
+  /**
+   * The {@link #removed} collections, and those whose rows a rename or the start of a snapshot can
+   * remove.
+   */
+  Stream<Namespace> endangered() {
+    return Stream.concat(removed.stream(), replaced.stream());
   }
 
   /** Adds the tables of all running snapshots, so that thousands of them cost one transaction. */

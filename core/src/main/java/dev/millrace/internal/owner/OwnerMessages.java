@@ -34,18 +34,25 @@ public final class OwnerMessages {
   }
 
   /** Explains a refusal without naming the table, so that equal refusals can be reported once. */
-  public static String refusal(
-      OwnerStore store, List<Writer> owners, Succession.Obstacle obstacle) {
+  static String refusal(
+      OwnerStore store, List<Writer> owners, Succession.Obstacle obstacle, boolean keepsRows) {
     String why =
         switch (obstacle) {
           case OTHER_SOURCE -> "which may read another MongoDB";
           case OTHER_COLLECTION -> "which fills it from another collection or view";
           case KEPT_ROWS -> "which keeps rows of deleted documents that this pipeline would DELETE";
-          case OTHER_RULES -> "which has other settings for its rows";
+          case PRIVATE_FIELDS ->
+              "whose private fields this pipeline may show. If they must stay hidden, add them to `source.private`";
           case RUNNING -> "which has not stopped. If this pipeline replaces it, stop it";
         };
-    return "the table belongs to %s, %s. To keep both, give this pipeline %s, or exclude the collection. To take the table over and DELETE the rows that this pipeline does not have, add --overwrite to `run` or `copy` once"
-        .formatted(described(owners), why, store.otherPlace());
+    return "the table belongs to %s, %s. To keep both, give this pipeline %s, or exclude the collection. To take the table over %s, add --overwrite to `run` or `copy` once"
+        .formatted(
+            described(owners),
+            why,
+            store.otherPlace(),
+            keepsRows
+                ? "with its kept rows"
+                : "and DELETE the rows that this pipeline does not have");
   }
 
   /** Returns one message for each distinct text, after the collections that it concerns. */

@@ -4,6 +4,7 @@ import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,8 +17,18 @@ public interface OwnerStore {
    *
    * @param claims by the result of {@link #tableOf}
    * @param earlier the pipelines that have state in the target, but are not among the writers
+   * @param provisional the tables that were claimed at an upgrade, if the target does not show
+   *     which other pipelines of 1.0 write them
    */
-  record Records(List<Writer> writers, Map<String, Claim> claims, List<EarlierPipeline> earlier) {}
+  record Records(
+      List<Writer> writers,
+      Map<String, Claim> claims,
+      List<EarlierPipeline> earlier,
+      Set<String> provisional) {
+    public Records(List<Writer> writers, Map<String, Claim> claims, List<EarlierPipeline> earlier) {
+      this(writers, claims, earlier, Set.of());
+    }
+  }
 
   /**
    * The replacement of one table's claim.
@@ -60,7 +71,9 @@ public interface OwnerStore {
    */
   void register(Writer self);
 
-  /** Stores {@link Writer#stopped}, unless the pipeline's record has another run. */
+  /**
+   * Stores {@link Writer#stopped}, unless the pipeline's record has another run. Needs no fence.
+   */
   void release(Writer self);
 
   /**

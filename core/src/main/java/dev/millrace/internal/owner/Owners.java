@@ -1,5 +1,6 @@
 package dev.millrace.internal.owner;
 
+import dev.millrace.internal.DeploymentIds;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -10,7 +11,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Who owns which table, as one pipeline has read it. A table without a stored claim belongs to the
@@ -22,23 +26,21 @@ public final class Owners {
   private final Map<String, Claim> claims = new HashMap<>();
   private final Map<String, Writer> writers = new HashMap<>();
   private final Map<String, List<EarlierPipeline>> earlierUsers = new HashMap<>();
+  private final Set<String> unregistered;
+  private final Set<String> provisional;
 
   private Owners(OwnerStore store, OwnerStore.Records records, Optional<Checkpoint> own) {
     this.store = store;
+    this.provisional = records.provisional();
     this.stored = new HashMap<>(records.claims());
     records.writers().forEach(it -> writers.put(it.pipeline(), it));
     boolean isRegistered = writers.containsKey(store.pipeline());
     Map<String, EarlierPipeline> earlier = new TreeMap<>();
     records.earlier().forEach(it -> earlier.put(it.writer().pipeline(), it));
     if (!isRegistered && own.isPresent()) {
-      earlier.merge(
-          store.pipeline(),
-          EarlierPipeline.of(store.pipeline(), own.get(), true, store::tableOf),
-          (inTarget, listed) ->
-              listed.alsoWriting(
-                  inTarget.tables().values().stream().map(EarlierPipeline.Use::collection).toList(),
-                  store::tableOf));
+      earlier.put(store.pipeline(), upgrading(own.get(), records));
     }
+    unregistered = earlier.keySet();
     earlier.forEach((name, it) -> {
       writers.put(name, it.writer());
       it.tables()
@@ -48,6 +50,34 @@ public final class Owners {
     earlierUsers.forEach(
         (table, users) -> claims.put(table, EarlierPipeline.claimOf(table, users)));
     claims.putAll(stored);
+    EarlierPipeline self = earlier.get(store.pipeline());
+    if (self != null && own.isPresent()) {
+      self.tables()
+          .forEach((table, use) -> {
+            if (!use.isLeft() && provisional.contains(table)) {
+              claims.computeIfPresent(table, (any, it) -> it.joinedBy(store.pipeline()));
+            }
+          });
+    }
+  }
+
+  /** Describes this pipeline at its first start with owners. */
+  private EarlierPipeline upgrading(Checkpoint own, OwnerStore.Records records) {
+    List<Namespace> written = new ArrayList<>();
+    List<Namespace> present = new ArrayList<>();
+    records.claims().values().forEach(it -> present.add(it.collection()));
+    for (EarlierPipeline each : records.earlier()) {
+      List<Namespace> into = each.writer().pipeline().equals(store.pipeline()) ? written : present;
+      each.tables()
+          .forEach((table, use) -> {
+            if (store.tableOf(use.collection()).equals(table)) {
+              into.add(use.collection());
+            }
+          });
+    }
+    written.addAll(EarlierPipeline.streamedAmong(present, own));
+    return EarlierPipeline.of(store.pipeline(), own, true, store::tableOf)
+        .alsoWriting(written, store::tableOf);
   }
 
   public static Owners read(OwnerStore store) {
@@ -82,9 +112,7 @@ public final class Owners {
 
   /** Whether this pipeline shares the table with another. */
   public boolean isShared(Namespace collection) {
-    return claimOf(collection)
-        .filter(it -> it.isShared() && it.includes(store.pipeline()))
-        .isPresent();
+    return isOwn(collection) && !othersOf(collection).isEmpty();
   }
 
   /** Whether the table still has the rows of the source from which it was taken. */
@@ -94,10 +122,83 @@ public final class Owners {
 
   /** The other pipelines that own or share the table. */
   public List<Writer> othersOf(Namespace collection) {
-    return claimOf(collection).stream()
-        .flatMap(it -> it.othersThan(store.pipeline()).stream())
+    return claimOf(collection).map(this::othersIn).orElse(List.of());
+  }
+
+  List<Writer> othersIn(Claim claim) {
+    return claim.othersThan(store.pipeline()).stream()
         .map(this::writer)
+        .filter(it -> !isDormant(it, claim))
         .toList();
+  }
+
+  /**
+   * Whether a pipeline that shares the table does not count until it starts again. It has not run
+   * since the upgrade, and nothing shows that it has rows of its own there. It may be a job that
+   * ran once, which must not keep drops from the table for ever.
+   */
+  private boolean isDormant(Writer other, Claim claim) {
+    return !isRegistered(other)
+        && claim.othersThan(other.pipeline()).stream()
+            .map(this::writer)
+            .filter(it -> isRegistered(it) || it.pipeline().equals(store.pipeline()))
+            .anyMatch(it -> !hasRowsBeyond(other, it, claim.collection()));
+  }
+
+  private static boolean hasRowsBeyond(Writer other, Writer active, Namespace name) {
+    boolean hasOtherSource =
+        DeploymentIds.areComparable(other.deployment(), active.deployment())
+            && !other.deployment().equals(active.deployment());
+    boolean haveFilters =
+        Stream.of(other, active)
+            .noneMatch(it -> it.rules().fingerprintOf(name).selection().isEmpty());
+    return hasOtherSource
+        || (other.keepsRows() && !active.keepsRows())
+        || (haveFilters && !other.rules().agreeWith(active.rules(), name));
+  }
+
+  /** Whether the upgrade of another pipeline can make the table a shared one. */
+  boolean mayGetPartner(Namespace collection) {
+    return provisional.contains(store.tableOf(collection))
+        || claimOf(collection).filter(Claim::isShared).isPresent();
+  }
+
+  /** False for a pipeline that last ran with a release without owners. */
+  boolean isRegistered(Writer pipeline) {
+    return !unregistered.contains(pipeline.pipeline());
+  }
+
+  /** The UUIDs that a pipeline has recorded. That of a shared table can be from another source. */
+  Map<Namespace, UUID> uuidsOf(Writer owner) {
+    Map<Namespace, UUID> uuids = new HashMap<>();
+    for (Claim it : claims.values()) {
+      if (it.uuid() != null
+          && !it.includes(store.pipeline())
+          && othersIn(it).equals(List.of(owner))) {
+        uuids.put(it.collection(), it.uuid());
+      }
+    }
+    return uuids;
+  }
+
+  /** Whether the table would be free without its stored claim. */
+  boolean hasNoEarlierUser(Namespace collection) {
+    return !earlierUsers.containsKey(store.tableOf(collection));
+  }
+
+  /** Whether any other pipeline has used the target, even if it has no table. */
+  boolean hasNeighbours() {
+    return writers.keySet().stream().anyMatch(it -> !it.equals(store.pipeline()));
+  }
+
+  /**
+   * Takes a foreign table whose rows the caller knows to equal its collection. Returns false if an
+   * owner is known to run, or another pipeline was faster.
+   */
+  public boolean takeEqualTable(Namespace collection, @Nullable UUID uuid) {
+    Claim claim = new Claim(List.of(store.pipeline()), collection, uuid, Claim.State.FOLLOWED);
+    return othersOf(collection).stream().noneMatch(Writer::isKnownToRun)
+        && store.replace(transfersTo(Map.of(store.tableOf(collection), Optional.of(claim))));
   }
 
   /** The collections that this pipeline follows and has claimed tables for. */

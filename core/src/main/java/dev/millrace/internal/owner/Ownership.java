@@ -1,13 +1,12 @@
 package dev.millrace.internal.owner;
 
-import dev.millrace.internal.DeploymentIds;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
-import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
+import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -34,13 +33,12 @@ public final class Ownership {
   private final Writer self;
   private final Predicate<Namespace> follows;
 
-  /** See {@link Succession#obstacle}. */
-  private final Set<Namespace> contested = new HashSet<>();
-
-  private final Map<Namespace, String> refusals = new HashMap<>();
-  private Owners owners;
-  private Set<Namespace> claimed = Set.of();
-  private boolean sharesAny;
+  private final OwnSource source;
+  private final boolean takesSnapshots;
+  private final StoredClaims claims;
+  private final Waits waits = new Waits();
+  private final DroppedCollections dropped = new DroppedCollections();
+  private final Map<Namespace, Succession.Obstacle> refusals = new HashMap<>();
 
   /**
    * What a batch asks for.
@@ -56,61 +54,48 @@ public final class Ownership {
    * @param stored the checkpoint that the pipeline resumes from
    */
   public Ownership(
-      OwnerStore store, Writer self, Predicate<Namespace> follows, Optional<Checkpoint> stored) {
+      OwnerStore store,
+      OwnSource source,
+      Predicate<Namespace> follows,
+      boolean takesSnapshots,
+      Optional<Checkpoint> stored) {
     this.store = store;
-    this.self = self;
+    this.source = source;
+    this.self = source.self();
     this.follows = follows;
-    this.owners = Owners.read(store, stored);
-    CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
-    progress.collections().keySet().stream()
-        .filter(it -> Succession.hasWanted(progress, it))
-        .forEach(contested::add);
-  }
-
-  /**
-   * Stops the pipeline if its name is in use for another source. The two would share all their
-   * state, so suspending collections is not enough.
-   */
-  public void refuseNamesake() {
-    Writer known = owners.writer(self.pipeline());
-    if (hasOtherSource(known)
-        && owners.own().values().stream().anyMatch(it -> store.hasTable(it.collection()))) {
-      throw Failure.fatal(
-          OwnerMessages.FOREIGN,
-          "the tables belong to %s, which has the same name but reads another MongoDB. To keep both, give this pipeline %s. To take the tables over and DELETE the rows that this source does not have, add --overwrite to `run` or `copy` once"
-              .formatted(known.description(), store.otherPlace()));
+    this.takesSnapshots = takesSnapshots;
+    this.claims = new StoredClaims(store, stored);
+    if (takesSnapshots) {
+      // A pipeline that has waited before its restart continues to wait.
+      stored
+          .map(Checkpoint::copy)
+          .orElse(CopyState.NONE)
+          .collections()
+          .forEach((name, it) -> {
+            if (it.isPending() && follows.test(name) && owners().isForeign(name)) {
+              waits.begin(name, owners().claimOf(name).map(Claim::uuid).orElse(null));
+            }
+          });
     }
-  }
-
-  /**
-   * The ids of a replica set and of a standalone server cannot be compared, so the hosts decide.
-   */
-  private boolean hasOtherSource(Writer known) {
-    if (DeploymentIds.areComparable(known.deployment(), self.deployment())) {
-      return !known.deployment().equals(self.deployment());
-    }
-    return !known.hosts().isEmpty()
-        && !self.hosts().isEmpty()
-        && !known.hosts().equals(self.hosts());
   }
 
   /** Records that the pipeline runs, and which of its tables it still follows. */
   public void register() {
     // The claims come first. Once a pipeline is registered, its checkpoint no longer implies any.
-    change(this::reviewedClaims);
+    claims.change(this::reviewedClaims);
     store.register(self);
     // A table may have been taken before the store began to watch for that.
     reread();
     Map<Namespace, String> shared = new TreeMap<>();
-    claimed.stream()
-        .filter(owners::isShared)
-        .forEach(it -> shared.put(it, OwnerMessages.sharing(owners.othersOf(it))));
+    claimed().stream()
+        .filter(owners()::isShared)
+        .forEach(it -> shared.put(it, OwnerMessages.sharing(owners().othersOf(it))));
     warn(OwnerMessages.SHARED, shared);
   }
 
   private Map<String, Optional<Claim>> reviewedClaims() {
     Map<String, Optional<Claim>> next = new HashMap<>();
-    owners.own().forEach((table, it) -> next.put(table, Optional.of(reviewed(table, it))));
+    owners().own().forEach((table, it) -> next.put(table, Optional.of(reviewed(table, it))));
     return next;
   }
 
@@ -119,14 +104,91 @@ public final class Ownership {
     boolean isFollowed = isSameTable && follows.test(claim.collection());
     if (claim.isShared()) {
       // A shared claim names only one pipeline's collection, which this one may map elsewhere.
-      return isFollowed || !isSameTable
+      return (isFollowed && mayHaveWritten(claim)) || !isSameTable
           ? claim
-          : new Claim(
-              claim.othersThan(self.pipeline()), claim.collection(), claim.uuid(), claim.state());
+          : claim.without(self.pipeline());
     }
-    return claim.state() == Claim.State.SEIZED
+    return takesSnapshots && claim.state() == Claim.State.SEIZED
         ? claim
         : claim.with(isFollowed ? Claim.State.FOLLOWED : Claim.State.LEFT);
+  }
+
+  /**
+   * At its upgrade, a pipeline without snapshots seems to have written every table that its
+   * settings include.
+   */
+  private boolean mayHaveWritten(Claim claim) {
+    return takesSnapshots
+        || owners().isRegistered(self)
+        || source.collections().map(it -> it.containsKey(claim.collection())).orElse(true);
+  }
+
+  /**
+   * Takes the tables that may pass to this pipeline, so that none of their events is left out.
+   *
+   * @param progress the stored progress of this start
+   */
+  public void inherit(CopyState progress) {
+    Map<Namespace, Request> requests = new HashMap<>();
+    Succession succession = succession();
+    for (Claim each : owners().foreign()) {
+      Namespace name = each.collection();
+      CollectionCopy copy = progress.collections().get(name);
+      if (!follows.test(name) || (takesSnapshots && !awaitsSnapshot(copy))) {
+        continue;
+      }
+      UUID uuid = source.collections().map(it -> it.get(name)).orElse(null);
+      if ((uuid != null || (!takesSnapshots && hasRowsOfOwnSource(name)))
+          && succession.obstacle(name, uuid).isEmpty()) {
+        requests.put(name, new Request(uuid, true));
+      }
+    }
+    if (!requests.isEmpty()) {
+      claim(requests);
+    }
+  }
+
+  private static boolean awaitsSnapshot(@Nullable CollectionCopy copy) {
+    return copy != null
+        && (copy.isFound() || (copy.isPending() && copy.uuid() == null && copy.replaces()));
+  }
+
+  /**
+   * Finds the claims that earlier starts have left outdated.
+   *
+   * @param withTables lists the collections that have tables
+   */
+  public void findOutdated(CopyState progress, Supplier<Set<Namespace>> withTables) {
+    // A kill can come between the end of a snapshot and the change of its claim.
+    markCleared(
+        progress.collections().entrySet().stream()
+            .filter(it -> it.getValue().status() == CollectionCopy.Status.DONE)
+            .map(Map.Entry::getKey)
+            .filter(owners()::isSeized)
+            .collect(Collectors.toSet()));
+    owners().own().values().stream()
+        .map(Claim::collection)
+        .filter(it -> !progress.collections().containsKey(it))
+        .forEach(dropped::add);
+    if (dropped.areTooMany(owners())) {
+      withTables.get().forEach(dropped::remove);
+    }
+  }
+
+  /** Whether {@link #checkWaits} has work. Thread-safe. */
+  public boolean isWaiting() {
+    return waits.hasAny();
+  }
+
+  /** Returns the collections whose owners have stopped meanwhile. No batch may be in flight. */
+  public Set<Namespace> checkWaits() {
+    reread();
+    return waits.check(succession());
+  }
+
+  /** See {@link Succession#keepsRows}. */
+  public boolean inheritsKeptRows(Namespace name) {
+    return succession().keepsRows(name);
   }
 
   /** Records the pipeline's stop, so that a successor can follow it. */
@@ -140,16 +202,14 @@ public final class Ownership {
    * over.
    */
   public boolean isOfPredecessor(Namespace name) {
-    UUID uuid = owners.claimOf(name).map(Claim::uuid).orElse(null);
     return follows.test(name)
-        && uuid != null
-        && DeploymentIds.isUnique(uuid)
-        && new Succession(store, owners, self).obstacle(name, null, false).isEmpty();
+        && owners().claimOf(name).map(Claim::uuid).isPresent()
+        && succession().obstacle(name, null).isEmpty();
   }
 
   /** The collections for which {@link #isOfPredecessor} holds, with their UUIDs. */
   public Map<Namespace, UUID> ofPredecessors(Predicate<Namespace> among) {
-    return owners.foreign().stream()
+    return owners().foreign().stream()
         .filter(it -> among.test(it.collection()) && isOfPredecessor(it.collection()))
         .collect(Collectors.toMap(Claim::collection, it -> Objects.requireNonNull(it.uuid())));
   }
@@ -160,51 +220,73 @@ public final class Ownership {
     for (Namespace name : collections.keySet()) {
       warnings.put(
           name,
-          "--overwrite will replace or DELETE the rows of "
-              + OwnerMessages.described(owners.othersOf(name)));
+          (inheritsKeptRows(name)
+                  ? "--overwrite takes the table and the kept rows of "
+                  : "--overwrite will replace or DELETE the rows of ")
+              + OwnerMessages.described(owners().othersOf(name)));
     }
     OwnerMessages.grouped(warnings).forEach(it -> LOG.warn("pipeline {}: {}", self.pipeline(), it));
-    change(() -> {
-      Succession succession = new Succession(store, owners, self);
+    claims.change(() -> {
       Map<String, Optional<Claim>> next = new HashMap<>();
       collections.forEach((name, uuid) -> {
         Claim claim = ownClaim(name, uuid);
         next.put(
             store.tableOf(name),
             Optional.of(
-                succession.hasRowsOfOwnSource(name, uuid)
-                    ? claim
-                    : claim.with(Claim.State.SEIZED)));
+                succession().hasRowsOfOwnSource(name) ? claim : claim.with(Claim.State.SEIZED)));
       });
       return next;
     });
+    collections.keySet().forEach(waits::end);
+    if (!takesSnapshots) {
+      // No snapshot will remove the former rows, and a seized table cannot follow a rename.
+      markCleared(collections.keySet());
+    }
   }
 
-  /** Reads the owners again, and claims those of the tables that the pipeline may have. */
+  /**
+   * Claims those of the tables that the pipeline may have. An outdated view of a free table only
+   * costs a second attempt.
+   */
   void claim(Map<Namespace, Request> requests) {
-    reread();
-    Map<Namespace, String> refused = new TreeMap<>();
-    change(() -> {
+    Map<Namespace, Succession.Obstacle> refused = new HashMap<>();
+    claims.change(() -> {
       refused.clear();
+      Succession succession = succession();
       Map<String, Optional<Claim>> next = new HashMap<>();
       requests.forEach((name, request) ->
-          granted(name, request, refused)
+          granted(name, request, succession, refused)
               .ifPresent(it -> next.put(store.tableOf(name), Optional.of(it))));
       return next;
     });
-    contested.addAll(refused.keySet());
-    Map<Namespace, String> news = new TreeMap<>(refused);
-    news.keySet().removeIf(it -> refusals.containsKey(it) || PrivateFields.isTemporary(it));
+    Map<Namespace, String> news = new TreeMap<>();
+    requests.forEach((name, request) -> {
+      Succession.Obstacle obstacle = refused.get(name);
+      if (obstacle != null
+          && refusals.put(name, obstacle) != obstacle
+          && request.uuid() != null
+          && !PrivateFields.isTemporary(name)) {
+        news.put(name, refusal(name));
+      }
+      if (obstacle == Succession.Obstacle.RUNNING && request.uuid() != null) {
+        waits.begin(name, request.uuid());
+      } else if (obstacle != null || owners().isOwn(name)) {
+        waits.end(name);
+      }
+    });
     warn(OwnerMessages.FOREIGN, news);
-    refusals.putAll(refused);
   }
 
-  private Optional<Claim> granted(Namespace name, Request request, Map<Namespace, String> refused) {
-    Optional<Claim> present = owners.claimOf(name);
+  private Optional<Claim> granted(
+      Namespace name,
+      Request request,
+      Succession succession,
+      Map<Namespace, Succession.Obstacle> refused) {
+    Optional<Claim> present = owners().claimOf(name);
     if (present.isEmpty()) {
       return Optional.of(ownClaim(name, request.uuid()));
     }
-    if (owners.isOwn(name)) {
+    if (owners().isOwn(name)) {
       // The table may have been left by another collection that had the same name in the target.
       return present
           .filter(it -> !isSettled(name, request))
@@ -213,19 +295,33 @@ public final class Ownership {
     if (!request.maySucceed() && request.uuid() == null) {
       return Optional.empty();
     }
-    Optional<Succession.Obstacle> obstacle =
-        new Succession(store, owners, self)
-            .obstacle(name, request.uuid(), contested.contains(name));
-    obstacle.ifPresent(
-        it -> refused.put(name, OwnerMessages.refusal(store, owners.othersOf(name), it)));
+    if (isCollectedTogether(name, present.get(), succession)) {
+      return present.map(it -> it.joinedBy(self.pipeline()));
+    }
+    Optional<Succession.Obstacle> obstacle = succession.obstacle(name, request.uuid());
+    if (obstacle.isEmpty() && waits.isTooEarly(name, succession)) {
+      obstacle = Optional.of(Succession.Obstacle.RUNNING);
+    }
+    obstacle.ifPresent(it -> refused.put(name, it));
     return obstacle.isEmpty() && request.maySucceed()
         ? Optional.of(ownClaim(name, request.uuid()))
         : Optional.empty();
   }
 
+  /**
+   * Pipelines of 1.0 that collect several sources in one table also share the tables of new
+   * collections, such as one for each month.
+   */
+  private boolean isCollectedTogether(Namespace name, Claim claim, Succession succession) {
+    return claims.partners().containsAll(claim.pipelines())
+        && claim.state() == Claim.State.FOLLOWED
+        && !PrivateFields.isTemporary(name)
+        && !succession.hasRowsOfOwnSource(name);
+  }
+
   /** Whether {@link #claim} would change nothing, so that the batch can spare its requests. */
   boolean isSettled(Namespace name, Request request) {
-    Claim claim = owners.claimOf(name).orElse(null);
+    Claim claim = owners().claimOf(name).orElse(null);
     if (claim == null) {
       return false;
     }
@@ -237,91 +333,84 @@ public final class Ownership {
     return !request.maySucceed() && (request.uuid() == null || refusals.containsKey(name));
   }
 
+  /** Records that a snapshot has replaced the former rows of these seized tables. */
+  void markCleared(Set<Namespace> names) {
+    claims.changeOwn(names, it -> Optional.of(it.with(Claim.State.FOLLOWED)));
+  }
+
   /**
-   * Updates the claims after a batch.
+   * Deletes the claims that are no longer needed.
    *
-   * @param cleared the seized tables whose former rows the batch has removed
-   * @param ended the temporary collections that no longer exist, and whose names never return
+   * @param ended the collections that the last batch has dropped or renamed
    */
-  void tidy(Set<Namespace> cleared, Set<Namespace> ended) {
-    refusals.keySet().removeAll(ended);
-    contested.removeAll(ended);
-    change(() -> {
-      Map<String, Optional<Claim>> next = new HashMap<>();
-      cleared.stream()
-          .filter(owners::isOwn)
-          .forEach(name ->
-              next.put(
-                  store.tableOf(name),
-                  owners.claimOf(name).map(it -> it.with(Claim.State.FOLLOWED))));
-      ended.stream()
-          .filter(owners::isOwn)
-          .forEach(name -> next.put(store.tableOf(name), Optional.empty()));
-      return next;
-    });
+  void tidy(Set<Namespace> ended) {
+    List<Namespace> unused = new ArrayList<>();
+    for (Namespace name : ended) {
+      refusals.remove(name);
+      if (PrivateFields.isTemporary(name)) {
+        waits.end(name);
+        unused.add(name);
+      } else if (owners().isOwn(name)) {
+        dropped.add(name);
+      }
+    }
+    if (dropped.areTooMany(owners())) {
+      reread();
+      dropped.takeSurplus(owners()).stream()
+          .filter(it -> owners().hasNoEarlierUser(it) && !store.hasTable(it))
+          .forEach(unused::add);
+    }
+    claims.changeOwn(unused, it -> Optional.of(it).filter(Claim::isShared));
   }
 
   private Claim ownClaim(Namespace name, @Nullable UUID uuid) {
     Claim.State state = follows.test(name) ? Claim.State.FOLLOWED : Claim.State.LEFT;
     // The duty to remove another source's rows passes with the table.
     return new Claim(
-        List.of(self.pipeline()), name, uuid, owners.isSeized(name) ? Claim.State.SEIZED : state);
+        List.of(self.pipeline()), name, uuid, owners().isSeized(name) ? Claim.State.SEIZED : state);
   }
 
-  /**
-   * Stores the claims that {@code decision} returns. Decides again if another pipeline was faster.
-   */
-  private void change(Supplier<Map<String, Optional<Claim>>> decision) {
-    List<OwnerStore.Transfer> transfers = owners.transfersTo(decision.get());
-    while (!transfers.isEmpty() && !store.replace(transfers)) {
-      reread();
-      transfers = owners.transfersTo(decision.get());
-    }
-    Map<Namespace, String> taken = new TreeMap<>();
-    for (OwnerStore.Transfer each : transfers) {
-      owners.apply(each);
-      Claim after = each.after();
-      if (after != null && !each.losers().isEmpty()) {
-        taken.put(
-            after.collection(),
-            "the former owner is pipeline " + String.join(" and ", each.losers()));
-      }
-    }
-    OwnerMessages.grouped(taken)
-        .forEach(it -> LOG.info("pipeline {} takes over {}", self.pipeline(), it));
-    summarize();
+  private Succession succession() {
+    return new Succession(store, owners(), source);
   }
 
-  private void reread() {
-    owners = Owners.read(store);
-    summarize();
+  void reread() {
+    claims.reread();
   }
 
-  private void summarize() {
-    sharesAny = owners.own().values().stream().anyMatch(Claim::isShared);
-    claimed = owners.followed();
-  }
-
-  private void warn(String code, Map<Namespace, String> texts) {
+  void warn(String code, Map<Namespace, String> texts) {
     OwnerMessages.grouped(texts)
         .forEach(it -> LOG.warn("{}: pipeline {}: {}", code, self.pipeline(), it));
   }
 
   /** Why the pipeline does not write a foreign table. */
   String refusal(Namespace name) {
-    return Objects.requireNonNullElseGet(
-        refusals.get(name),
-        () ->
-            "the table belongs to %s, and passes to this pipeline with its next snapshot"
-                .formatted(OwnerMessages.described(owners.othersOf(name))));
+    Succession.Obstacle obstacle = refusals.get(name);
+    return obstacle != null
+        ? succession().refusal(name, obstacle)
+        : "the table belongs to %s, and passes to this pipeline with its next snapshot"
+            .formatted(OwnerMessages.described(owners().othersOf(name)));
+  }
+
+  /** Whether the table was refused only because its owner runs. */
+  boolean awaitsStop(Namespace name) {
+    return refusals.get(name) == Succession.Obstacle.RUNNING;
   }
 
   public Owners owners() {
-    return owners;
+    return claims.owners();
   }
 
   public TableGuard guard() {
     return new StepGuard(this);
+  }
+
+  boolean hasRowsOfOwnSource(Namespace name) {
+    return succession().hasRowsOfOwnSource(name);
+  }
+
+  boolean keepsRows() {
+    return self.keepsRows();
   }
 
   boolean follows(Namespace name) {
@@ -329,10 +418,10 @@ public final class Ownership {
   }
 
   Set<Namespace> claimed() {
-    return claimed;
+    return claims.followed();
   }
 
   boolean sharesAny() {
-    return sharesAny;
+    return !claims.partners().isEmpty();
   }
 }

@@ -4,7 +4,9 @@ import java.util.Optional;
 
 /** A sink whose target records the owner of each table. */
 public interface OwningSink {
-  /** Called after {@code fence}. Empty if the target keeps pipelines apart in a way of its own. */
+  /**
+   * Claims need {@code fence} first. Empty if the target keeps pipelines apart in a way of its own.
+   */
   Optional<OwnerStore> owners();
 
   /** The same store, only for reading. Empty unless it works before {@code fence}. */

@@ -5,14 +5,12 @@ import dev.millrace.internal.DeploymentIds;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.ResumeTokens;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
-import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -20,6 +18,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -43,7 +42,7 @@ public final class PipelineIdentity {
   private final Set<Operation> operations;
   private final boolean overwrites;
   private final Map<CopyState.Edits, Facts> factsByEdits = new HashMap<>();
-  private @Nullable Map<Namespace, CopySource.Entry.Copyable> collections;
+  private @Nullable Map<Namespace, UUID> collections;
 
   /** What this pipeline would store in a checkpoint about its source. */
   private record Facts(String deployment, String scope) {}
@@ -149,18 +148,10 @@ public final class PipelineIdentity {
    */
   public boolean hasEvent(Namespace collection, Position event) {
     if (collections == null) {
-      try (CopySource source = opener.copying(CopyState.Edits.NONE)) {
-        collections = source.list(ClusterTime.NONE).copyable();
-      } catch (MillraceException e) {
-        if (!(e.failure() instanceof Failure.Fatal)) {
-          throw e;
-        }
-        // A pipeline without snapshots needs no privilege to list collections.
-        collections = Map.of();
-      }
+      collections = OwnSource.list(opener, CopyState.Edits.NONE).orElse(Map.of());
     }
-    CopySource.Entry.Copyable listed = collections.get(collection);
-    return listed != null && ResumeTokens.isOfCollection(event.data(), listed.uuid());
+    UUID listed = collections.get(collection);
+    return listed != null && ResumeTokens.isOfCollection(event.data(), listed);
   }
 
   /**

@@ -9,7 +9,9 @@ public interface SeizingSink {
    * Makes the present rows of these collections the pipeline's own, for {@code --overwrite}. Called
    * after {@code fence}, and before the first batch.
    *
-   * @return the collections whose snapshots must remove other writers' rows
+   * @param keepsRows whether the pipeline keeps rows of deleted documents, so that none may be
+   *     removed
+   * @return the collections that still have other writers' rows, and need a snapshot
    */
-  Set<Namespace> seize(Set<Namespace> collections);
+  Set<Namespace> seize(Set<Namespace> collections, boolean keepsRows);
 }

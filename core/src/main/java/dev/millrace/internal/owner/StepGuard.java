@@ -10,11 +10,14 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableStep;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /** Decides for each step of a batch what it may do to its tables. */
 final class StepGuard implements TableGuard {
@@ -28,10 +31,10 @@ final class StepGuard implements TableGuard {
    */
   private final Set<Namespace> unfilled = new HashSet<>();
 
-  /** These two are the arguments of {@link Ownership#tidy}. */
+  /** The seized tables whose former rows this batch removes or replaces. */
   private final Set<Namespace> cleared = new HashSet<>();
 
-  private final Set<Namespace> ended = new HashSet<>();
+  private Set<Namespace> ended = Set.of();
 
   StepGuard(Ownership ownership) {
     this.ownership = ownership;
@@ -39,36 +42,84 @@ final class StepGuard implements TableGuard {
 
   @Override
   public List<TableStep> admit(List<TableStep> steps, Checkpoint checkpoint) {
-    List.of(leftOut, unfilled, cleared, ended).forEach(Set::clear);
-    claimTables(steps, checkpoint.copy());
+    List.of(leftOut, unfilled, cleared).forEach(Set::clear);
+    NeededTables needed = new NeededTables(steps, checkpoint.copy(), ownership::follows);
+    ended = needed.ended();
+    claimTables(needed, checkpoint.copy());
     if (!checkpoint.copy().active()) {
+      refuseToSkip(needed);
       steps.forEach(this::refuseRenameOfForeignTable);
     }
     List<TableStep> admitted = new ArrayList<>(steps.size());
+    warnOfSkippedEnds();
     steps.forEach(step -> admitted.addAll(allowed(step)));
     return admitted;
   }
 
-  private void claimTables(List<TableStep> steps, CopyState progress) {
-    NeededTables needed = new NeededTables(steps, progress, ownership::follows);
-    if (needed.requests().entrySet().stream()
-            .allMatch(it -> ownership.isSettled(it.getKey(), it.getValue()))
-        && needed.removed().stream().allMatch(it -> ownership.owners().claimOf(it).isPresent())) {
+  private void claimTables(NeededTables needed, CopyState progress) {
+    List<Namespace> unsettled =
+        needed.requests().entrySet().stream()
+            .filter(it -> !ownership.isSettled(it.getKey(), it.getValue()))
+            .map(Map.Entry::getKey)
+            .toList();
+    boolean mayBeOutdated =
+        Stream.concat(unsettled.stream(), ended.stream()).anyMatch(this::isForeignAndFollowed)
+            || needed.removed().stream().anyMatch(it -> ownership.owners().claimOf(it).isEmpty())
+            || needed.endangered().anyMatch(this::mayHaveNewPartner);
+    if (mayBeOutdated) {
+      ownership.reread();
+    } else if (unsettled.isEmpty()) {
       return;
     }
-    ownership.claim(needed.withLaterSnapshots());
-    if (!progress.active()) {
-      // Without snapshots, nothing could make up for the changes that a suspension leaves out.
-      for (Namespace name : needed.requests().keySet()) {
-        if (ownership.owners().isForeign(name) && ownership.follows(name)) {
+    Map<Namespace, Ownership.Request> requests = needed.withLaterSnapshots();
+    // An owner that has stopped will not deliver the end of its collection.
+    List<Namespace> orphans =
+        ended.stream()
+            .filter(this::isForeignAndFollowed)
+            .filter(ownership::hasRowsOfOwnSource)
+            .toList();
+    orphans.forEach(
+        it -> requests.put(it, new Ownership.Request(NeededTables.uuidOf(it, progress), true)));
+    ownership.claim(requests);
+    // Such a table can be outdated, so a rename must not count on its rows.
+    unfilled.addAll(orphans);
+  }
+
+  private boolean isForeignAndFollowed(Namespace name) {
+    return ownership.owners().isForeign(name) && ownership.follows(name);
+  }
+
+  /** A pipeline gets no notice if another one begins to share its table. */
+  private boolean mayHaveNewPartner(Namespace name) {
+    return ownership.sharesAny() || ownership.owners().mayGetPartner(name);
+  }
+
+  /** Without snapshots, nothing could make up for the changes that a suspension leaves out. */
+  private void refuseToSkip(NeededTables needed) {
+    Stream.concat(needed.requests().keySet().stream(), ended.stream().filter(ownership::awaitsStop))
+        .filter(this::isForeignAndFollowed)
+        .findFirst()
+        .ifPresent(name -> {
           String reason = name + ": " + ownership.refusal(name);
           // The owner frees the temporary table of a $out as soon as it has passed its rename.
-          throw PrivateFields.isTemporary(name)
+          throw ownership.awaitsStop(name) || PrivateFields.isTemporary(name)
               ? Failure.transientFailure(OwnerMessages.FOREIGN, reason, null)
               : Failure.fatal(OwnerMessages.FOREIGN, reason);
-        }
+        });
+  }
+
+  private void warnOfSkippedEnds() {
+    Map<Namespace, String> texts = new TreeMap<>();
+    for (Namespace name : ended) {
+      List<Writer> others = ownership.owners().othersOf(name);
+      if (!others.isEmpty() && ownership.follows(name) && !PrivateFields.isTemporary(name)) {
+        texts.put(
+            name,
+            "this pipeline leaves the rows in the table after a drop or rename, because they can be those of "
+                + OwnerMessages.described(others));
       }
     }
+    ownership.warn(OwnerMessages.FOREIGN, texts);
   }
 
   /** Only a snapshot could bring the rows to the new name. */
@@ -88,16 +139,20 @@ final class StepGuard implements TableGuard {
 
   private List<TableStep> allowed(TableStep step) {
     return switch (step) {
-      case TableStep.Rows rows -> List.of(withoutForeign(rows));
+      case TableStep.Rows rows -> List.of(overSeizedRows(withoutForeign(rows)));
       case TableStep.Create it -> mayWrite(it.namespace()) ? List.of(it) : List.of();
       case TableStep.Drop it -> {
-        noteEnd(it.namespace());
         unfilled.remove(it.namespace());
         yield mayRemove(it.namespace()) ? List.of(it) : List.of();
       }
       case TableStep.Rename it -> allowedRename(it);
       case TableStep.Reset it -> allowedReset(it);
-      case TableStep.Sweep it when mayRemove(it.namespace()) -> List.of(it);
+      case TableStep.Sweep it when mayRemove(it.namespace()) -> {
+        if (ownership.owners().isSeized(it.namespace())) {
+          cleared.add(it.namespace());
+        }
+        yield List.of(it);
+      }
       case TableStep.Sweep it ->
           mayWrite(it.namespace())
               ? List.of(new TableStep.Sweep(it.namespace(), it.version(), /* keepsRows= */ true))
@@ -108,7 +163,25 @@ final class StepGuard implements TableGuard {
     };
   }
 
-  private TableStep withoutForeign(TableStep.Rows step) {
+  /**
+   * The kept rows of another source can have versions in the future, so the first snapshot must
+   * ignore their versions.
+   */
+  private TableStep.Rows overSeizedRows(TableStep.Rows step) {
+
+    Map<Namespace, Set<String>> renewed = new HashMap<>(step.renewed());
+    step.byNamespace()
+        .forEach((name, rows) -> {
+          if (ownership.owners().isSeized(name) && !cleared.contains(name)) {
+            renewed.put(name, Set.copyOf(rows.keySet()));
+          }
+        });
+    return renewed.equals(step.renewed())
+        ? step
+        : new TableStep.Rows(step.byNamespace(), renewed, step.softDeletes(), step.retried());
+  }
+
+  private TableStep.Rows withoutForeign(TableStep.Rows step) {
     if (step.byNamespace().keySet().stream().allMatch(this::mayWrite)) {
       return step;
     }
@@ -118,7 +191,7 @@ final class StepGuard implements TableGuard {
   }
 
   private List<TableStep> allowedRename(TableStep.Rename step) {
-    noteEnd(step.from());
+
     boolean mayEmpty = mayRemove(step.from());
     boolean mayMove = mayRemove(step.to()) && mayEmpty && !ownership.owners().isSeized(step.from());
     if (unfilled.remove(step.from()) || !mayMove) {
@@ -146,7 +219,9 @@ final class StepGuard implements TableGuard {
     if (ownership.owners().isSeized(name) && !step.keepsRows()) {
       // The versions of these rows come from another server's clock. If it is ahead, the snapshot
       // could neither replace nor sweep them.
-      cleared.add(name);
+      if (!ownership.keepsRows()) {
+        cleared.add(name);
+      }
       return List.of(new TableStep.Drop(name, step.version()), step);
     }
     return List.of(step);
@@ -163,12 +238,6 @@ final class StepGuard implements TableGuard {
   /** Whether a sweep, drop or rename may remove rows, which a shared table forbids. */
   private boolean mayRemove(Namespace name) {
     return mayWrite(name) && !ownership.owners().isShared(name);
-  }
-
-  private void noteEnd(Namespace name) {
-    if (PrivateFields.isTemporary(name)) {
-      ended.add(name);
-    }
   }
 
   @Override
@@ -194,9 +263,8 @@ final class StepGuard implements TableGuard {
 
   @Override
   public void committed() {
-    if (!cleared.isEmpty() || !ended.isEmpty()) {
-      ownership.tidy(cleared, ended);
-    }
+    ownership.markCleared(cleared);
+    ownership.tidy(ended);
   }
 
   @Override

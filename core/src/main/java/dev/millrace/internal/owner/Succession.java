@@ -1,9 +1,9 @@
 package dev.millrace.internal.owner;
 
 import dev.millrace.internal.DeploymentIds;
-import dev.millrace.model.CollectionCopy;
-import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -12,13 +12,26 @@ import org.jspecify.annotations.Nullable;
  * Decides whether a pipeline may follow the owner of a table without {@code --overwrite}, as it
  * must after it was renamed.
  */
-public record Succession(OwnerStore store, Owners owners, Writer self) {
+public final class Succession {
+  private final OwnerStore store;
+  private final Owners owners;
+  private final OwnSource source;
+
+  /** Whether each owner has stopped, so that one request answers for all its tables. */
+  private final Map<String, Boolean> stops = new HashMap<>();
+
+  public Succession(OwnerStore store, Owners owners, OwnSource source) {
+    this.store = store;
+    this.owners = owners;
+    this.source = source;
+  }
+
   /** Why a table cannot pass. */
   public enum Obstacle {
     OTHER_SOURCE,
     OTHER_COLLECTION,
     KEPT_ROWS,
-    OTHER_RULES,
+    PRIVATE_FIELDS,
     RUNNING
   }
 
@@ -26,14 +39,11 @@ public record Succession(OwnerStore store, Owners owners, Writer self) {
    * Returns empty if the table has no other owner, or may pass to this pipeline.
    *
    * @param uuid the collection's UUID in this pipeline's source; null if unknown
-   * @param isRival whether this pipeline has already lost the table, or was refused it. Two such
-   *     pipelines run side by side. If their rows differ, a restart of one must not hand over the
-   *     table
    */
-  public Optional<Obstacle> obstacle(Namespace collection, @Nullable UUID uuid, boolean isRival) {
+  public Optional<Obstacle> obstacle(Namespace collection, @Nullable UUID uuid) {
     for (Writer owner : owners.othersOf(collection)) {
       Claim claim = owners.claimOf(collection).orElseThrow();
-      Optional<Obstacle> difference = difference(owner, claim, collection, uuid, isRival);
+      Optional<Obstacle> difference = difference(owner, claim, collection, uuid);
       boolean isUnused =
           claim.state() == Claim.State.LEFT
               || hasChangedKind(owner, claim, collection, uuid)
@@ -48,52 +58,70 @@ public record Succession(OwnerStore store, Owners owners, Writer self) {
     return Optional.empty();
   }
 
-  /** Whether an earlier start has replicated the collection, or tried to. */
-  public static boolean hasWanted(CopyState stored, Namespace collection) {
-    CollectionCopy it = stored.collections().get(collection);
-    return it != null && (it.isPending() || it.status() == CollectionCopy.Status.DONE);
+  /** Explains why the collection's table cannot pass. */
+  public String refusal(Namespace collection, Obstacle obstacle) {
+    return OwnerMessages.refusal(
+        store, owners.othersOf(collection), obstacle, keepsRows(collection));
   }
 
   /** Whether all other owners of the collection's table read the same MongoDB as this pipeline. */
-  boolean hasRowsOfOwnSource(Namespace collection, @Nullable UUID uuid) {
-    UUID claimed = owners.claimOf(collection).map(Claim::uuid).orElse(null);
-    return owners.othersOf(collection).stream()
-        .allMatch(it -> isSameSource(self, it, claimed, uuid));
+  boolean hasRowsOfOwnSource(Namespace collection) {
+    return owners.othersOf(collection).stream().allMatch(this::isSameSource);
+  }
+
+  /**
+   * Whether an owner that still includes the collection gives it other rows than this pipeline
+   * would.
+   */
+  boolean wouldChangeRows(Namespace collection) {
+    Writer self = source.self();
+    return owners.claimOf(collection).filter(it -> it.state() != Claim.State.LEFT).isPresent()
+        && owners.othersOf(collection).stream()
+            .anyMatch(it ->
+                !it.rules().agreeWith(self.rules(), collection)
+                    || it.keepsRows() != self.keepsRows());
+  }
+
+  /**
+   * Whether a takeover leaves the rows of deleted documents in the table. The checkpoint of 1.0
+   * does not always show that its pipeline keeps them.
+   */
+  boolean keepsRows(Namespace collection) {
+    return source.self().keepsRows()
+        && owners.othersOf(collection).stream()
+            .anyMatch(it -> it.keepsRows() || !owners.isRegistered(it));
   }
 
   private Optional<Obstacle> difference(
-      Writer owner, Claim claim, Namespace collection, @Nullable UUID uuid, boolean isRival) {
-    if (!isSameSource(self, owner, claim.uuid(), uuid)) {
+      Writer owner, Claim claim, Namespace collection, @Nullable UUID uuid) {
+    Writer self = source.self();
+    if (!isSameSource(owner)) {
       return Optional.of(Obstacle.OTHER_SOURCE);
     }
-    if (!claim.collection().equals(collection) || areViewAndCollection(claim.uuid(), uuid)) {
+    if (!claim.collection().equals(collection) || isOfOtherKind(claim, uuid)) {
       return Optional.of(Obstacle.OTHER_COLLECTION);
     }
     if (owner.keepsRows() && !self.keepsRows()) {
       return Optional.of(Obstacle.KEPT_ROWS);
     }
-    boolean differs = !owner.rules().equals(self.rules()) || owner.keepsRows() != self.keepsRows();
-    return isRival && differs && claim.state() != Claim.State.LEFT
-        ? Optional.of(Obstacle.OTHER_RULES)
+    return self.rules().mayExpose(owner.rules(), collection)
+        ? Optional.of(Obstacle.PRIVATE_FIELDS)
         : Optional.empty();
   }
 
+  private boolean isSameSource(Writer owner) {
+    return source.isReadBy(owner, () -> owners.uuidsOf(owner));
+  }
+
   /**
-   * Uses the best evidence that both sides have. A user with few privileges sees only the name of a
-   * replica set, and many are called {@code rs0}.
+   * Without a UUID, as at a drop, only the table of a collection can pass, and only to a pipeline
+   * of collections.
    */
-  static boolean isSameSource(
-      Writer self, Writer owner, @Nullable UUID claimed, @Nullable UUID uuid) {
-    if (DeploymentIds.areComparable(owner.deployment(), self.deployment())) {
-      return owner.deployment().equals(self.deployment());
-    }
-    if (claimed != null
-        && uuid != null
-        && DeploymentIds.isUnique(claimed)
-        && DeploymentIds.isUnique(uuid)) {
-      return claimed.equals(uuid);
-    }
-    return !self.hosts().isEmpty() && self.hosts().equals(owner.hosts());
+  private boolean isOfOtherKind(Claim claim, @Nullable UUID uuid) {
+    UUID claimed = claim.uuid();
+    return uuid != null
+        ? areViewAndCollection(claimed, uuid)
+        : source.self().rules().hasViews() || (claimed != null && !DeploymentIds.isUnique(claimed));
   }
 
   /** Whether the owner's collection was replaced by a view of the same name, or the reverse. */
@@ -101,7 +129,7 @@ public record Succession(OwnerStore store, Owners owners, Writer self) {
       Writer owner, Claim claim, Namespace collection, @Nullable UUID uuid) {
     return claim.collection().equals(collection)
         && areViewAndCollection(claim.uuid(), uuid)
-        && isSameSource(self, owner, claim.uuid(), uuid);
+        && isSameSource(owner);
   }
 
   static boolean areViewAndCollection(@Nullable UUID one, @Nullable UUID other) {
@@ -112,6 +140,8 @@ public record Succession(OwnerStore store, Owners owners, Writer self) {
 
   /** Without evidence of a stop, the owner counts as running. */
   private boolean hasStopped(Writer owner) {
-    return !Run.isOpen(owner.run()).or(() -> store.isConnected(owner.pipeline())).orElse(true);
+    return stops.computeIfAbsent(
+        owner.pipeline(),
+        name -> !Run.isOpen(owner.run()).or(() -> store.isConnected(name)).orElse(true));
   }
 }

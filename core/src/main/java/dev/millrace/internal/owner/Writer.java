@@ -1,6 +1,10 @@
 package dev.millrace.internal.owner;
 
+import dev.millrace.internal.DeploymentIds;
 import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.internal.PrivateFingerprints;
+import dev.millrace.internal.RowRules;
+import dev.millrace.source.Source;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -10,21 +14,47 @@ import org.bson.BsonString;
  *
  * @param deployment the source's id, in a form of {@link DeploymentIds}; empty if unknown
  * @param hosts the hosts in the source's URI; empty if unknown
- * @param rules the {@link DocumentFingerprints} of its filters, projections and private fields
+ * @param rules its filters, projections and private fields
  * @param keepsRows whether its tables keep rows of deleted documents, which no snapshot restores
  * @param run the {@link Run#id} of its last start; empty if the pipeline has recorded its stop
  */
 public record Writer(
-    String pipeline, String deployment, String hosts, String rules, boolean keepsRows, String run) {
+    String pipeline,
+    String deployment,
+    String hosts,
+    RowRules rules,
+    boolean keepsRows,
+    String run) {
 
   /** Returns a pipeline of which the target knows only the name. */
   public static Writer named(String pipeline) {
-    return new Writer(pipeline, "", "", "", false, Run.UNKNOWN);
+    return new Writer(pipeline, "", "", RowRules.NONE, false, Run.UNKNOWN);
   }
 
-  /** Returns the part of a checkpoint's scope that {@link #rules} holds. */
+  /** Returns the part of a checkpoint's scope that identifies its rules. */
   public static String rulesIn(String scope) {
     return DocumentFingerprints.in(scope).text();
+  }
+
+  /** Describes a pipeline by its opened source. */
+  public static Writer starting(
+      String pipeline, Source source, Origin origin, boolean keepsRows, String run) {
+    String deployment = source.deployment();
+    if (!DeploymentIds.isUnique(deployment)) {
+      deployment = DeploymentIds.withUser(deployment, origin.userId().get());
+    }
+    return new Writer(
+        pipeline,
+        deployment,
+        origin.hosts(),
+        RowRules.of(source.scope(), PrivateFingerprints.of(source)),
+        keepsRows,
+        run);
+  }
+
+  /** Whether the pipeline's process is visible from here, and still runs it. */
+  boolean isKnownToRun() {
+    return Run.isOpen(run).orElse(false);
   }
 
   public Writer stopped() {
@@ -41,7 +71,7 @@ public record Writer(
     return new BsonDocument("pipeline", new BsonString(pipeline))
         .append("deployment", new BsonString(deployment))
         .append("hosts", new BsonString(hosts))
-        .append("rules", new BsonString(rules))
+        .append("rules", new BsonString(rules.text()))
         .append("keeps_rows", BsonBoolean.valueOf(keepsRows))
         .append("run", new BsonString(run));
   }
@@ -52,7 +82,7 @@ public record Writer(
         stored.getString("pipeline").getValue(),
         stored.getString("deployment").getValue(),
         stored.getString("hosts").getValue(),
-        stored.getString("rules").getValue(),
+        RowRules.parse(stored.getString("rules").getValue()),
         stored.getBoolean("keeps_rows").getValue(),
         stored.getString("run").getValue());
   }

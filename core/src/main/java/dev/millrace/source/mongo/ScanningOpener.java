@@ -408,6 +408,9 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
   @Internal
   @Override
   public Origin origin(CopyState.Edits edits) {
-    return new Origin(MongoUri.hosts(options.uri()), options.scope().edited(edits)::includes);
+    return new Origin(
+        MongoUri.hosts(options.uri()),
+        options.scope().edited(edits)::includes,
+        () -> withClient(ScannedServer::userId));
   }
 }

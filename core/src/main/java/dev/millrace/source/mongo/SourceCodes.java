@@ -79,7 +79,7 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-FILTER-HELD",
             Reaction.CONTINUES,
-            "A changed filter matches no document of a collection, so its snapshot would delete every row. The rows stay, and get no changes. Other collections continue, but commit points wait.",
+            "A changed filter matches no document of a collection, so its snapshot would delete every row. The rows stay, and get no changes, until a document matches. Other collections continue, but commit points wait.",
             "Correct the filter, and run `millrace reload`. If the filter is right, `millrace snapshot NAME` DELETES the rows."),
         new Code(
             "MR-FILTER-EMPTY",
@@ -279,7 +279,7 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-SOURCE-EVENT",
             Reaction.STOPS,
-            "MongoDB sent a change event that Millrace cannot read.",
+            "MongoDB sent a change event that Millrace cannot read, or cannot attribute to a collection.",
             "Report it. To continue without this change, run `millrace position skip`."),
         new Code(
             "MR-SOURCE-ROW",

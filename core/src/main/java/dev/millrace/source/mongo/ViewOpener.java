@@ -27,6 +27,7 @@ import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.fields.SourceFields;
+import dev.millrace.source.mongo.internal.scan.ScannedServer;
 import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
 import dev.millrace.source.mongo.internal.views.RememberedViews;
 import dev.millrace.source.mongo.internal.views.ResolvedViews;
@@ -346,6 +347,9 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
   @Internal
   @Override
   public Origin origin(CopyState.Edits edits) {
-    return new Origin(MongoUri.hosts(options.uri()), options.scope().edited(edits)::includes);
+    return new Origin(
+        MongoUri.hosts(options.uri()),
+        options.scope().edited(edits)::includes,
+        () -> asking(ScannedServer::userId));
   }
 }

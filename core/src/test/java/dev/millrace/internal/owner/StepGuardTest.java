@@ -3,6 +3,7 @@ package dev.millrace.internal.owner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.internal.RowRules;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -88,16 +89,42 @@ class StepGuardTest {
   }
 
   @Test
-  void twoReplicaSetsWithOneNameAndAddressDifferByTheirCollections() {
-    writers.put("trial", new Writer("trial", "rs0", "mongo:27017", "", false, ""));
-    Store store = new Store("shop", writers, claims);
-    Succession succession =
-        new Succession(
-            store, Owners.read(store), new Writer("shop", "rs0", "mongo:27017", "", false, ""));
+  void aSuccessorDeliversTheDropThatItsStoppedOwnerHasMissed() {
+    TableGuard guard = start("next", "staging").guard();
+    assertThat(guard.admit(List.of(DROP), with(CopyState.NEW))).isEmpty();
+    stop("trial");
+    assertThat(start("shop", "production").guard().admit(List.of(DROP), with(CopyState.NEW)))
+        .isEmpty();
+    assertThat(guard.admit(List.of(DROP), with(CopyState.NEW))).containsExactly(DROP);
+  }
 
-    assertThat(succession.obstacle(ORDERS, UUID.randomUUID(), false))
-        .contains(Succession.Obstacle.OTHER_SOURCE);
-    assertThat(succession.obstacle(ORDERS, ID, false)).isEmpty();
+  @Test
+  void aWaitingPipelineWithOtherRulesFollowsAStopButNoRestart() {
+    Ownership green = start("green", "staging", RowRules.parse("filter private="));
+    assertThat(green.guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
+    for (int stops = 0; stops < 2; stops++) {
+      start("trial", "staging");
+      assertThat(green.checkWaits()).isEmpty();
+      stop("trial");
+      for (int i = 1; i < Waits.CHECKS_OF_A_STOP; i++) {
+        assertThat(green.checkWaits()).isEmpty();
+        assertThat(green.guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
+      }
+    }
+    assertThat(green.checkWaits()).containsExactly(ORDERS);
+    assertThat(green.guard().admit(List.of(RESET), having(ORDERS))).containsExactly(RESET);
+  }
+
+  @Test
+  void rulesForAnotherCollectionDelayNoTakeover() {
+    Ownership green = start("green", "staging", RowRules.parse(";shop.sales=filter private="));
+    green.guard().admit(List.of(RESET), having(ORDERS));
+    stop("trial");
+    assertThat(green.checkWaits()).containsExactly(ORDERS);
+  }
+
+  private void stop(String pipeline) {
+    writers.put(pipeline, writers.get(pipeline).stopped());
   }
 
   @Test
@@ -114,11 +141,18 @@ class StepGuardTest {
   }
 
   private Ownership start(String pipeline, String source) {
+    return start(pipeline, source, RowRules.NONE);
+  }
+
+  private Ownership start(String pipeline, String source, RowRules rules) {
     Ownership ownership =
         new Ownership(
             new Store(pipeline, writers, claims),
-            new Writer(pipeline, "admin:" + source, source, "", false, Run.UNKNOWN),
+            new OwnSource(
+                new Writer(pipeline, "admin:" + source, source, rules, false, Run.UNKNOWN),
+                Optional::empty),
             any -> true,
+            true,
             Optional.empty());
     ownership.register();
     return ownership;

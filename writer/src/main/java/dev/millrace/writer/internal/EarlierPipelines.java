@@ -2,15 +2,18 @@ package dev.millrace.writer.internal;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.PositionKeeper;
+import dev.millrace.internal.owner.Claim;
 import dev.millrace.internal.owner.EarlierPipeline;
 import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Namespace;
 import dev.millrace.writer.storage.Records;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Finds the pipelines that last ran with a release that recorded no owners. */
@@ -24,12 +27,13 @@ final class EarlierPipelines {
     this.positions = positions;
   }
 
-  List<EarlierPipeline> except(Set<String> registered) {
+  List<EarlierPipeline> except(Set<String> registered, Collection<Claim> claims) {
     if (withState == null) {
       withState = positions == null ? Set.of() : records.owners().pipelines();
     }
     Map<String, List<Namespace>> written = new TreeMap<>();
-    withState.forEach(it -> written.put(it, new ArrayList<>()));
+    Stream.concat(withState.stream(), claims.stream().flatMap(it -> it.pipelines().stream()))
+        .forEach(it -> written.put(it, new ArrayList<>()));
     records
         .readTables()
         .forEach((name, entry) ->

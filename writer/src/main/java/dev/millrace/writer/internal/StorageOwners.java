@@ -22,6 +22,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,9 @@ public final class StorageOwners implements OwnerStore {
   private static final String TABLE = "table ";
   private static final String PIPELINE = "pipeline ";
 
+  /** Marks a claim as {@link OwnerStore.Records#provisional}. */
+  private static final String PROVISIONAL = "provisional";
+
   private final StorageCalls calls;
   private final OwnerRecords records;
   private final TableEntries catalog;
@@ -47,6 +51,7 @@ public final class StorageOwners implements OwnerStore {
   private final Set<String> held = new HashSet<>();
 
   private long checkedRevision = -1;
+  private boolean isRegistered;
 
   /**
    * @param positions null if the target stores no checkpoints
@@ -74,15 +79,21 @@ public final class StorageOwners implements OwnerStore {
   public OwnerStore.Records read() {
     List<Writer> writers = new ArrayList<>();
     Map<String, Claim> claims = new HashMap<>();
+    Set<String> provisional = new HashSet<>();
     for (Entry it : records.readAll()) {
       if (it.id().startsWith(TABLE)) {
-        claims.put(it.id().substring(TABLE.length()), Claim.of(it.content()));
+        String table = it.id().substring(TABLE.length());
+        claims.put(table, Claim.of(it.content()));
+        if (it.content().containsKey(PROVISIONAL)) {
+          provisional.add(table);
+        }
       } else if (it.id().startsWith(PIPELINE)) {
         writers.add(Writer.of(it.content()));
       }
     }
     Set<String> registered = writers.stream().map(Writer::pipeline).collect(Collectors.toSet());
-    return new OwnerStore.Records(writers, claims, earlier.except(registered));
+    return new OwnerStore.Records(
+        writers, claims, earlier.except(registered, claims.values()), provisional);
   }
 
   @Override
@@ -108,6 +119,7 @@ public final class StorageOwners implements OwnerStore {
     // The last run may have been killed between a claim and its announcement.
     announce();
     records.watch(this::requireNoLoss);
+    isRegistered = true;
   }
 
   @Override
@@ -140,7 +152,11 @@ public final class StorageOwners implements OwnerStore {
       if (after == null) {
         records.delete(idOf(each));
       } else {
-        wanted.add(next(stored, idOf(each), after.toDocument()));
+        BsonDocument content = after.toDocument();
+        if (isProvisional(each, stored.get(idOf(each)))) {
+          content.append(PROVISIONAL, BsonBoolean.TRUE);
+        }
+        wanted.add(next(stored, idOf(each), content));
       }
     }
     if (wanted.isEmpty()) {
@@ -154,6 +170,15 @@ public final class StorageOwners implements OwnerStore {
             .filter(it -> !it.losers().isEmpty() && held.contains(idOf(it)))
             .toList());
     return won.size() == wanted.size();
+  }
+
+  /**
+   * A pipeline stores the claims of its upgrade before it registers. They stay provisional until a
+   * takeover.
+   */
+  private boolean isProvisional(Transfer transfer, @Nullable Entry present) {
+    return transfer.losers().isEmpty()
+        && (present == null ? !isRegistered : present.content().containsKey(PROVISIONAL));
   }
 
   private void inherit(List<Transfer> taken) {

@@ -1,15 +1,22 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.engine.SettingChanges;
 import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.internal.FilterFingerprints;
 import dev.millrace.internal.sweep.SweepingSink;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.FilterCheck;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.CopySource;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -23,13 +30,17 @@ final class ChangedFilters {
    * @param source null if the pipeline takes no snapshots
    */
   static CopyState mark(
-      CopyState decided, StartFacts facts, Sink sink, @Nullable CopySource source) {
+      CopyState decided,
+      StartFacts facts,
+      List<LastingSetting> settings,
+      Sink sink,
+      @Nullable CopySource source) {
     if (source == null || !(sink instanceof SweepingSink)) {
       return decided;
     }
     boolean isGuarded =
         facts.overwriting().isEmpty() && !DocumentFingerprints.hasViews(facts.history().scope());
-    RuleChanges rules = new RuleChanges(facts.history());
+    Predicate<Namespace> hasOtherFilter = hasOtherFilter(facts.history(), settings);
     Map<Namespace, CollectionCopy> changes = new HashMap<>();
     Map<Namespace, CollectionCopy> endangered = new HashMap<>();
     facts
@@ -38,7 +49,7 @@ final class ChangedFilters {
         .forEach((name, before) -> {
           CollectionCopy next = decided.collections().getOrDefault(name, before);
           if (isGuarded && facts.followed().contains(name) && source.filters(name)) {
-            if (mayHaveHadOtherFilter(name, before, facts.history(), rules)) {
+            if (mayHaveHadOtherFilter(name, before, facts.history(), hasOtherFilter)) {
               endangered.put(name, before);
             }
           } else if (next.isHeldByFilter()) {
@@ -62,12 +73,29 @@ final class ChangedFilters {
   }
 
   private static boolean mayHaveHadOtherFilter(
-      Namespace name, CollectionCopy before, StartFacts.History history, RuleChanges rules) {
+      Namespace name,
+      CollectionCopy before,
+      StartFacts.History history,
+      Predicate<Namespace> hasOtherFilter) {
     return switch (before.status()) {
       case NOT_COPYABLE -> false;
       // No checkpoint records the filter with which such rows were written.
       case LEFT -> history.stored().isEmpty() || history.hasOtherScope();
-      case PENDING, UNREADABLE, DONE -> rules.mayAffectFilterOf(name);
+      case PENDING, UNREADABLE, DONE -> hasOtherFilter.test(name);
     };
+  }
+
+  private static Predicate<Namespace> hasOtherFilter(
+      StartFacts.History history, List<LastingSetting> settings) {
+    Checkpoint stored = history.stored().orElse(null);
+    if (stored == null) {
+      return any -> false;
+    }
+    // The new settings also explain an unchanged fingerprint that an older release has stored.
+    Map<String, String> values = SettingChanges.valuesIn(stored);
+    settings.forEach(it -> values.put(it.key(), it.value()));
+    Function<Namespace, String> before = FilterFingerprints.in(stored.scope(), values);
+    Function<Namespace, String> now = FilterFingerprints.in(history.scope(), values);
+    return name -> !before.apply(name).equals(now.apply(name));
   }
 }

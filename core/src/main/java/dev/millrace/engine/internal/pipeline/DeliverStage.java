@@ -8,6 +8,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
 import dev.millrace.sink.Sink;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Collects changes from the {@link Sequencer} into batches and sends them to the target. It fills
@@ -29,6 +30,7 @@ public final class DeliverStage implements Stage {
 
   private final BatchSender sender;
   private final BatchFiller batch;
+  private final @Nullable OwnerWatch owners;
   private boolean finished;
 
   DeliverStage(
@@ -42,6 +44,7 @@ public final class DeliverStage implements Stage {
       LongSupplier nanoClock) {
     this.sink = start.sink();
     this.queue = queue;
+    this.owners = start.ownership().map(it -> new OwnerWatch(it, nanoClock)).orElse(null);
     this.sequencer = sequencer;
     this.coordinator = coordinator;
     this.sender =
@@ -59,6 +62,9 @@ public final class DeliverStage implements Stage {
     }
     if (sender.isCommitDue()) {
       sender.commit();
+    }
+    if (owners != null) {
+      owners.checkIfDue(sender, coordinator);
     }
     batch.fill();
     batch.reportMemory();

@@ -6,6 +6,7 @@ import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.owner.ExclusiveSink;
+import dev.millrace.internal.owner.OwningSink;
 import dev.millrace.internal.owner.Run;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -26,7 +27,8 @@ public final class LeadershipTerm {
 
   private final Owner owner;
   private final Lead lead;
-  private final Run run = new Run();
+  private final Run run;
+  private final StopRecord stop;
   private @Nullable Term term;
 
   /** Whether the target was fenced in this term. */
@@ -38,8 +40,27 @@ public final class LeadershipTerm {
   boolean hasStarted;
 
   public LeadershipTerm(Owner owner, Lead lead) {
+    this(owner, lead, new StopRecord());
+  }
+
+  public LeadershipTerm(Owner owner, Lead lead, StopRecord stop) {
+    this(owner, lead, stop, new Run());
+  }
+
+  private LeadershipTerm(Owner owner, Lead lead, StopRecord stop, Run run) {
+    this.stop = stop;
+    this.run = run;
     this.owner = owner;
     this.lead = lead;
+  }
+
+  /** Returns the object for the next term of the same leader. */
+  public LeadershipTerm next() {
+    return new LeadershipTerm(owner, lead, stop, run);
+  }
+
+  StopRecord stopRecord() {
+    return stop;
   }
 
   /** Keeps this term from overwriting the target again, which an earlier one has done. */
@@ -133,6 +154,10 @@ public final class LeadershipTerm {
       throw startInNewTerm("the target lacks batches that it had confirmed");
     }
     fenced = true;
+    boolean hasOwners = sink instanceof OwningSink it && it.owners().isPresent();
+    stop.becomesDue(
+        new StopRecord.Due(
+            begun.term(), Optional.of(run.id()).filter(any -> hasOwners), stored.isPresent()));
     return begun;
   }
 

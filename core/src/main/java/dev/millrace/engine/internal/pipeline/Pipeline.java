@@ -4,6 +4,7 @@ import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
+import dev.millrace.internal.owner.Ownership;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class Pipeline implements AutoCloseable {
   private final String name;
   private final Duration stopWithin;
   private final PipelineParts parts;
+  private final StopRecord stopRecord;
   private final Thread deliverThread;
   private final Thread saveThread;
   private final List<Thread> readThreads = new ArrayList<>();
@@ -35,7 +37,8 @@ public final class Pipeline implements AutoCloseable {
 
   private volatile boolean closing;
 
-  private Pipeline(PipelinePlan plan, PipelineParts parts) {
+  private Pipeline(PipelinePlan plan, PipelineParts parts, StopRecord stopRecord) {
+    this.stopRecord = stopRecord;
     this.name = plan.name();
     this.stopWithin = plan.stopWithin();
     this.parts = parts;
@@ -60,7 +63,7 @@ public final class Pipeline implements AutoCloseable {
     PipelineParts parts =
         PipelineParts.open(
             plan, leadershipTerm, metrics, beginning, new SnapshotRules(), System::nanoTime);
-    return new Pipeline(plan, parts);
+    return new Pipeline(plan, parts, leadershipTerm.stopRecord());
   }
 
   /** Starts the threads. The caller must stop or close the pipeline, also if this fails. */
@@ -185,11 +188,8 @@ public final class Pipeline implements AutoCloseable {
           name);
     }
     if (orderly && saved) {
-      release(() -> opened().store().release(opened().term()));
       // The checkpoint store may be elsewhere, so the target may still not answer.
-      opened()
-          .ownership()
-          .ifPresent(it -> join(Thread.startVirtualThread(() -> release(it::release)), deadline));
+      join(Thread.startVirtualThread(this::release), deadline);
     }
     close();
   }
@@ -205,9 +205,11 @@ public final class Pipeline implements AutoCloseable {
         .isPresent();
   }
 
-  private void release(Runnable write) {
+  private void release() {
     try {
-      write.run();
+      opened().store().release(opened().term());
+      opened().ownership().ifPresent(Ownership::release);
+      stopRecord.markStored();
     } catch (RuntimeException e) {
       LOG.debug("pipeline {}: could not store that it stopped", name, e);
     }

@@ -124,13 +124,23 @@ public record PipelineStart(
       History history = history(stored, beginning, source);
       Optional<StartOwners> owners =
           StartOwners.register(
-              plan, leadershipTerm.run(), sink, history, progress.edits(), overwrite != null);
+              plan,
+              leadershipTerm.run(),
+              sink,
+              source,
+              stored,
+              progress.edits(),
+              overwrite != null);
       if (owners.isPresent()) {
         progress = owners.get().withoutForeignTables(progress);
         overwrite = overwrite == null ? null : owners.get().including(overwrite);
       }
       if (overwrite != null && reader != null && sink instanceof SeizingSink seizing) {
-        overwrite = StartOwners.seizeRows(seizing, reader, progress, overwrite);
+        StartOwners.Seizure seizure =
+            StartOwners.seizeRows(
+                seizing, StartOwners.keepsRows(plan, sink), reader, progress, overwrite);
+        progress = seizure.progress();
+        overwrite = seizure.request();
       }
       SettingChanges settings = settingChanges(plan, history);
       StartFacts facts =
@@ -141,7 +151,11 @@ public record PipelineStart(
 
       CopyState decided =
           ChangedFilters.mark(
-              applyDecision(plan, StartDecision.of(facts), settings), facts, sink, reader);
+              applyDecision(plan, StartDecision.of(facts), settings),
+              facts,
+              plan.settings(),
+              sink,
+              reader);
       CopyState snapshots = times.map(it -> StartTimes.storeIn(decided, it, facts)).orElse(decided);
       if (reader != null && history.hasOtherScope()) {
         // A changed filter can exclude documents that the target already has. The new snapshot
@@ -160,7 +174,7 @@ public record PipelineStart(
         start = start.withExactness(ExactStart.begin(documentTimes.get(), history));
       }
       save(start, stored, store, metrics);
-      Optional<Ownership> ownership = owners.map(StartOwners::complete);
+      Optional<Ownership> ownership = owners.map(it -> it.complete(snapshots));
       leadershipTerm.hasStarted = true;
       logStart(plan, history, begun.term());
       return new PipelineStart(

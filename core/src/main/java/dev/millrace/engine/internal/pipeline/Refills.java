@@ -143,6 +143,18 @@ final class Refills {
   }
 
   /**
+   * Schedules the snapshots of tables that were taken from other pipelines. They leave kept rows in
+   * place.
+   */
+  static CopyState replacing(CopyState copy, Set<Namespace> taken) {
+    Map<Namespace, CollectionCopy> changed = new HashMap<>();
+    taken.stream()
+        .filter(it -> needsOverwriting(copy, it))
+        .forEach(it -> changed.put(it, again(copy, it).claimingTable()));
+    return copy.updating(changed);
+  }
+
+  /**
    * Whether overwriting needs a new snapshot of this collection. It does not if the collection
    * cannot be copied, or if a snapshot that replaces its rows has already begun. Such a snapshot
    * continues: if each start with {@code --overwrite} restarted it, it might never finish.

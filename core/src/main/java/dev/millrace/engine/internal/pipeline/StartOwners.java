@@ -2,13 +2,17 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.internal.owner.Namesakes;
 import dev.millrace.internal.owner.Origin;
+import dev.millrace.internal.owner.OwnSource;
 import dev.millrace.internal.owner.OwnerStore;
+import dev.millrace.internal.owner.Owners;
 import dev.millrace.internal.owner.Ownership;
 import dev.millrace.internal.owner.OwningSink;
 import dev.millrace.internal.owner.Run;
 import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.internal.owner.Writer;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -31,7 +35,7 @@ import java.util.UUID;
  * --overwrite}.
  */
 final class StartOwners {
-  private final OwningSink sink;
+  private final Sink sink;
   private final Ownership ownership;
 
   /** The source's collections whose tables {@code --overwrite} takes from other pipelines. */
@@ -40,7 +44,7 @@ final class StartOwners {
   /** The dropped collections of a predecessor, whose tables {@code --overwrite} empties. */
   private final Map<Namespace, UUID> leftOver = new HashMap<>();
 
-  private StartOwners(OwningSink sink, Ownership ownership) {
+  private StartOwners(Sink sink, Ownership ownership) {
     this.sink = sink;
     this.ownership = ownership;
   }
@@ -60,9 +64,7 @@ final class StartOwners {
     try (Source source =
         plan.source().open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
       String hosts = Origin.of(plan.source(), CopyState.Edits.NONE).hosts();
-      Writer self =
-          new Writer(store.pipeline(), source.deployment(), hosts, "", false, Run.UNKNOWN);
-      new Ownership(store, self, any -> true, Optional.empty()).refuseNamesake();
+      Namesakes.refuse(store, Owners.read(store), source.deployment(), hosts);
     }
   }
 
@@ -71,7 +73,8 @@ final class StartOwners {
       PipelinePlan plan,
       Run run,
       Sink sink,
-      StartFacts.History history,
+      Source source,
+      Optional<Checkpoint> stored,
       CopyState.Edits edits,
       boolean overwrites) {
     if (!(sink instanceof OwningSink owning)) {
@@ -81,28 +84,31 @@ final class StartOwners {
         .owners()
         .map(store -> {
           Origin origin = Origin.of(plan.source(), edits);
-          boolean keepsRows =
-              owning.softDeletes() || new KeptRows(plan.operations(), sink.keepsDropped()).any();
           Writer self =
-              new Writer(
-                  store.pipeline(),
-                  history.deployment(),
-                  origin.hosts(),
-                  Writer.rulesIn(history.scope()),
-                  keepsRows,
-                  run.id());
-          Ownership ownership = new Ownership(store, self, origin.follows(), history.stored());
-          if (history.stored().isEmpty() && !overwrites) {
+              Writer.starting(store.pipeline(), source, origin, keepsRows(plan, sink), run.id());
+          Ownership ownership =
+              new Ownership(
+                  store,
+                  new OwnSource(self, () -> OwnSource.list(plan.source(), edits)),
+                  origin.follows(),
+                  plan.copy().isOn(),
+                  stored);
+          if (stored.isEmpty() && !overwrites) {
             // With a checkpoint, the source has already been compared with the stored one.
-            ownership.refuseNamesake();
+            Namesakes.refuse(store, ownership.owners(), source.deployment(), origin.hosts());
           }
           ownership.register();
-          StartOwners start = new StartOwners(owning, ownership);
+          StartOwners start = new StartOwners(sink, ownership);
           if (overwrites && ownership.owners().hasOthers()) {
             start.findTablesToSeize(plan.source(), edits);
           }
           return start;
         });
+  }
+
+  static boolean keepsRows(PipelinePlan plan, Sink sink) {
+    return (sink instanceof OwningSink it && it.softDeletes())
+        || new KeptRows(plan.operations(), sink.keepsDropped()).any();
   }
 
   /** A neighbour keeps a table if this source has nothing to put there. */
@@ -120,7 +126,10 @@ final class StartOwners {
     }
   }
 
-  /** Also forgets the tables that were found in the target, if they are a neighbour's. */
+  /**
+   * Schedules snapshots of the lost and the seized tables. Forgets the tables that were found in
+   * the target, if they are a neighbour's.
+   */
   CopyState withoutForeignTables(CopyState progress) {
     Map<Namespace, CollectionCopy> known = new HashMap<>(progress.collections());
     boolean hasForgotten =
@@ -131,15 +140,20 @@ final class StartOwners {
                     && ownership.owners().isForeign(it.getKey())
                     && !ownership.isOfPredecessor(it.getKey()));
     // again() raises the revision, so that the stores write the shorter list.
-    return ownership
-        .owners()
-        .withoutForeignTables(hasForgotten ? progress.with(known).again(Set.of()) : progress);
+    CopyState next =
+        ownership
+            .owners()
+            .withoutForeignTables(hasForgotten ? progress.with(known).again(Set.of()) : progress);
+    return next.active() ? Refills.replacing(next, toSeize.keySet()) : next;
   }
 
-  /** Returns the request with the tables that it takes from other pipelines. */
+  /**
+   * Returns the request with the tables whose rows it removes, because they are other pipelines'.
+   */
   Overwrite including(Overwrite request) {
     Set<Namespace> foreign = new HashSet<>(request.foreign());
     foreign.addAll(toSeize.keySet());
+    foreign.removeIf(ownership::inheritsKeptRows);
     return new Overwrite(foreign, request.all());
   }
 
@@ -147,21 +161,34 @@ final class StartOwners {
    * Call it when the first checkpoint is stored. After a crash, a table that was taken earlier
    * would look like the pipeline's own, and get no snapshot.
    */
-  Ownership complete() {
+  Ownership complete(CopyState progress) {
     toSeize.putAll(leftOver);
     ownership.seize(toSeize);
-    sink.guardWith(ownership.guard());
+    ownership.inherit(progress);
+    ownership.findOutdated(progress, sink::collections);
+    ((OwningSink) sink).guardWith(ownership.guard());
     return ownership;
   }
 
-  /** Takes over the rows of the source's collections, and returns the request that sweeps them. */
-  static Overwrite seizeRows(
-      SeizingSink sink, CopySource source, CopyState progress, Overwrite request) {
-    Set<Namespace> foreign =
-        new HashSet<>(sink.seize(source.list(ClusterTime.NONE).copyable().keySet()));
-    // A known collection gets a snapshot anyway. As a foreign one, it would lose its kept rows.
-    foreign.removeAll(progress.collections().keySet());
-    foreign.addAll(request.foreign());
-    return new Overwrite(foreign, request.all());
+  /** What a start has to do after it has taken rows from other pipelines. */
+  record Seizure(CopyState progress, Overwrite request) {}
+
+  /**
+   * Takes over the rows of the source's collections. Such a sink does not record whether their
+   * owner kept rows, so only this pipeline's settings decide.
+   */
+  static Seizure seizeRows(
+      SeizingSink sink,
+      boolean keepsRows,
+      CopySource source,
+      CopyState progress,
+      Overwrite request) {
+    Set<Namespace> seized =
+        sink.seize(source.list(ClusterTime.NONE).copyable().keySet(), keepsRows);
+    Set<Namespace> foreign = new HashSet<>(request.foreign());
+    if (keepsRows) {
+      foreign.removeAll(seized);
+    }
+    return new Seizure(Refills.replacing(progress, seized), new Overwrite(foreign, request.all()));
   }
 }

@@ -37,6 +37,12 @@ final class FilterGuard {
 
   private static final long RETRY_AFTER = TimeUnit.SECONDS.toNanos(2);
 
+  /**
+   * A search is repeated, because scans and {@code $out} bring documents without events. The pause
+   * is this many times as long as the search.
+   */
+  private static final int PAUSE_FACTOR = 100;
+
   private final SnapshotContext context;
   private final SnapshotProgress progress;
   private final ReadRequests reads;
@@ -55,7 +61,7 @@ final class FilterGuard {
     this.isNeeded = progress.all().stream().anyMatch(it -> it.copy().isHeldByFilter());
   }
 
-  /** Searches for a matching document in each collection that waits for its check. */
+  /** Searches for a matching document in each collection that is held. */
   void advance(long now) {
     if (!isNeeded) {
       return;
@@ -63,7 +69,8 @@ final class FilterGuard {
     for (CollectionSnapshot each : progress.pending()) {
       if (checkOf(each) == FilterCheck.FAILED) {
         report(each);
-      } else if (checkOf(each) == FilterCheck.PENDING) {
+      }
+      if (each.copy().isHeldByFilter()) {
         search(each, now);
       }
     }
@@ -76,13 +83,13 @@ final class FilterGuard {
             .anyMatch(it -> checkOf(it) == FilterCheck.PENDING && !it.isMissing());
   }
 
-  /** Whether the target may get this change of a document. A matching document ends the search. */
+  /** Whether the target may get this change of a document. A matching document ends the hold. */
   boolean admit(Change.Streamed change) {
     CollectionSnapshot it = isNeeded ? progress.find(change.namespace()) : null;
     if (it == null) {
       return true;
     }
-    if (checkOf(it) == FilterCheck.PENDING && change instanceof Change.Upsert) {
+    if (it.copy().isHeldByFilter() && change instanceof Change.Upsert) {
       pass(it);
     }
     return !it.copy().isHeldByFilter();
@@ -131,8 +138,8 @@ final class FilterGuard {
     reads.submitChunk(
         new Request<>(
             source -> firstMatch(source, first),
-            outcome -> searched(it, outcome),
-            failure -> searched(it, new Outcome.Refused(failure.failure().message()))));
+            outcome -> searched(it, now, outcome),
+            failure -> searched(it, now, new Outcome.Refused(failure.failure().message()))));
   }
 
   /** A read can end without a row before it has reached the end of the collection. */
@@ -155,18 +162,21 @@ final class FilterGuard {
     return outcome;
   }
 
-  private void searched(CollectionSnapshot it, Outcome outcome) {
+  private void searched(CollectionSnapshot it, long beganAt, Outcome outcome) {
     searching.remove(it.namespace);
-    if (checkOf(it) != FilterCheck.PENDING) {
+    if (!it.copy().isHeldByFilter()) {
       return;
     }
-    it.notBeforeNanos = context.nanoClock().getAsLong() + RETRY_AFTER;
+    long now = context.nanoClock().getAsLong();
+    it.notBeforeNanos = now + RETRY_AFTER;
     switch (outcome) {
       case Outcome.Rows rows when rows.count() > 0 -> pass(it);
-      case Outcome.Rows rows when rows.complete() ->
-          update(it, it.copy().withFilterCheck(FilterCheck.FAILED));
+      case Outcome.Rows rows when rows.complete() -> {
+        it.notBeforeNanos = now + RETRY_AFTER + PAUSE_FACTOR * (now - beganAt);
+        update(it, it.copy().withFilterCheck(FilterCheck.FAILED));
+      }
       case Outcome.Gone(long time) -> it.markMissing(time);
-      case Outcome.Refused(String reason) ->
+      case Outcome.Refused(String reason) when checkOf(it) == FilterCheck.PENDING ->
           update(it, it.copy().withStatus(Status.UNREADABLE, reason));
       default -> {}
     }
@@ -175,7 +185,7 @@ final class FilterGuard {
   private void report(CollectionSnapshot it) {
     if (reported.add(it.namespace) || it.copy().status() != Status.UNREADABLE) {
       String reason =
-          "MR-FILTER-HELD: the changed filter would DELETE every row of %s, because it matches no document. The rows stay, and get no changes. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot %s`"
+          "MR-FILTER-HELD: the changed filter would DELETE every row of %s, because it matches no document. The rows stay, and get no changes, until a document matches. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot %s`"
               .formatted(it.namespace, Shell.word(it.namespace.toString()));
       LOG.warn("{}", reason);
       update(it, it.copy().withStatus(Status.UNREADABLE, reason));

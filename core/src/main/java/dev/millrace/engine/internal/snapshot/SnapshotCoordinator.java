@@ -117,6 +117,11 @@ public final class SnapshotCoordinator {
     return context.suspended().toResume();
   }
 
+  /** Ends the pause of a suspended collection, because its cause has ended. */
+  public void retrySuspended(Namespace name) {
+    context.suspended().tryNow(name);
+  }
+
   CommitPoints commits() {
     return commits;
   }

@@ -199,14 +199,9 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
     return resultOf(submit(writer::collections));
   }
 
-  /** Returns no collection, because a seized table is empty. */
   @Override
-  public Set<Namespace> seize(Set<Namespace> collections) {
-    return resultOf(
-        submit(() -> {
-          writer.seize(collections);
-          return Set.of();
-        }));
+  public Set<Namespace> seize(Set<Namespace> collections, boolean keepsRows) {
+    return resultOf(submit(() -> writer.seize(collections, keepsRows)));
   }
 
   @Override

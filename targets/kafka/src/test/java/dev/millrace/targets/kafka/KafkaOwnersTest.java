@@ -98,7 +98,7 @@ class KafkaOwnersTest extends PipelineFixture {
     become("a");
     put(0);
     become("b");
-    assertThat(sink.seize(Set.of(users, items))).containsExactly(users);
+    assertThat(sink.seize(Set.of(users, items), false)).containsExactly(users);
     become("a");
     put(1);
     become("b");

@@ -1,5 +1,6 @@
 package dev.millrace.sql.state;
 
+import dev.millrace.internal.RowRules;
 import dev.millrace.internal.owner.Claim;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.internal.owner.OwnerStore;
@@ -26,6 +27,7 @@ import java.util.stream.Stream;
  */
 public final class OwnerTables {
   private static final int ROWS_PER_STATEMENT = 1_000;
+  private static final int MOST_LOOKUPS = 100;
 
   private final Dialect dialect;
   private final Connection connection;
@@ -69,10 +71,29 @@ public final class OwnerTables {
   }
 
   public Map<String, Claim> claims() throws SQLException {
+    return claimsWhere("TRUE");
+  }
+
+  /** Returns at least the claims that the transfers replace. */
+  Map<String, Claim> claimsOf(List<OwnerStore.Transfer> transfers) throws SQLException {
+    if (transfers.size() > MOST_LOOKUPS) {
+      return claims();
+    }
+    return claimsWhere(
+        String.join(
+            " OR ",
+            Collections.nCopies(transfers.size(), "(database_name = ? AND collection_name = ?)")),
+        transfers.stream().map(it -> Namespace.parse(it.table())).toArray());
+  }
+
+  private Map<String, Claim> claimsWhere(String condition, Object... parameters)
+      throws SQLException {
     return claims
         .rows(
-            "SELECT database_name, collection_name, pipeline, collection_uuid, state FROM %s",
-            it -> Claim.ofTexts(it.get(2), claims.collection(it), it.get(3), it.get(4)))
+            "SELECT database_name, collection_name, pipeline, collection_uuid, state FROM %s WHERE "
+                + condition,
+            it -> Claim.ofTexts(it.get(2), claims.collection(it), it.get(3), it.get(4)),
+            parameters)
         .stream()
         .collect(Collectors.toMap(it -> it.collection().toString(), it -> it));
   }
@@ -87,7 +108,7 @@ public final class OwnerTables {
                     it.getString(1),
                     dialect.original(it.getString(2)),
                     it.getString(3),
-                    it.getString(4),
+                    RowRules.parse(it.getString(4)),
                     it.getBoolean(5),
                     it.getString(6))));
     return all;
@@ -104,7 +125,7 @@ public final class OwnerTables {
         it.pipeline(),
         dialect.storable(it.deployment()),
         it.hosts(),
-        it.rules(),
+        it.rules().text(),
         it.keepsRows(),
         it.run());
     return Long.parseLong(

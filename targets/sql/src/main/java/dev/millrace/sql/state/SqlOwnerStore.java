@@ -138,16 +138,20 @@ public final class SqlOwnerStore implements OwnerStore {
     List<EarlierPipeline> earlier = new ArrayList<>();
     for (String name : new StateTable(dialect, pipeline).pipelines(connection)) {
       if (!registered.contains(name)) {
+        Set<Namespace> present = names(connection).knownIfAny().keySet();
         new StateTable(dialect, name)
             .read(connection)
             .flatMap(row ->
                 row.checkpoint()
-                    .map(it -> EarlierPipeline.of(name, it, row.owner().isEmpty(), this::tableOf)))
+                    .map(it ->
+                        EarlierPipeline.of(name, it, row.owner().isEmpty(), this::tableOf)
+                            .alsoWriting(
+                                EarlierPipeline.streamedAmong(present, it), this::tableOf)))
             .ifPresent(earlier::add);
       }
     }
     if (writers.isEmpty() && earlier.size() == 1 && earlier.getFirst().tables().isEmpty()) {
-      // The checkpoint of a pipeline without snapshots lists no tables, but it is the only writer.
+      // The only writer also has the tables that it no longer follows.
       earlier.set(
           0,
           earlier.getFirst().alsoWriting(names(connection).knownIfAny().keySet(), this::tableOf));
@@ -188,7 +192,7 @@ public final class SqlOwnerStore implements OwnerStore {
 
   @Override
   public void release(Writer self) {
-    if (access == Access.GRANTED) {
+    if (access != Access.DENIED) {
       database.write(
           "recording the stop in",
           connection -> {
@@ -220,7 +224,7 @@ public final class SqlOwnerStore implements OwnerStore {
             connection -> {
               OwnerTables tables = in(connection);
               tables.lock();
-              Map<String, Claim> stored = tables.claims();
+              Map<String, Claim> stored = tables.claimsOf(transfers);
               if (!transfers.stream()
                   .allMatch(it -> Objects.equals(it.before(), stored.get(it.table())))) {
                 return false;

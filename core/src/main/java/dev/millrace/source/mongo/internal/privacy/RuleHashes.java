@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
@@ -34,11 +35,13 @@ public final class RuleHashes {
    */
   public static PrivateFingerprints ofCollections(PrivateFields rules, @Nullable String database) {
     Map<String, Long> byPattern = new HashMap<>();
+    Map<String, Set<String>> paths = new HashMap<>();
     for (PrivateFields.Field field : rules.fields()) {
       String pattern = (database == null ? "" : database + ".") + field.collections();
       byPattern.merge(pattern, hash(rules, field, ""), Long::sum);
+      paths.computeIfAbsent(pattern, any -> new TreeSet<>()).add(field.path());
     }
-    return new PrivateFingerprints(ofAll(rules), byPattern);
+    return new PrivateFingerprints(ofAll(rules), byPattern, paths);
   }
 
   /**
@@ -47,14 +50,18 @@ public final class RuleHashes {
   public static PrivateFingerprints ofViews(
       PrivateFields rules, Map<Namespace, Set<String>> dependencies) {
     Map<String, Long> byView = new HashMap<>();
+    Map<String, Set<String>> paths = new HashMap<>();
     dependencies.forEach((view, names) -> {
       for (String name : names) {
         for (PrivateFields.Field field : rules.of(new Namespace(view.database(), name), false)) {
           byView.merge(view.toString(), hash(rules, field, name), Long::sum);
+          paths
+              .computeIfAbsent(view.toString(), any -> new TreeSet<>())
+              .add(name + "." + field.path());
         }
       }
     });
-    return new PrivateFingerprints(ofAll(rules), byView);
+    return new PrivateFingerprints(ofAll(rules), byView, paths);
   }
 
   /** A new key changes only hashed values, so the other rules do not depend on it. */

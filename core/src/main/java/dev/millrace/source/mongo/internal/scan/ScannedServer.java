@@ -68,8 +68,7 @@ public record ScannedServer(
     }
     // Only the name of the replica set is known, and a set that was rebuilt without its data has
     // the same name. Add the random id of the user's account, which differs after a rebuild.
-    String user = userId(client);
-    return user.isEmpty() ? facts.deployment() : facts.deployment() + "/" + user;
+    return DeploymentIds.withUser(facts.deployment(), userId(client));
   }
 
   /** Whether the server has a change stream that Millrace can use. */
@@ -143,7 +142,8 @@ public record ScannedServer(
         .orElseGet(() -> userId(client));
   }
 
-  private static String userId(MongoClient client) {
+  /** The random id of the account that is logged in; empty if it has none. */
+  public static String userId(MongoClient client) {
     return MongoRefusals.preferred(
             "usersInfo",
             "it cannot notice that the URI leads to another server",

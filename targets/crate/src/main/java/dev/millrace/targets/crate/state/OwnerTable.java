@@ -7,6 +7,7 @@ import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.writer.storage.internal.OwnerRecords;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.function.LongConsumer;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
@@ -50,8 +51,22 @@ final class OwnerTable implements OwnerRecords {
     String select =
         "SELECT id, revision, content FROM %s LIMIT %s"
             .formatted(table, CrateRecords.MAX_COLLECTIONS);
+    return entries(select);
+  }
+
+  /** A lookup by primary key needs no refresh. */
+  @Override
+  public List<Entry> read(Set<String> ids) {
+    if (!isCreated || ids.size() != 1) {
+      return OwnerRecords.super.read(ids);
+    }
+    return entries(
+        "SELECT id, revision, content FROM %s WHERE id = ?".formatted(table), ids.toArray());
+  }
+
+  private List<Entry> entries(String select, Object... parameters) {
     return client
-        .run("reading from", NAME, select)
+        .run("reading from", NAME, select, parameters)
         .rows()
         .valueStream()
         .map(it ->

@@ -119,11 +119,7 @@ public final class VacantTables {
         transaction,
         format.columns().stream().filter(format::exists).map(RowFormat.Column::id).toList());
     UpdateProperties labels =
-        transaction
-            .updateProperties()
-            .set(TableLabel.FIRST_ID.key(), TableLabel.firstId(table))
-            .set(TableLabel.ID.key(), IcebergNames.randomId())
-            .set(TableLabel.PIPELINE.key(), lake.pipeline())
+        TableLabel.handOver(transaction.updateProperties(), table, lake.pipeline())
             .set(TableLabel.NAME.key(), name);
     Stream.of(
             TableLabel.COLLECTION,

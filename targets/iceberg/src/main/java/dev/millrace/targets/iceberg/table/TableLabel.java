@@ -1,10 +1,12 @@
 package dev.millrace.targets.iceberg.table;
 
+import dev.millrace.targets.iceberg.settings.IcebergNames;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.UpdateProperties;
 
 /**
  * The properties that Millrace gives its tables. Unlike a snapshot's summary, they survive expiry.
@@ -44,6 +46,14 @@ public enum TableLabel {
     Snapshot current = table.currentSnapshot();
     return update.set(
         COMMIT.key(), current == null ? "" : current.summary().getOrDefault(COMMIT.key(), ""));
+  }
+
+  /** Gives the table to a pipeline. Its former owner notices the new id. */
+  public static UpdateProperties handOver(UpdateProperties labels, Table table, String pipeline) {
+    return labels
+        .set(FIRST_ID.key(), firstId(table))
+        .set(ID.key(), IcebergNames.randomId())
+        .set(PIPELINE.key(), pipeline);
   }
 
   /** The {@link #ID} at the table's creation. It is in the names of its folder and its files. */

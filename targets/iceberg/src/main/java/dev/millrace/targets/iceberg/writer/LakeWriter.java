@@ -163,11 +163,19 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
   }
 
   /**
-   * Empties the tables of other pipelines that these collections need, and makes them this
-   * pipeline's.
+   * Takes the tables of other pipelines that these collections need, and returns those that still
+   * have their rows.
    */
-  public void seize(Set<Namespace> collections) {
-    collections.forEach(tables::seize);
+  public Set<Namespace> seize(Set<Namespace> collections, boolean keepsRows) {
+    Set<Namespace> withRows = new HashSet<>();
+    for (Namespace each : collections) {
+      if (keepsRows && tables.adopt(each)) {
+        withRows.add(each);
+      } else {
+        tables.seize(each);
+      }
+    }
+    return withRows;
   }
 
   private void continueFrom(Contents contents) {

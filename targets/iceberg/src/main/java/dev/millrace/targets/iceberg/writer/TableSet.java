@@ -171,7 +171,30 @@ final class TableSet {
         collection, it -> CollectionTable.planned(context, it, freeName(it)));
   }
 
-  /** Takes the table that the collection needs from another pipeline. */
+  /**
+   * Takes the table that the collection needs from another pipeline, with its rows. Returns false
+   * if there is none.
+   */
+  boolean adopt(Namespace collection) {
+    String name = nameFor(collection);
+    Table table = context.lake().findOfOtherPipeline(name).orElse(null);
+    if (table == null) {
+      return false;
+    }
+    LOG.info(
+        "pipeline {} takes over table {} and its kept rows from pipeline {}",
+        context.lake().pipeline(),
+        name,
+        TableLabel.PIPELINE.of(table));
+    TableLabel.handOver(table.updateProperties(), table, context.lake().pipeline())
+        .set(TableLabel.COLLECTION.key(), collection.toString())
+        .commit();
+    tables.remove(collection);
+    recover(name, table);
+    return true;
+  }
+
+  /** As {@link #adopt}, but empties the table. */
   void seize(Namespace collection) {
     context.vacant().seize(nameFor(collection));
   }

@@ -299,7 +299,7 @@ public final class KafkaSink
   }
 
   @Override
-  public Set<Namespace> seize(Set<Namespace> collections) {
+  public Set<Namespace> seize(Set<Namespace> collections, boolean keepsRows) {
     TransactionWriter transactions = Objects.requireNonNull(writerState).writer;
     return config.value() == ValueForm.DOCUMENT
         ? clients.translatingErrors(

@@ -29,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import org.bson.BsonBinary;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,7 +57,8 @@ public final class WayBackStart {
     this.config = config;
     this.state = state;
     this.written = new WrittenCollections(target, config.database(), pipeline);
-    this.ownerStore = new MongoOwnerStore(target, config, pipeline);
+    this.ownerStore =
+        new MongoOwnerStore(target, config, state, written, target::translatingErrors);
     this.writer =
         new DefinitionWriter(
             target,
@@ -87,7 +89,7 @@ public final class WayBackStart {
           SourceDefinitions.readSource(
               "what the cut-over has moved",
               () -> new MovedNames(source.client(), config.database()).read(ended))) {
-        if (owners.isForeign(moved.name())) {
+        if (owners.isForeign(moved.name()) && !takeFromFormerCopy(owners, moved)) {
           // Its snapshot wins the collection or suspends it.
           continue;
         }
@@ -112,6 +114,15 @@ public final class WayBackStart {
               true, 0, false, copies, start.clusterTime(), 0, false, CopyState.Edits.NONE);
       return new Checkpoint(start, Term.NONE, "", "", "", copy);
     }
+  }
+
+  /**
+   * The old MongoDB may once have been the target of a pipeline. The cut-over has shown that its
+   * original equals the moved collection.
+   */
+  private boolean takeFromFormerCopy(Owners owners, MovedNames.Moved moved) {
+    return original(moved).isPresent()
+        && owners.takeEqualTable(moved.name(), moved.uuid().map(BsonBinary::asUuid).orElse(null));
   }
 
   /** Lets a snapshot replace the collection that has taken the place of a moved one. */

@@ -1,0 +1,217 @@
+package dev.millrace.owners;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.MongoException;
+import dev.millrace.cli.Ran;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.awaitility.core.ConditionFactory;
+
+/**
+ * Draws what operators rightly do with one pipeline, and follows Millrace's advice. After each
+ * step, all tables must become current.
+ */
+final class CarefulOperator implements AutoCloseable {
+  enum Kind {
+    MIRROR,
+    ARCHIVE,
+    STREAM
+  }
+
+  private enum Step {
+    RENAME,
+    RENAME_AND_RETURN,
+    RENAME_AROUND_AN_IMPORT,
+    BLUE_AND_GREEN,
+    MOVE_THE_SOURCE,
+    CHANGE_A_SETTING,
+    STOP_DURING_AN_OUTAGE
+  }
+
+  private final Path folder;
+  private final Kind kind;
+  private final MovingSource source;
+  private final SharedTarget target;
+  private final Random random;
+  private final List<Neighbour> started = new ArrayList<>();
+  private final List<String> masked = new ArrayList<>(List.of("email"));
+  private Neighbour current;
+  private String name;
+
+  CarefulOperator(Path folder, Kind kind, MovingSource source, SharedTarget target, Random random) {
+    this.folder = folder;
+    this.kind = kind;
+    this.source = source;
+    this.target = target;
+    this.random = random;
+  }
+
+  /** Takes each kind of step once in each round. */
+  void act(int rounds, List<String> log) throws IOException {
+    if (random.nextBoolean()) {
+      log.add("COPY");
+      copy();
+    }
+    startUnderNewName();
+    writeAndCheck();
+    for (int round = 0; round < rounds; round++) {
+      List<Step> steps = new ArrayList<>(List.of(Step.values()));
+      Collections.shuffle(steps, random);
+      for (Step step : steps) {
+        log.add(step.name());
+        take(step);
+        writeAndCheck();
+      }
+    }
+  }
+
+  private void copy() {
+    source.write(random);
+    Ran ran =
+        Ran.of(
+            Stream.concat(Stream.of("copy", source.uri()), target.arguments().stream()).toList());
+    assertThat(ran.code()).as(ran.err()).isZero();
+  }
+
+  private void take(Step step) throws IOException {
+    switch (step) {
+      case RENAME -> {
+        stop();
+        startUnderNewName();
+      }
+      case RENAME_AND_RETURN -> {
+        String former = name;
+        take(Step.RENAME);
+        writeAndCheck();
+        stop();
+        start(former);
+      }
+      case RENAME_AROUND_AN_IMPORT -> {
+        stop();
+        if (kind == Kind.STREAM) {
+          startUnderNewName();
+          source.rebuild();
+        } else {
+          source.rebuild();
+          startUnderNewName();
+        }
+      }
+      case BLUE_AND_GREEN -> deployBesideTheOwner();
+      case MOVE_THE_SOURCE -> {
+        stop();
+        source.moveToNextServer();
+        startUnderNewName();
+        source.write(random);
+        assertThat(awaitAdvice()).contains("--overwrite");
+        current.startOverwriting();
+        awaitRows();
+      }
+      case CHANGE_A_SETTING -> {
+        stop();
+        masked.add("field" + masked.size());
+        if (random.nextBoolean()) {
+          start(name);
+        } else {
+          startUnderNewName();
+        }
+      }
+      case STOP_DURING_AN_OUTAGE -> {
+        source.duringOutage(() -> {
+          Neighbourhood.patiently().until(() -> current.state() instanceof PipelineState.Retrying);
+          stop();
+        });
+        startUnderNewName();
+      }
+    }
+  }
+
+  private void deployBesideTheOwner() throws IOException {
+    Neighbour blue = current;
+    if (random.nextInt(3) == 0) {
+      masked.add("field" + masked.size());
+    }
+    startUnderNewName();
+    source.write(random);
+    assertThat(awaitAdvice()).contains("stop it");
+    awaitRows();
+    blue.close();
+  }
+
+  private void startUnderNewName() throws IOException {
+    start("shop" + started.size());
+  }
+
+  private void start(String next) throws IOException {
+    name = next;
+    current =
+        new Neighbour(
+            folder,
+            "{name: %s, snapshot: %s, source: {uri: '%s', private: {collections: {products: {mask: %s}}}%s}, sink: {%s}}"
+                .formatted(
+                    name,
+                    kind == Kind.STREAM ? "never" : "initial",
+                    source.uri(),
+                    masked,
+                    kind == Kind.ARCHIVE ? ", operations: [insert, update, replace]" : "",
+                    target.sink()));
+    started.add(current);
+    current.start();
+  }
+
+  private void stop() {
+    current.close();
+    patiently()
+        .untilAsserted(() -> assertThat(target.reader().unstopped()).as("not stopped").isEmpty());
+  }
+
+  private String awaitAdvice() {
+    return patiently()
+        .until(
+            () ->
+                current.state().detail()
+                    + current.snapshots().collections().stream()
+                        .map(CopyView.Collection::reason)
+                        .toList(),
+            it -> it.contains("the table belongs to"));
+  }
+
+  private void writeAndCheck() {
+    source.write(random);
+    awaitRows();
+    patiently()
+        .untilAsserted(() -> {
+          assertThat(current.state()).isInstanceOf(PipelineState.Running.class);
+          assertThat(current.snapshots().collections())
+              .noneMatch(it -> it.suspended() || it.status().isPending());
+        });
+  }
+
+  private void awaitRows() {
+    for (String table : MovingSource.COLLECTIONS) {
+      patiently()
+          .untilAsserted(() ->
+              assertThat(target.reader().labels(table))
+                  .as("%s, while %s is %s", table, name, current.state())
+                  .containsExactlyInAnyOrderElementsOf(source.labels(table)));
+    }
+  }
+
+  private static ConditionFactory patiently() {
+    return Neighbourhood.patiently()
+        .ignoreExceptionsMatching(it -> it instanceof SQLException || it instanceof MongoException);
+  }
+
+  @Override
+  public void close() {
+    started.forEach(Neighbour::close);
+  }
+}
