@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
@@ -87,19 +88,18 @@ public final class SettingChanges {
     }
   }
 
-  /** Returns the checkpoint with new values for the settings whose keys have this prefix. */
+  /** Returns the checkpoint with new values for the settings with these keys. */
   @Internal
   public static Checkpoint replacing(
-      String prefix, Checkpoint stored, List<LastingSetting> settings) {
+      Predicate<String> keys, Checkpoint stored, List<LastingSetting> settings) {
     StringJoiner next =
         new SettingChanges(
-                Optional.of(stored),
-                settings.stream().filter(it -> it.key().startsWith(prefix)).toList())
+                Optional.of(stored), settings.stream().filter(it -> keys.test(it.key())).toList())
             .toStore;
     ENTRY
         .matcher(stored.settings())
         .results()
-        .filter(it -> !it.group(1).startsWith(prefix))
+        .filter(it -> !keys.test(it.group(1)))
         .forEach(it -> next.add(it.group()));
     if (parse(next.toString()).equals(parse(stored.settings()))) {
       return stored;

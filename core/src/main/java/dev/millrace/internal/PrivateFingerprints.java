@@ -94,7 +94,7 @@ public record PrivateFingerprints(
         : (path + ".").startsWith(outer + ".");
   }
 
-  private List<String> pathsIn(Namespace collection) {
+  List<String> pathsIn(Namespace collection) {
     return paths.entrySet().stream()
         .filter(it -> NamePattern.matches(it.getKey(), collection.toString()))
         .flatMap(it -> it.getValue().stream())

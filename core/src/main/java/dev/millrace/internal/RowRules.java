@@ -69,6 +69,20 @@ public record RowRules(
     return !documents.partsOf(name).containsAll(former.documents.partsOf(name));
   }
 
+  /** Returns these rules with the private fields that the former ones had in these collections. */
+  public RowRules stillHiding(RowRules former, List<Namespace> collections) {
+    Map<String, Long> sums = new HashMap<>(privateFields.byPattern());
+    Map<String, Set<String>> paths = new HashMap<>(privateFields.paths());
+    for (Namespace name : collections) {
+      if (!privateFields.hidesAllOf(former.privateFields, name)) {
+        sums.putIfAbsent(name.toString(), 0L);
+        paths.put(name.toString(), new TreeSet<>(former.privateFields.pathsIn(name)));
+      }
+    }
+    return new RowRules(
+        documents, new PrivateFingerprints(privateFields.ofAll(), sums, paths), isComplete);
+  }
+
   public boolean hasViews() {
     return DocumentFingerprints.hasViews(documents.text() + " /");
   }
@@ -78,7 +92,7 @@ public record RowRules(
    * first word.
    */
   public String text() {
-    if (!isComplete || documents.text().isEmpty()) {
+    if (!isComplete || equals(NONE)) {
       return documents.text();
     }
     StringBuilder text =

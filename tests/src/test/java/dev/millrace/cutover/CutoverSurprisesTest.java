@@ -8,6 +8,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoDatabase;
 import dev.millrace.cli.Ran;
 import dev.millrace.harness.Relay;
 import dev.millrace.lab.Lab;
@@ -189,5 +190,29 @@ class CutoverSurprisesTest {
     Ran repair = Ran.of(List.of("verify", "--repair", file));
     assertThat(documents(move.source, "users")).as(repair.err()).hasSize(2);
     ended(0, move.cutover(), "after the way back started");
+  }
+
+  @Test
+  void theWayBackWritesToAFormerCopy() throws IOException {
+    MongoDatabase first = Lab.standalone().client().getDatabase(move.source.getName());
+    first.getCollection("users").insertOne(new Document("_id", 1));
+    ended(
+        0,
+        Ran.of(
+            List.of(
+                "copy",
+                Lab.standalone().uri(first.getName()),
+                Lab.mongo().uri(first.getName()),
+                "--set=database=" + move.own)),
+        "");
+    first.drop();
+    Relay there = replicate("", "definitions: true,");
+    Path file = move.write("back.yaml", ended(0, move.cutover(), "is complete").out());
+    there.stop();
+
+    move.program("run", file.toString()).inThisJvm().run();
+    move.inTarget("{insert: 'users', documents: [{_id: 2}]}");
+
+    await().until(() -> documents(move.source, "users").size() == 2);
   }
 }

@@ -55,8 +55,8 @@ final class Neighbour implements AutoCloseable {
     return startAs(config);
   }
 
-  Neighbour startOverwriting() {
-    return startAs(config.overwriting(Set.of()));
+  Neighbour startOverwriting(Namespace... foreign) {
+    return startAs(config.overwriting(Set.of(foreign)));
   }
 
   private Neighbour startAs(PipelineConfig pipeline) {

@@ -1,6 +1,7 @@
 package dev.millrace.owners;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.mongodb.MongoNamespace;
 import com.mongodb.client.MongoClient;
@@ -10,6 +11,7 @@ import com.mongodb.client.model.RenameCollectionOptions;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
+import dev.millrace.model.MillraceException;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.io.IOException;
@@ -229,5 +231,25 @@ abstract class OwnerCases {
       insert(other, "events", 4, 5);
       east.awaitRows("events", 5);
     }
+  }
+
+  @Test
+  void aSuccessorThatRepeatsARenameLosesNoRow() throws IOException {
+    Neighbour blue = streaming("blue").start();
+    insert(production, "upload", 0, 3);
+    blue.awaitRows("upload", 3);
+    Neighbour green = streaming("green").start();
+    green.close();
+    production.getCollection("upload").renameCollection(new MongoNamespace(database, "orders"));
+    blue.awaitRows("orders", 3).close();
+    insert(production, "users", 0, 1);
+
+    green.start();
+    await()
+        .ignoreExceptionsInstanceOf(MillraceException.class)
+        .until(() ->
+            green.state().detail().contains("has already applied it")
+                || !green.keys("users").isEmpty());
+    assertThat(green.keys("orders")).hasSize(3);
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import com.mongodb.client.model.Filters;
 import dev.millrace.cli.Ran;
 import dev.millrace.lab.Lab;
+import dev.millrace.model.Namespace;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.sql.Connection;
@@ -178,5 +179,42 @@ class SqliteOwnersTest extends SqlOwnerCases {
     Ran verified = after.command("verify");
     assertThat(verified.code()).as(verified.err()).isZero();
     assertThat(before.command("verify").err()).contains("MR-SETTINGS-DIFFER");
+  }
+
+  @Test
+  void aCollectionThatMovesWithoutItsMaskNeedsConsent() throws IOException {
+    insert(production, "users", 0, 1);
+    ofProduction("shop", ", private: {mask: [n]}").start().awaitConsistent().close();
+    ofProduction("shop", ", exclude: [users]").start().start();
+
+    assertThat(ofProduction("users", "").start().awaitSuspended("users"))
+        .contains("private fields");
+  }
+
+  @Test
+  void aDropDuringTheWaitForTheOwnerIsMadeUp() throws Exception {
+    insert(production, "orders", 0, 2);
+    ofProduction("blue", "").start().awaitConsistent().close();
+    execute("UPDATE millrace_pipelines SET run = 'lagging on another machine'");
+    Neighbour green = ofProduction("green", "").start();
+    green.awaitSuspended("orders");
+    production.getCollection("orders").drop();
+    insert(production, "users", 0, 1);
+    assertThat(green.awaitRows("users", 1).keys("orders")).hasSize(2);
+
+    execute("UPDATE millrace_pipelines SET run = '' WHERE pipeline = 'blue'");
+    green.awaitRows("orders", 0).awaitConsistent();
+  }
+
+  @Test
+  void aRetriedCopyStillKeepsTheRowsThatItHasTaken() throws IOException {
+    insert(production, "orders", 0, 2);
+    ofProduction("old", ARCHIVE).start().awaitConsistent().close();
+    production.getCollection("orders").deleteOne(Filters.eq(0));
+    Neighbour next = ofProduction("next", ARCHIVE);
+    Namespace orders = new Namespace(database, "orders");
+
+    next.startOverwriting(orders).startOverwriting(orders).awaitConsistent().close();
+    assertThat(next.keys("orders")).hasSize(2);
   }
 }

@@ -43,6 +43,6 @@ final class DroppedCollections {
   }
 
   private static int limit(Owners owners) {
-    return owners.hasNeighbours() ? KEPT_WITH_NEIGHBOURS : KEPT_ALONE;
+    return owners.neighbours().isEmpty() ? KEPT_ALONE : KEPT_WITH_NEIGHBOURS;
   }
 }

@@ -85,19 +85,18 @@ public final class OwnSource {
    */
   private boolean compare(Writer other, Map<Namespace, UUID> its) {
     boolean haveIds = DeploymentIds.areComparable(other.deployment(), self.deployment());
-    if (haveIds && other.deployment().equals(self.deployment())) {
-      return true;
-    }
-    // A user that was created again has another id on the same server.
+    boolean hasSameId = haveIds && other.deployment().equals(self.deployment());
+    // A user's id proves less: it changes if the user is created again, and a backup can carry it
+    // to another server.
     if (haveIds && !self.deployment().contains(DeploymentIds.BY_USER)) {
-      return false;
+      return hasSameId;
     }
     Map<Namespace, UUID> ours = unique(collections().orElse(Map.of()));
     Map<Namespace, UUID> theirs = unique(its);
     if (!Collections.disjoint(Set.copyOf(ours.values()), theirs.values())) {
       return true;
     }
-    boolean differ = haveIds || !Collections.disjoint(ours.keySet(), theirs.keySet());
+    boolean differ = haveIds ? !hasSameId : !Collections.disjoint(ours.keySet(), theirs.keySet());
     return !differ && !self.hosts().isEmpty() && self.hosts().equals(other.hosts());
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.internal.owner;
 
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
@@ -62,6 +63,14 @@ public interface OwnerStore {
 
   /** Whether a process that runs another pipeline is connected to the target; empty if unknown. */
   default Optional<Boolean> isConnected(String otherPipeline) {
+    return Optional.empty();
+  }
+
+  /**
+   * Another pipeline's last checkpoint. A target that recognizes repeated renames need not supply
+   * it.
+   */
+  default Optional<Checkpoint> checkpointOf(String otherPipeline) {
     return Optional.empty();
   }
 

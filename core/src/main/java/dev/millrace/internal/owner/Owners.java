@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -146,15 +145,20 @@ public final class Owners {
   }
 
   private static boolean hasRowsBeyond(Writer other, Writer active, Namespace name) {
-    boolean hasOtherSource =
-        DeploymentIds.areComparable(other.deployment(), active.deployment())
-            && !other.deployment().equals(active.deployment());
-    boolean haveFilters =
-        Stream.of(other, active)
-            .noneMatch(it -> it.rules().fingerprintOf(name).selection().isEmpty());
-    return hasOtherSource
-        || (other.keepsRows() && !active.keepsRows())
-        || (haveFilters && !other.rules().agreeWith(active.rules(), name));
+    if (other.deployment().isEmpty()) {
+      // Its checkpoint is not in the target. Until its own upgrade, the table is treated as 1.0
+      // treated it.
+      return false;
+    }
+    boolean hasStopped = other.run().isEmpty();
+    boolean hasSameSource =
+        DeploymentIds.isUnique(other.deployment())
+            ? other.deployment().equals(active.deployment())
+            : hasStopped && (active.deployment() + "/").startsWith(other.deployment() + "/");
+    boolean hasAllRows =
+        active.rules().agreeWith(other.rules(), name)
+            || active.rules().fingerprintOf(name).selection().isEmpty();
+    return !hasSameSource || !hasAllRows || (other.keepsRows() && !active.keepsRows());
   }
 
   /** Whether the upgrade of another pipeline can make the table a shared one. */
@@ -186,9 +190,9 @@ public final class Owners {
     return !earlierUsers.containsKey(store.tableOf(collection));
   }
 
-  /** Whether any other pipeline has used the target, even if it has no table. */
-  boolean hasNeighbours() {
-    return writers.keySet().stream().anyMatch(it -> !it.equals(store.pipeline()));
+  /** The other pipelines that have used the target, even if they have no table. */
+  List<Writer> neighbours() {
+    return writers.values().stream().filter(it -> !it.pipeline().equals(store.pipeline())).toList();
   }
 
   /**

@@ -5,6 +5,7 @@ import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.table.TableStep;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -30,7 +31,7 @@ public final class Ownership {
   private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
 
   private final OwnerStore store;
-  private final Writer self;
+  private Writer self;
   private final Predicate<Namespace> follows;
 
   private final OwnSource source;
@@ -81,46 +82,12 @@ public final class Ownership {
 
   /** Records that the pipeline runs, and which of its tables it still follows. */
   public void register() {
-    // The claims come first. Once a pipeline is registered, its checkpoint no longer implies any.
-    claims.change(this::reviewedClaims);
-    store.register(self);
-    // A table may have been taken before the store began to watch for that.
-    reread();
+    self = new Registration(store, claims, source, follows, takesSnapshots).run();
     Map<Namespace, String> shared = new TreeMap<>();
     claimed().stream()
         .filter(owners()::isShared)
         .forEach(it -> shared.put(it, OwnerMessages.sharing(owners().othersOf(it))));
     warn(OwnerMessages.SHARED, shared);
-  }
-
-  private Map<String, Optional<Claim>> reviewedClaims() {
-    Map<String, Optional<Claim>> next = new HashMap<>();
-    owners().own().forEach((table, it) -> next.put(table, Optional.of(reviewed(table, it))));
-    return next;
-  }
-
-  private Claim reviewed(String table, Claim claim) {
-    boolean isSameTable = store.tableOf(claim.collection()).equals(table);
-    boolean isFollowed = isSameTable && follows.test(claim.collection());
-    if (claim.isShared()) {
-      // A shared claim names only one pipeline's collection, which this one may map elsewhere.
-      return (isFollowed && mayHaveWritten(claim)) || !isSameTable
-          ? claim
-          : claim.without(self.pipeline());
-    }
-    return takesSnapshots && claim.state() == Claim.State.SEIZED
-        ? claim
-        : claim.with(isFollowed ? Claim.State.FOLLOWED : Claim.State.LEFT);
-  }
-
-  /**
-   * At its upgrade, a pipeline without snapshots seems to have written every table that its
-   * settings include.
-   */
-  private boolean mayHaveWritten(Claim claim) {
-    return takesSnapshots
-        || owners().isRegistered(self)
-        || source.collections().map(it -> it.containsKey(claim.collection())).orElse(true);
   }
 
   /**
@@ -183,12 +150,16 @@ public final class Ownership {
   /** Returns the collections whose owners have stopped meanwhile. No batch may be in flight. */
   public Set<Namespace> checkWaits() {
     reread();
-    return waits.check(succession());
+    Set<Namespace> over = waits.check(succession());
+    over.removeIf(it -> !refusals.containsKey(it) && !store.hasTable(it));
+    return over;
   }
 
   /** See {@link Succession#keepsRows}. */
   public boolean inheritsKeptRows(Namespace name) {
-    return succession().keepsRows(name);
+    // An earlier attempt of this start may have taken the table already.
+    boolean isTaken = owners().isOwn(name) && !owners().isShared(name);
+    return isTaken ? self.keepsRows() : succession().keepsRows(name);
   }
 
   /** Records the pipeline's stop, so that a successor can follow it. */
@@ -268,7 +239,7 @@ public final class Ownership {
           && !PrivateFields.isTemporary(name)) {
         news.put(name, refusal(name));
       }
-      if (obstacle == Succession.Obstacle.RUNNING && request.uuid() != null) {
+      if (obstacle == Succession.Obstacle.RUNNING && takesSnapshots) {
         waits.begin(name, request.uuid());
       } else if (obstacle != null || owners().isOwn(name)) {
         waits.end(name);
@@ -407,6 +378,15 @@ public final class Ownership {
 
   boolean hasRowsOfOwnSource(Namespace name) {
     return succession().hasRowsOfOwnSource(name);
+  }
+
+  boolean hasWaitedFor(Namespace name) {
+    return waits.isOver(name);
+  }
+
+  /** Returns another pipeline that has already delivered this rename. */
+  Optional<Writer> delivererOf(TableStep.Rename step) {
+    return succession().delivererOf(step);
   }
 
   boolean keepsRows() {

@@ -16,7 +16,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /** Decides for each step of a batch what it may do to its tables. */
@@ -36,6 +35,9 @@ final class StepGuard implements TableGuard {
 
   private Set<Namespace> ended = Set.of();
 
+  /** Without snapshots, the collections whose creation this start has delivered. */
+  private final Set<Namespace> created = new HashSet<>();
+
   StepGuard(Ownership ownership) {
     this.ownership = ownership;
   }
@@ -49,6 +51,7 @@ final class StepGuard implements TableGuard {
     if (!checkpoint.copy().active()) {
       refuseToSkip(needed);
       steps.forEach(this::refuseRenameOfForeignTable);
+      refuseRepeatedRenames(steps);
     }
     List<TableStep> admitted = new ArrayList<>(steps.size());
     warnOfSkippedEnds();
@@ -62,8 +65,14 @@ final class StepGuard implements TableGuard {
             .filter(it -> !ownership.isSettled(it.getKey(), it.getValue()))
             .map(Map.Entry::getKey)
             .toList();
+    List<Namespace> missing =
+        needed.removed().stream()
+            .filter(it ->
+                ended.contains(it)
+                    || (ownership.hasWaitedFor(it) && NeededTables.uuidOf(it, progress) == null))
+            .toList();
     boolean mayBeOutdated =
-        Stream.concat(unsettled.stream(), ended.stream()).anyMatch(this::isForeignAndFollowed)
+        Stream.concat(unsettled.stream(), missing.stream()).anyMatch(this::isForeignAndFollowed)
             || needed.removed().stream().anyMatch(it -> ownership.owners().claimOf(it).isEmpty())
             || needed.endangered().anyMatch(this::mayHaveNewPartner);
     if (mayBeOutdated) {
@@ -74,7 +83,7 @@ final class StepGuard implements TableGuard {
     Map<Namespace, Ownership.Request> requests = needed.withLaterSnapshots();
     // An owner that has stopped will not deliver the end of its collection.
     List<Namespace> orphans =
-        ended.stream()
+        missing.stream()
             .filter(this::isForeignAndFollowed)
             .filter(ownership::hasRowsOfOwnSource)
             .toList();
@@ -109,17 +118,42 @@ final class StepGuard implements TableGuard {
   }
 
   private void warnOfSkippedEnds() {
-    Map<Namespace, String> texts = new TreeMap<>();
     for (Namespace name : ended) {
       List<Writer> others = ownership.owners().othersOf(name);
       if (!others.isEmpty() && ownership.follows(name) && !PrivateFields.isTemporary(name)) {
-        texts.put(
-            name,
-            "this pipeline leaves the rows in the table after a drop or rename, because they can be those of "
-                + OwnerMessages.described(others));
+        ownership.warn(
+            ownership.owners().isOwn(name) ? OwnerMessages.SHARED : OwnerMessages.FOREIGN,
+            Map.of(
+                name,
+                "this pipeline leaves the rows in the table after a drop or rename, because they can be those of "
+                    + OwnerMessages.described(others)));
       }
     }
-    ownership.warn(OwnerMessages.FOREIGN, texts);
+  }
+
+  /**
+   * A successor repeats the changes that its predecessor delivered while it waited. A repeated
+   * rename would replace the moved rows with the few that were repeated.
+   */
+  private void refuseRepeatedRenames(List<TableStep> steps) {
+    for (TableStep step : steps) {
+      if (step instanceof TableStep.Create it) {
+        created.add(it.namespace());
+      } else if (step instanceof TableStep.Drop it) {
+        created.remove(it.namespace());
+      } else if (step instanceof TableStep.Rename it
+          && !created.remove(it.from())
+          && !it.keepsRows()) {
+        ownership
+            .delivererOf(it)
+            .ifPresent(other -> {
+              throw Failure.fatal(
+                  OwnerMessages.FOREIGN,
+                  "the rename of %s to %s would DELETE rows, because %s has already applied it. Set `snapshot: initial`, which makes both tables current"
+                      .formatted(it.from(), it.to(), other.description()));
+            });
+      }
+    }
   }
 
   /** Only a snapshot could bring the rows to the new name. */
@@ -168,7 +202,6 @@ final class StepGuard implements TableGuard {
    * ignore their versions.
    */
   private TableStep.Rows overSeizedRows(TableStep.Rows step) {
-
     Map<Namespace, Set<String>> renewed = new HashMap<>(step.renewed());
     step.byNamespace()
         .forEach((name, rows) -> {
@@ -191,7 +224,6 @@ final class StepGuard implements TableGuard {
   }
 
   private List<TableStep> allowedRename(TableStep.Rename step) {
-
     boolean mayEmpty = mayRemove(step.from());
     boolean mayMove = mayRemove(step.to()) && mayEmpty && !ownership.owners().isSeized(step.from());
     if (unfilled.remove(step.from()) || !mayMove) {

@@ -1,11 +1,17 @@
 package dev.millrace.internal.owner;
 
 import dev.millrace.internal.DeploymentIds;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -90,6 +96,23 @@ public final class Succession {
     return source.self().keepsRows()
         && owners.othersOf(collection).stream()
             .anyMatch(it -> it.keepsRows() || !owners.isRegistered(it));
+  }
+
+  /** Finds a pipeline of the same source that has written both tables up to the rename's time. */
+  Optional<Writer> delivererOf(TableStep.Rename step) {
+    return owners.neighbours().stream()
+        .filter(other ->
+            store.checkpointOf(other.pipeline()).filter(it -> hasDelivered(it, step)).isPresent())
+        .filter(this::isSameSource)
+        .findFirst();
+  }
+
+  private static boolean hasDelivered(Checkpoint stored, TableStep.Rename step) {
+    CollectionCopy copy = stored.copy().collections().get(step.to());
+    return !ClusterTime.isAfter(RowVersion.time(step.version()), stored.position().clusterTime())
+        && Stream.of(step.from(), step.to()).allMatch(FollowedCollections.exactlyIn(stored.scope()))
+        && (!stored.copy().active()
+            || (copy != null && copy.status() == CollectionCopy.Status.DONE));
   }
 
   private Optional<Obstacle> difference(

@@ -22,6 +22,8 @@ final class Waits {
 
   private final Map<Namespace, Wait> waits = new HashMap<>();
 
+  private final Set<Namespace> served = new HashSet<>();
+
   /** The engine reads this while a batch may change the waits. */
   private volatile boolean hasAny;
 
@@ -36,12 +38,18 @@ final class Waits {
 
   void end(Namespace name) {
     waits.remove(name);
+    served.remove(name);
     hasAny = !waits.isEmpty();
   }
 
   /** Whether the owner's stop may still turn out to be a restart. */
   boolean isTooEarly(Namespace name, Succession succession) {
     return waits.containsKey(name) && succession.wouldChangeRows(name);
+  }
+
+  /** Whether the wait has ended, and the table has yet to pass. */
+  boolean isOver(Namespace name) {
+    return served.contains(name);
   }
 
   /** Ends the waits that are over, and returns their collections. */
@@ -60,6 +68,7 @@ final class Waits {
           }
         });
     over.forEach(this::end);
+    served.addAll(over);
     return over;
   }
 }

@@ -57,6 +57,10 @@ public record Writer(
     return Run.isOpen(run).orElse(false);
   }
 
+  Writer with(RowRules next) {
+    return new Writer(pipeline, deployment, hosts, next, keepsRows, run);
+  }
+
   public Writer stopped() {
     return new Writer(pipeline, deployment, hosts, rules, keepsRows, "");
   }

@@ -6,6 +6,6 @@ public enum FilterCheck {
   PASSED,
   /** The filter has changed, and is not known to match any document yet. */
   PENDING,
-  /** The changed filter has matched nothing so far, and the operator was told. */
+  /** The changed filter has matched nothing so far, and Millrace has reported that. */
   FAILED
 }

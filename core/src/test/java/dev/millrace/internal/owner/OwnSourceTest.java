@@ -27,7 +27,8 @@ class OwnSourceTest {
           rs0,          rs0,          other, a2 b1, true
           rs0,          rs0,          mongo, c1,    true
           rs0,          rs0,          other, c1,    false
-          rs0/user:x:1, rs0/user:x:1, other, a2 b2, true
+          rs0/user:x:1, rs0/user:x:1, mongo, a2 b2, true
+          rs0/user:x:1, rs0/user:x:1, other, a2 b2, false
           rs0/user:x:1, rs0/user:x:2, mongo, a2 b1, true
           rs0/user:x:1, rs0/user:x:2, mongo, c1,    false
           admin:1,      admin:2,      mongo, a1 b1, false

@@ -20,6 +20,7 @@ import dev.millrace.source.Source;
 import dev.millrace.wiring.Wiring;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.regex.Pattern;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,6 +31,10 @@ import org.slf4j.LoggerFactory;
  */
 public final class StoppedPipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(StoppedPipeline.class);
+
+  /** The settings that {@code tables upgrade} applies. */
+  private static final Pattern OF_COLUMNS =
+      Pattern.compile("sink\\.(table|snake_case|flatten|max_columns|layout|collections(\\..+)?)");
 
   private final Wiring wiring;
   private final PipelineConfig pipeline;
@@ -75,10 +80,7 @@ public final class StoppedPipeline implements AutoCloseable {
     store.release(begun.term());
   }
 
-  /**
-   * Records the configured settings of the target, because a command has applied them to the
-   * tables.
-   */
+  /** Records the configured names and columns, because a command has applied them to the tables. */
   public void recordTargetSettings(Begun begun) {
     Optional<Checkpoint> last = store.read().flatMap(Stored::checkpoint);
     if (last.isEmpty() || withTargetSettings(last.get()).equals(last.get())) {
@@ -93,7 +95,8 @@ public final class StoppedPipeline implements AutoCloseable {
   }
 
   private Checkpoint withTargetSettings(Checkpoint stored) {
-    return SettingChanges.replacing("sink.", stored, pipeline.recordedSettings());
+    return SettingChanges.replacing(
+        OF_COLUMNS.asMatchPredicate(), stored, pipeline.recordedSettings());
   }
 
   /**

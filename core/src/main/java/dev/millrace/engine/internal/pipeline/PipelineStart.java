@@ -35,8 +35,10 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener.Connecting;
 import dev.millrace.source.StartFrom;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -143,11 +145,12 @@ public record PipelineStart(
         overwrite = seizure.request();
       }
       SettingChanges settings = settingChanges(plan, history);
+      Set<Namespace> outdated = new HashSet<>(settings.needSnapshot());
+      owners.ifPresent(it -> outdated.removeIf(it::inheritsKeptRows));
       StartFacts facts =
           reader == null
               ? StartSurvey.withoutSnapshots(history)
-              : new StartSurvey(history, progress, sink, reader)
-                  .gather(overwrite, settings.needSnapshot());
+              : new StartSurvey(history, progress, sink, reader).gather(overwrite, outdated);
 
       CopyState decided =
           ChangedFilters.mark(

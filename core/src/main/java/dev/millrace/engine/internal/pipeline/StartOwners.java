@@ -157,6 +157,11 @@ final class StartOwners {
     return new Overwrite(foreign, request.all());
   }
 
+  /** Whether {@code --overwrite} takes this table with its kept rows. */
+  boolean inheritsKeptRows(Namespace name) {
+    return toSeize.containsKey(name) && ownership.inheritsKeptRows(name);
+  }
+
   /**
    * Call it when the first checkpoint is stored. After a crash, a table that was taken earlier
    * would look like the pipeline's own, and get no snapshot.

@@ -120,6 +120,13 @@ public final class SnapshotCoordinator {
   /** Ends the pause of a suspended collection, because its cause has ended. */
   public void retrySuspended(Namespace name) {
     context.suspended().tryNow(name);
+    CollectionSnapshot known = progress.find(name);
+    if (progress.isActive()
+        && (known == null
+            || (known.copy().status() == Status.DONE && known.copy().uuid() == null))) {
+      // The collection was dropped during the suspension, and its rows may still be there.
+      catalog.onUnknownCollection(name);
+    }
   }
 
   CommitPoints commits() {

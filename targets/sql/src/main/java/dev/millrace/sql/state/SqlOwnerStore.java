@@ -182,6 +182,13 @@ public final class SqlOwnerStore implements OwnerStore {
   }
 
   @Override
+  public Optional<Checkpoint> checkpointOf(String otherPipeline) {
+    return database
+        .read("reading the owners of tables in", new StateTable(dialect, otherPipeline)::read)
+        .flatMap(CheckpointStore.Stored::checkpoint);
+  }
+
+  @Override
   public void register(Writer self) {
     if (access == Access.GRANTED) {
       losses =

@@ -11,6 +11,7 @@ import dev.millrace.internal.owner.Claim;
 import dev.millrace.internal.owner.EarlierPipeline;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Writer;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.targets.mongodb.client.MongoSettings;
@@ -21,6 +22,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.conversions.Bson;
@@ -133,6 +135,13 @@ public final class MongoOwnerStore implements OwnerStore {
                                 .first()
                             != null)
                 .orElse(true));
+  }
+
+  @Override
+  public Optional<Checkpoint> checkpointOf(String otherPipeline) {
+    return calls.call(
+        "reading the owners of collections in",
+        new StateDocument(target, config.states(), otherPipeline)::storedCheckpoint);
   }
 
   @Override

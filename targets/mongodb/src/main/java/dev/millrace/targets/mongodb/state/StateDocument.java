@@ -113,6 +113,10 @@ public final class StateDocument {
     return pipeline.getValue();
   }
 
+  Optional<Checkpoint> storedCheckpoint() {
+    return Optional.ofNullable(states.find(id()).first()).flatMap(it -> checkpointIn(it));
+  }
+
   /** Describes the pipeline by source names. Empty without a checkpoint, and after a cut-over. */
   Optional<EarlierPipeline> asEarlierPipeline() {
     BsonDocument found = states.find(id()).first();
