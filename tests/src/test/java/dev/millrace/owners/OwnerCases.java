@@ -207,8 +207,8 @@ abstract class OwnerCases {
   /** Not every target can leave the state of two such pipelines by a takeover. */
   void collectTwoRegions() throws Exception {
     try (MongoServers region = MongoServers.replicaSet();
-        Neighbour east = streaming("east");
         Neighbour west = pipeline("west", region, "", "", ", snapshot: never")) {
+      Neighbour east = streaming("east");
       MongoDatabase other = region.client().getDatabase(database);
       east.start();
       insert(production, "events", 0, 1);
@@ -230,6 +230,12 @@ abstract class OwnerCases {
       other.getCollection("events").drop();
       insert(other, "events", 4, 5);
       east.awaitRows("events", 5);
+
+      east.close();
+      Neighbour renamed = streaming("europe").start();
+      insert(production, "events", 5, 6);
+      insert(other, "events", 6, 7);
+      renamed.awaitRows("events", 7);
     }
   }
 

@@ -217,4 +217,19 @@ class SqliteOwnersTest extends SqlOwnerCases {
     next.startOverwriting(orders).startOverwriting(orders).awaitConsistent().close();
     assertThat(next.keys("orders")).hasSize(2);
   }
+
+  @Test
+  void anOwnersRecordWithoutPathsProtectsOnlyItsPrivateFields() throws Exception {
+    insert(production, "orders", 0, 2);
+    insert(production, "users", 0, 1);
+    ofProduction("old", ", filter: {n: 0}, private: {collections: {users: {mask: [n]}}}")
+        .start()
+        .awaitConsistent()
+        .close();
+    // 1.1.0 stored only the first word.
+    execute("UPDATE millrace_pipelines SET rules = substr(rules, 1, instr(rules, ' ') - 1)");
+
+    Neighbour next = ofProduction("next", "").start().awaitRows("orders", 2);
+    assertThat(next.awaitSuspended("users")).contains("may hide private fields");
+  }
 }

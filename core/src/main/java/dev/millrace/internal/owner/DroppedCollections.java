@@ -12,7 +12,9 @@ import java.util.SequencedSet;
 final class DroppedCollections {
   static final int KEPT_ALONE = 10;
 
-  /** Another pipeline could take the tables, so this must cover the restore of a whole database. */
+  /**
+   * A running pipeline could take the tables, so this must cover the restore of a whole database.
+   */
   private static final int KEPT_WITH_NEIGHBOURS = 1_000;
 
   /** Each costs a request, and delays the next batch. */
@@ -43,6 +45,8 @@ final class DroppedCollections {
   }
 
   private static int limit(Owners owners) {
-    return owners.neighbours().isEmpty() ? KEPT_ALONE : KEPT_WITH_NEIGHBOURS;
+    return owners.neighbours().stream().allMatch(it -> it.run().isEmpty())
+        ? KEPT_ALONE
+        : KEPT_WITH_NEIGHBOURS;
   }
 }

@@ -42,8 +42,11 @@ public final class OwnerMessages {
           case OTHER_COLLECTION -> "which fills it from another collection or view";
           case KEPT_ROWS -> "which keeps rows of deleted documents that this pipeline would DELETE";
           case PRIVATE_FIELDS ->
-              "whose private fields this pipeline may show. If they must stay hidden, add them to `source.private`";
-          case RUNNING -> "which has not stopped. If this pipeline replaces it, stop it";
+              owners.stream().allMatch(it -> it.rules().isComplete())
+                  ? "whose private fields this pipeline would show. If they must stay hidden, add them to `source.private`"
+                  : "which has other settings for its rows, and may hide private fields. To let Millrace compare them, start and stop it once with this release";
+          case RUNNING ->
+              "which has not stopped. If this pipeline replaces it, stop it. If it was killed or could not reach the target, start and stop it again";
         };
     return "the table belongs to %s, %s. To keep both, give this pipeline %s, or exclude the collection. To take the table over %s, add --overwrite to `run` or `copy` once"
         .formatted(
@@ -64,7 +67,7 @@ public final class OwnerMessages {
 
   /** Explains a shared table without naming it. */
   public static String sharing(List<Writer> others) {
-    return "the table can keep rows of deleted documents, because %s writes it too. No snapshot, drop or repair removes rows there. Exclude the collection from one pipeline and restart it, or start the other once with --overwrite"
+    return "the table can keep rows of deleted documents, because %s writes it too. No snapshot, drop or repair removes rows there. Exclude the collection from one pipeline and restart it, or start the other once with --overwrite, which DELETES the rows that only the first has"
         .formatted(described(others));
   }
 

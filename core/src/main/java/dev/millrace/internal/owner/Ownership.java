@@ -274,9 +274,14 @@ public final class Ownership {
       obstacle = Optional.of(Succession.Obstacle.RUNNING);
     }
     obstacle.ifPresent(it -> refused.put(name, it));
-    return obstacle.isEmpty() && request.maySucceed()
-        ? Optional.of(ownClaim(name, request.uuid()))
-        : Optional.empty();
+    if (obstacle.isPresent() || !request.maySucceed()) {
+      return Optional.empty();
+    }
+    Claim claim = ownClaim(name, request.uuid());
+    for (Writer each : succession.stayingIn(name)) {
+      claim = claim.joinedBy(each.pipeline());
+    }
+    return Optional.of(claim);
   }
 
   /**

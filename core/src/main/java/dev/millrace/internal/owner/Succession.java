@@ -1,13 +1,16 @@
 package dev.millrace.internal.owner;
 
 import dev.millrace.internal.DeploymentIds;
+import dev.millrace.internal.RowRules;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableStep;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
@@ -25,6 +28,8 @@ public final class Succession {
 
   /** Whether each owner has stopped, so that one request answers for all its tables. */
   private final Map<String, Boolean> stops = new HashMap<>();
+
+  private final Map<String, Optional<Checkpoint>> checkpoints = new HashMap<>();
 
   public Succession(OwnerStore store, Owners owners, OwnSource source) {
     this.store = store;
@@ -47,7 +52,9 @@ public final class Succession {
    * @param uuid the collection's UUID in this pipeline's source; null if unknown
    */
   public Optional<Obstacle> obstacle(Namespace collection, @Nullable UUID uuid) {
-    for (Writer owner : owners.othersOf(collection)) {
+    List<Writer> predecessors = new ArrayList<>(owners.othersOf(collection));
+    predecessors.removeAll(stayingIn(collection));
+    for (Writer owner : predecessors) {
       Claim claim = owners.claimOf(collection).orElseThrow();
       Optional<Obstacle> difference = difference(owner, claim, collection, uuid);
       boolean isUnused =
@@ -62,6 +69,17 @@ public final class Succession {
       }
     }
     return Optional.empty();
+  }
+
+  /**
+   * If several sources share the table, this pipeline follows only the owners of its own source.
+   * Returns the others.
+   */
+  List<Writer> stayingIn(Namespace collection) {
+    List<Writer> all = owners.othersOf(collection);
+    return all.size() > 1 && all.stream().anyMatch(this::isSameSource)
+        ? all.stream().filter(it -> !isSameSource(it)).toList()
+        : List.of();
   }
 
   /** Explains why the collection's table cannot pass. */
@@ -127,9 +145,23 @@ public final class Succession {
     if (owner.keepsRows() && !self.keepsRows()) {
       return Optional.of(Obstacle.KEPT_ROWS);
     }
-    return self.rules().mayExpose(owner.rules(), collection)
-        ? Optional.of(Obstacle.PRIVATE_FIELDS)
-        : Optional.empty();
+    return mayExpose(owner, collection) ? Optional.of(Obstacle.PRIVATE_FIELDS) : Optional.empty();
+  }
+
+  private boolean mayExpose(Writer owner, Namespace collection) {
+    RowRules own = source.self().rules();
+    if (!own.mayExpose(owner.rules(), collection)) {
+      return false;
+    }
+    if (owner.rules().isComplete() || !owners.isRegistered(owner)) {
+      return true;
+    }
+    // The owner last ran with 1.1.0, whose checkpoint shows which collections have private fields.
+    return checkpoints
+        .computeIfAbsent(owner.pipeline(), store::checkpointOf)
+        .map(it -> RowRules.in(it).privateFields().sumFor(collection))
+        .filter(it -> it == 0 || it == own.privateFields().sumFor(collection))
+        .isEmpty();
   }
 
   private boolean isSameSource(Writer owner) {
