@@ -3,6 +3,7 @@ package dev.millrace.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.internal.Internal;
+import dev.millrace.internal.StoredSettings;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Checkpoint;
@@ -22,7 +23,6 @@ import java.util.Set;
 import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32;
 
@@ -38,7 +38,6 @@ import java.util.zip.CRC32;
 public final class SettingChanges {
   public static final String CODE = "MR-SETTING-CHANGED";
 
-  private static final Pattern ENTRY = Pattern.compile("([^ =]+)=([^ @]*)(?:@(-?\\d+)\\.(\\d+))?");
   private static final String CHECKSUM = "#";
   private static final int MAX_NAMES = 10;
 
@@ -96,7 +95,7 @@ public final class SettingChanges {
         new SettingChanges(
                 Optional.of(stored), settings.stream().filter(it -> keys.test(it.key())).toList())
             .toStore;
-    ENTRY
+    StoredSettings.ENTRY
         .matcher(stored.settings())
         .results()
         .filter(it -> !keys.test(it.group(1)))
@@ -192,9 +191,7 @@ public final class SettingChanges {
 
   /** The values that a checkpoint records, by key and {@link #shortened}. */
   public static Map<String, String> valuesIn(Checkpoint stored) {
-    Map<String, String> values = new HashMap<>();
-    parse(stored.settings()).forEach((key, entry) -> values.put(key, entry.value()));
-    return values;
+    return StoredSettings.valuesIn(stored);
   }
 
   /** Whether {@link #shortened} has replaced the value with its checksum. */
@@ -217,7 +214,7 @@ public final class SettingChanges {
 
   private static Map<String, Entry> parse(String stored) {
     Map<String, Entry> entries = new HashMap<>();
-    ENTRY
+    StoredSettings.ENTRY
         .matcher(stored)
         .results()
         .forEach(it -> {

@@ -2,7 +2,6 @@ package dev.millrace.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.engine.SettingChanges;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import java.net.URLDecoder;
@@ -40,7 +39,7 @@ public record RowRules(
   public static RowRules in(Checkpoint stored) {
     return new RowRules(
         DocumentFingerprints.in(stored.scope()),
-        PrivateFingerprints.in(SettingChanges.valuesIn(stored)),
+        PrivateFingerprints.in(StoredSettings.valuesIn(stored)),
         false);
   }
 
