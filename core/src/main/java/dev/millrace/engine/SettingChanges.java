@@ -87,7 +87,7 @@ public final class SettingChanges {
     }
   }
 
-  /** Returns the checkpoint with new values for the settings with these keys. */
+  /** Replaces the stored settings that {@code keys} accepts, and leaves all others unchanged. */
   @Internal
   public static Checkpoint replacing(
       Predicate<String> keys, Checkpoint stored, List<LastingSetting> settings) {

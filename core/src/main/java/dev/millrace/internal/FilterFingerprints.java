@@ -32,7 +32,10 @@ public final class FilterFingerprints {
         .toList();
   }
 
-  /** Returns what identifies each collection's filter. Different filters get different texts. */
+  /**
+   * Returns the fingerprint of each collection's filter. It also covers the projection if the
+   * settings have none for the filter alone.
+   */
   public static Function<Namespace, String> in(String scope, Map<String, String> settings) {
     DocumentFingerprints documents = DocumentFingerprints.in(scope);
     return name ->

@@ -17,7 +17,7 @@ final class DroppedCollections {
    */
   private static final int KEPT_WITH_NEIGHBOURS = 1_000;
 
-  /** Each costs a request, and delays the next batch. */
+  /** Before a claim is deleted, a request looks for its table, which delays the next batch. */
   private static final int MOST_AT_ONCE = 200;
 
   private final SequencedSet<Namespace> oldestFirst = new LinkedHashSet<>();
@@ -30,7 +30,7 @@ final class DroppedCollections {
     oldestFirst.remove(name);
   }
 
-  /** Waits for several, so that they share one transaction. */
+  /** True only well above the limit, so that one transaction deletes several claims. */
   boolean areTooMany(Owners owners) {
     return oldestFirst.size() >= limit(owners) + KEPT_ALONE;
   }

@@ -67,8 +67,8 @@ public interface OwnerStore {
   }
 
   /**
-   * Another pipeline's last checkpoint. A target that recognizes repeated renames need not supply
-   * it.
+   * Another pipeline's last checkpoint. Empty if the target does not supply it, and the target must
+   * then recognize repeated renames itself.
    */
   default Optional<Checkpoint> checkpointOf(String otherPipeline) {
     return Optional.empty();

@@ -142,7 +142,7 @@ public final class Ownership {
     }
   }
 
-  /** Whether {@link #checkWaits} has work. Thread-safe. */
+  /** Whether this pipeline waits for the stop of any table's owner. Thread-safe. */
   public boolean isWaiting() {
     return waits.hasAny();
   }

@@ -47,7 +47,9 @@ final class Waits {
     return waits.containsKey(name) && succession.wouldChangeRows(name);
   }
 
-  /** Whether the wait has ended, and the table has yet to pass. */
+  /**
+   * Whether this pipeline has finished waiting for the owner, but has not claimed the table yet.
+   */
   boolean isOver(Namespace name) {
     return served.contains(name);
   }

@@ -38,7 +38,7 @@ public final class StorageOwners implements OwnerStore {
   private static final String TABLE = "table ";
   private static final String PIPELINE = "pipeline ";
 
-  /** Marks a claim as {@link OwnerStore.Records#provisional}. */
+  /** The field of a claim that another pipeline of 1.0 may still join at its own upgrade. */
   private static final String PROVISIONAL = "provisional";
 
   private final StorageCalls calls;
