@@ -7,6 +7,10 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -21,6 +25,9 @@ public record ViewTypes(DeclaredTypes settings, Supplier<ViewSnapshots> reader)
     implements DeclaredTypes {
   private static final Logger LOG = LoggerFactory.getLogger(ViewTypes.class);
 
+  /** The target waits with an open transaction, which its server may end after 10 s. */
+  private static final long SAMPLE_SECONDS = 5;
+
   @Override
   public Map<String, ColumnType> of(Namespace view) {
     return Map.of();
@@ -28,14 +35,26 @@ public record ViewTypes(DeclaredTypes settings, Supplier<ViewSnapshots> reader)
 
   @Override
   public List<RawValue> sample(Namespace view) {
-    try (ViewSnapshots rows = reader.get()) {
-      return rows.sample(view);
-    } catch (RuntimeException e) {
+    FutureTask<List<RawValue>> sample =
+        new FutureTask<>(() -> {
+          try (ViewSnapshots rows = reader.get()) {
+            return rows.sample(view);
+          }
+        });
+    Thread.ofPlatform().daemon().name("millrace-view-sample").start(sample);
+    try {
+      return sample.get(SAMPLE_SECONDS, TimeUnit.SECONDS);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return List.of();
+    } catch (ExecutionException | TimeoutException e) {
       // Do not log the exception's message, which can quote a private value.
       LOG.info(
           "Millrace could not read a sample of view {}, and chooses columns from the rows that arrive first",
           view);
       return List.of();
+    } finally {
+      sample.cancel(true);
     }
   }
 
