@@ -103,13 +103,16 @@ final class BusyShop {
     return count++;
   }
 
-  /** Half of the writes are new orders. Nine of ten others change a recent one, but no marker. */
-  void write() {
+  /**
+   * Half of the writes are new orders. Nine of ten others change a recent one, or any if {@code
+   * scatters}, but no marker.
+   */
+  void write(boolean scatters) {
     if (random.nextBoolean()) {
       placeOrder();
       return;
     }
-    int among = random.nextInt(10) == 0 ? count : Math.min(count, RECENT_ORDERS);
+    int among = random.nextInt(10) == 0 || scatters ? count : Math.min(count, RECENT_ORDERS);
     orders.updateOne(
         Filters.and(Filters.eq(count - 1 - random.nextInt(among)), Filters.ne("customer", 0)),
         Updates.combine(

@@ -36,11 +36,13 @@ final class DashboardBench {
   private final MongoServers mongo;
   private final PostgresServer postgres;
   private final Report report;
+  private final boolean scatters;
 
   /** When the write of each marker began, by its number. */
   private final NavigableMap<Long, Long> markerNanos = new ConcurrentSkipListMap<>();
 
-  DashboardBench(MongoServers mongo, PostgresServer postgres, Report report) {
+  DashboardBench(MongoServers mongo, PostgresServer postgres, Report report, boolean scatters) {
+    this.scatters = scatters;
     this.mongo = mongo;
     this.postgres = postgres;
     this.report = report;
@@ -108,7 +110,7 @@ final class DashboardBench {
         long began = System.nanoTime();
         markerNanos.put((long) shop.placeMarker(), began);
       } else {
-        shop.write();
+        shop.write(scatters);
       }
     }
   }

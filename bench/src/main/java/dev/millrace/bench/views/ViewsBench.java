@@ -31,6 +31,7 @@ public final class ViewsBench {
         --rounds R      rounds of snapshots, and of changes (default 3)
         --seconds N     duration of the dashboard's writes (default 60)
         --rate N        the dashboard's writes a second (default 200)
+        --scattered     each of the dashboard's updates changes any order, and not mostly a recent one
         --only PARTS    some of joins, groups, totals and dashboard (default all)
       """;
 
@@ -48,6 +49,7 @@ public final class ViewsBench {
   private final int changes;
   private final Duration writesFor;
   private final long writesPerSecond;
+  private final boolean scatters;
   private final Rounds rounds;
   private final Results results = new Results();
   private final Report report = new Report(results, "row", "postgres", LEGEND);
@@ -58,6 +60,7 @@ public final class ViewsBench {
     this.changes = Math.toIntExact(options.number("--changes", 100));
     this.writesFor = Duration.ofSeconds(options.number("--seconds", 60));
     this.writesPerSecond = options.number("--rate", 200);
+    this.scatters = options.has("--scattered");
     this.rounds = new Rounds(options, 3, 1);
     long needed = (rounds.rounds() + 1L) * changes;
     if (customers < needed) {
@@ -71,7 +74,7 @@ public final class ViewsBench {
     Set<String> valued =
         Set.of(
             "--orders", "--changes", "--rounds", "--seconds", "--rate", "--only", "--json-lines");
-    return new ViewsBench(new Options(args, valued, Set.of())).run();
+    return new ViewsBench(new Options(args, valued, Set.of("--scattered"))).run();
   }
 
   private Report run() throws Exception {
@@ -92,7 +95,8 @@ public final class ViewsBench {
     }
     if (parts.contains("dashboard")) {
       onNewServers((mongo, postgres) ->
-          new DashboardBench(mongo, postgres, report).run(orders, writesPerSecond, writesFor));
+          new DashboardBench(mongo, postgres, report, scatters)
+              .run(orders, writesPerSecond, writesFor));
     }
     return report;
   }
