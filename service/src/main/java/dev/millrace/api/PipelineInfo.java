@@ -42,6 +42,7 @@ public record PipelineInfo(
   public record View(
       String name,
       String way,
+      String method,
       String description,
       List<String> missingIndexes,
       Optional<Double> busyShare,

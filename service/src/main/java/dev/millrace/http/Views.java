@@ -78,6 +78,7 @@ final class Views {
     return new PipelineInfo.View(
         it.name().toString(),
         it.way(),
+        it.method(),
         it.description(),
         it.missingIndexes(),
         it.cost().map(ViewState.Cost::share),

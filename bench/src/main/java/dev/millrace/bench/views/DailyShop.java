@@ -41,7 +41,7 @@ record DailyShop(MongoDatabase database, int days) {
         List.of(
             Document.parse(
                 "{$group: {_id: {$dateToString: {date: '$placed_at', format: '%Y-%m-%d'}}, revenue: {$sum: '$total'}}}")));
-    // $first keeps this view from being read by ranges.
+    // $first keeps this view from being kept by differences.
     database.createView(
         BEST_DAYS,
         ORDERS,

@@ -9,13 +9,15 @@ import java.util.Optional;
 /**
  * How a running pipeline keeps one view current, for display.
  *
- * @param way {@code by row}, {@code by group}, {@code by ranges} or {@code whole}
- * @param description begins with the way, and explains what MongoDB computes for a change
+ * @param method {@code by row}, {@code by group}, {@code by differences} or {@code whole}
+ * @param way the same, but {@code by group} or {@code by ranges} stands for differences
+ * @param description begins with the method, and explains what MongoDB computes for a change
  * @param missingIndexes a message with the remedy for each
  * @param cost empty if the view is scanned
  */
 public record ViewState(
     Namespace name,
+    String method,
     String way,
     String description,
     List<String> missingIndexes,
@@ -39,6 +41,16 @@ public record ViewState(
   }
 
   public ViewState with(Optional<Cost> measured) {
-    return new ViewState(name, way, description, missingIndexes, measured);
+    return new ViewState(name, method, way, description, missingIndexes, measured);
+  }
+
+  /**
+   * @param reason continues "…, because"
+   */
+  public ViewState readWhole(String reason) {
+    String text =
+        "whole, because %s. Millrace returns to reading it %s when it can"
+            .formatted(reason, method);
+    return new ViewState(name, "whole", "whole", text, missingIndexes, cost);
   }
 }

@@ -67,6 +67,7 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
   /** See {@link ResolvedViews.Request#remembered}. */
   private final Set<Namespace> remembered = ConcurrentHashMap.newKeySet();
 
+  private final Set<Namespace> withoutDifferences = ConcurrentHashMap.newKeySet();
   private final RequestTimes times = new RequestTimes(System::nanoTime);
 
   /** The last start; null before the first. */
@@ -302,8 +303,13 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
   }
 
   private ResolvedViews.Request request(MongoClient client, CopyState.Edits edits) {
+    MongoSourceOptions edited = options.edited(edits);
+    if (compares) {
+      // A comparison has no totals. The way by group still tells it which rows a change affects.
+      withoutDifferences.addAll(edited.scope().named());
+    }
     return new ResolvedViews.Request(
-        options.edited(edits), configured, topology(client), scanning.every(), remembered);
+        edited, configured, topology(client), scanning.every(), remembered, withoutDifferences);
   }
 
   private Topology topology(MongoClient client) {

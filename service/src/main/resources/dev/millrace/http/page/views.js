@@ -11,7 +11,7 @@ const withCommandAsCode = advice => advice.replace(/(?<=Run )db\.[^`]*$/, "`$&`"
 
 const cells = view => [
   plain(view.name),
-  lines([view.way, "detail"], [view.description.slice(view.way.length).replace(/^[:,] /, ""), "quiet"],
+  lines([view.method, "detail"], [view.description.slice(view.method.length).replace(/^[:,] /, ""), "quiet"],
     ...view.missing_indexes.map(advice => [withCommandAsCode(advice), "notice warn"])),
   view.busy_share === null ? lines(["one run for each scan"])
     : lines([percent(view.busy_share) + " of the last minute"],

@@ -45,6 +45,8 @@ final class Aggregations {
   /** More than fit into a reply, so that the server sees the end and closes the cursor. */
   private static final int BATCH_ROWS = 1_000_000;
 
+  private static final int WIRE_VERSION_OF_8 = 25;
+
   private final MongoClient client;
   private final ResolvedViews views;
   private final Duration limit;
@@ -79,6 +81,21 @@ final class Aggregations {
         .getCollection(collection.collection())
         .listIndexes(BsonDocument.class)
         .into(new ArrayList<>());
+  }
+
+  /** Asks for the plan of a view's query, without running it. */
+  BsonDocument explain(View view) {
+    BsonDocument query =
+        command(
+            new BsonString(view.root().collection()), view.query().pipeline(), new BsonDocument());
+    BsonDocument command =
+        Bson.of("explain", query).append("verbosity", new BsonString("queryPlanner"));
+    return client.getDatabase(views.database()).runCommand(command, BsonDocument.class);
+  }
+
+  boolean isAtLeastVersion8() {
+    return client.getClusterDescription().getServerDescriptions().stream()
+        .anyMatch(it -> it.getMaxWireVersion() >= WIRE_VERSION_OF_8);
   }
 
   Topology topology() {

@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -33,6 +34,10 @@ final class Bson {
   /** The value of a document's first field, such as the body of a stage or an operand. */
   static BsonValue body(BsonDocument stage) {
     return stage.values().iterator().next();
+  }
+
+  static BsonValue id(BsonDocument document) {
+    return document.get("_id", BsonNull.VALUE);
   }
 
   /** The operator that an expression applies; empty for a field, a constant or an object. */

@@ -40,10 +40,8 @@ final class ChangedRoots {
       ids.forEach(found);
       return;
     }
-    for (int i = 0; i < ids.size(); i += ViewQueries.MAX_IDS) {
-      BsonDocument some =
-          ViewQueries.withIds(ids.subList(i, Math.min(ids.size(), i + ViewQueries.MAX_IDS)));
-      toRoots(input, some, rules.timesOfJoinKeys(before, at));
+    for (List<BsonValue> some : rules.pagesOf(ids)) {
+      toRoots(input, ViewQueries.withIds(some), rules.timesOfJoinKeys(before, at));
     }
   }
 
@@ -79,7 +77,7 @@ final class ChangedRoots {
       while (!query.isFull() && keys.hasNext()) {
         query.add(keys.next());
       }
-      toRoots(link.parent(), query.filter(), List.of(at));
+      toRoots(link.parent(), link.parent().narrowed(query.filter()), List.of(at));
     }
   }
 

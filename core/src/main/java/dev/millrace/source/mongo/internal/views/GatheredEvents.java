@@ -58,15 +58,14 @@ final class GatheredEvents {
     return events.isEmpty() ? KeyChanges.NONE_OPEN : events.getFirst().event().clusterTime();
   }
 
-  /** Whether the view must wait for further events of this event's transaction. */
+  /** Whether the view must wait for further events of this event's cluster time. */
   boolean isUnfinished(Change.Streamed change, long frontier) {
-    return rules.needsWholeTransactions(view)
-        && change.event().inTransaction()
+    return rules.needsWholeTimes(view)
         && !ClusterTime.isAfter(frontier, change.event().clusterTime());
   }
 
   /**
-   * Leaves an unfinished transaction here, unless it alone cannot wait.
+   * Leaves the events of an unfinished cluster time here, unless they alone cannot wait.
    *
    * @param frontier all events before it were added
    */

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class GroupParts implements Parts {
   /** MongoDB plans each branch of an $or by itself. */
-  private static final int GROUPS_PER_QUERY = 200;
+  static final int GROUPS_PER_QUERY = 200;
 
   /** Below this, the noise of a measurement hides whether groups or the whole view cost more. */
   private static final long NOISE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);

@@ -43,7 +43,7 @@ final class GroupQueries {
    * sort, {@code $first} could then choose a different document than the view does. These stages
    * must directly follow the filter, because MongoDB supplies the record id only there.
    */
-  private static final List<BsonDocument> IN_STORED_ORDER =
+  static final List<BsonDocument> IN_STORED_ORDER =
       Bson.stages(
           BsonArray.parse(
               "[{$project: {document: '$$ROOT', place: {$meta: 'recordId'}}}, {$sort: {place: 1}}, {$replaceWith: '$document'}]"));
@@ -54,10 +54,6 @@ final class GroupQueries {
    */
   private static final BsonDocument DATE_LIKE_TYPES =
       BsonDocument.parse("{$type: ['objectId', 'timestamp']}");
-
-  /** Matches every document, but no index can tell that, so MongoDB reads the documents. */
-  private static final BsonDocument FETCHED =
-      BsonDocument.parse("{__millrace_absent: {$exists: false}}");
 
   private final View view;
   private final GroupKey key;
@@ -99,7 +95,8 @@ final class GroupQueries {
           .map(it -> group(ExactBson.document(it)))
           .forEach(it -> groups.put(CanonicalKey.of(it.id()), it));
     }
-    if (groups.values().stream().anyMatch(it -> hasEmptyField(it.id())) && mayReadOnlyAnIndex()) {
+    if (groups.values().stream().anyMatch(it -> hasEmptyField(it.id()))
+        && !orAffectedRowsUnknown(() -> IndexCover.candidates(view, aggregations)).isEmpty()) {
       throw new AffectedRowsUnknownException(
           "MongoDB may compute it from an index of %s alone, which does not tell a null key from a missing one"
               .formatted(view.root().collection()));
@@ -108,29 +105,10 @@ final class GroupQueries {
   }
 
   /**
-   * Without a filter or a sort, or if no index has all its fields, the view reads the documents.
-   */
-  private boolean mayReadOnlyAnIndex() {
-    Fields used = view.inputs().getFirst().used;
-    if (used.others()
-        || !Bson.mentions(new BsonArray(view.query().pipeline()), Bson.operators("match sort"))) {
-      return false;
-    }
-    Set<String> needed = used.without(FieldPath.ID).topLevel();
-    return orAffectedRowsUnknown(() -> aggregations.indexesOf(view.root())).stream()
-        .map(it ->
-            References.ofOrder(it.getDocument("key"))
-                .and(
-                    References.ofQuery(
-                        it.getDocument("partialFilterExpression", new BsonDocument()))))
-        .anyMatch(it -> it.topLevel().containsAll(needed));
-  }
-
-  /**
    * Builds the filters for one group. {@code found} has the group's key as {@code _id}, and the
    * dates of one of its documents.
    */
-  private Group group(BsonDocument found) {
+  Group group(BsonDocument found) {
     BsonValue id = found.get("_id", BsonNull.VALUE);
     List<BsonValue> conditions = new ArrayList<>();
     // Add a condition for each part of the key that is copied from a stored field.
@@ -150,7 +128,7 @@ final class GroupQueries {
               .formatted(view.root().collection()));
     }
     if (hasEmptyField(id)) {
-      conditions.add(FETCHED);
+      conditions.add(IndexCover.FETCHED);
     }
     BsonDocument fieldFilter =
         conditions.isEmpty() ? new BsonDocument() : Bson.of("$and", new BsonArray(conditions));

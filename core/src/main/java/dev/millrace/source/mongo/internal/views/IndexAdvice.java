@@ -98,7 +98,7 @@ final class IndexAdvice {
                 .formatted(collection, occasion, why, Mongosh.quoted(collection), key)));
   }
 
-  private static boolean serves(BsonDocument index, List<FieldPath> fields, Input input) {
+  static boolean serves(BsonDocument index, List<FieldPath> fields, Input input) {
     Set<String> filtered =
         input.fieldConditions().stream().map(BsonDocument::getFirstKey).collect(Collectors.toSet());
     for (String name : index.getDocument("key").keySet()) {

@@ -85,6 +85,7 @@ final class RememberedView implements AutoCloseable {
   private volatile boolean hasChanges;
   private volatile long wholeNanos;
   private final UsualTime wholeReads = new UsualTime();
+  private final UsualTime loads = new UsualTime();
   private volatile long pauseNanos;
   private volatile long wholeReadEndedAt;
 
@@ -151,6 +152,7 @@ final class RememberedView implements AutoCloseable {
   /** Reads the view whole. If MongoDB cannot compute it, the state becomes {@code OUTDATED}. */
   State readAgain() {
     return locked(() -> {
+      reader.differences().ifPresent(Differences::beforeWholeReadOfChanges);
       try {
         read(readAt);
       } catch (UnreadableViewException e) {
@@ -188,7 +190,12 @@ final class RememberedView implements AutoCloseable {
       pauseNanos = rules.pauseNanos(wholeReads.count(wholeNanos));
     }
     if (isFollowed) {
-      reader.loadRanges(read, wholeNanos);
+      reader
+          .differences()
+          .ifPresent(it -> {
+            it.load(read.exactlyAt(), wholeNanos);
+            pauseNanos = rules.pauseNanos(loads.count(rules.nanoTime() - began));
+          });
     }
   }
 
@@ -208,12 +215,16 @@ final class RememberedView implements AutoCloseable {
   }
 
   /**
-   * For a view that is read by ranges: brings all rows to the time of the last of these changes.
+   * For a view that is kept by differences: brings all rows to the time of the last of these
+   * changes.
    */
-  void updateRanges(KeyChanges changes) {
+  void applyDifferences(KeyChanges changes) {
     locked(() -> {
       if (ClusterTime.isAfter(changes.until, covers)) {
-        reader.fromRanges(store, changes);
+        reader
+            .differences()
+            .orElseThrow()
+            .update(changes, (groups, query) -> reader.replace(store, groups, query));
       }
       return state;
     });
@@ -229,6 +240,11 @@ final class RememberedView implements AutoCloseable {
       taken.forEach(it -> recent.taken(it.id()));
       return taken;
     });
+  }
+
+  /** See {@link Differences#wholeBecause}. */
+  String wholeBecause() {
+    return reader.differences().map(Differences::wholeBecause).orElse("");
   }
 
   RecentRows recent() {
@@ -269,7 +285,8 @@ final class RememberedView implements AutoCloseable {
     if (unconfirmed.isEmpty()
         || !view.fingerprint().equals(earlier.view.fingerprint())
         || view.ids() != earlier.view.ids()
-        || view.way().getClass() != earlier.view.way().getClass()) {
+        || view.way().withoutDifferences().getClass()
+            != earlier.view.way().withoutDifferences().getClass()) {
       return;
     }
     state =
@@ -368,5 +385,6 @@ final class RememberedView implements AutoCloseable {
   @Override
   public void close() {
     store.close();
+    reader.differences().ifPresent(Differences::close);
   }
 }

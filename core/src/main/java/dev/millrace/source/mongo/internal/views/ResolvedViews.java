@@ -64,37 +64,35 @@ public final class ResolvedViews {
    * @param remembered the views that must be remembered whatever their stages are. The set must be
    *     thread-safe. {@code requireSingleRows} adds each view that turns out to have several rows
    *     for one root document.
+   * @param withoutDifferences the views that must take another way. {@code readByGroup} adds to it.
    */
   public record Request(
       MongoSourceOptions options,
       Views configured,
       Topology topology,
       Duration interval,
-      Set<Namespace> remembered) {}
+      Set<Namespace> remembered,
+      Set<Namespace> withoutDifferences) {}
 
   /**
    * @throws com.mongodb.MongoException if the definitions cannot be read
    */
   public ResolvedViews(MongoClient client, Request request) {
-    this(client, request, request.options().scope().patterns(), true);
+    this(client, request, request.options().scope().patterns());
   }
 
-  /**
-   * @param samples false if only the definitions matter, and not which way is the cheapest
-   */
-  private ResolvedViews(
-      MongoClient client, Request request, Collection<String> expected, boolean samples) {
+  private ResolvedViews(MongoClient client, Request request, Collection<String> expected) {
     this.request = request;
     this.options = request.options();
     Catalog catalog = new Catalog(client.getDatabase(database()), expected);
-    GroupSizes groups = new GroupSizes(client.getDatabase(database()), catalog);
+
     for (Namespace name : options.scope().named()) {
       Views.Definition defined = request.configured().defined().get(name.collection());
       try {
         View view =
             new ViewPlanner(
                     catalog, request.topology(), name, defined, it -> privateFields(name, it))
-                .plan((root, key) -> samples && groups.suitRanges(root, key));
+                .plan(!request.withoutDifferences().contains(name));
         usable.put(name, request.remembered().contains(name) ? view.remembered() : view);
       } catch (UnsupportedViewException e) {
         refused.put(name, refusal(name, e.code(), String.valueOf(e.getMessage())));
@@ -155,6 +153,12 @@ public final class ResolvedViews {
       throw restart(
           "view %s has several rows for one document, which get numbers".formatted(view.name()));
     }
+  }
+
+  /** Returns the exception that restarts the pipeline, with this view read by group. */
+  MillraceException readByGroup(View view, String reason) {
+    request.withoutDifferences().add(view.name());
+    return restart("view %s will be read by group, because %s".formatted(view.name(), reason));
   }
 
   /** Whether a view needs another plan, for which the pipeline restarts. */
@@ -218,7 +222,7 @@ public final class ResolvedViews {
 
   /** Restarts the pipeline if the definition of a view has changed in the database. */
   void requireCurrent(MongoClient client) {
-    ResolvedViews now = new ResolvedViews(client, request, names, false);
+    ResolvedViews now = new ResolvedViews(client, request, names);
     now.refuseIfServerRejects(client, refused.keySet());
     if (!now.names.equals(names) || !now.scope().equals(scope())) {
       throw restart("the definition of a view has changed");

@@ -132,7 +132,7 @@ final class RowStore implements AutoCloseable {
   private void put(
       String part, Row row, BiConsumer<String, byte[]> toRows, BiConsumer<String, byte[]> toParts) {
     String id = CanonicalKey.of(row.id());
-    boolean hasIdOfPart = id.equals(part) || view.way().withoutRanges() instanceof Way.Whole;
+    boolean hasIdOfPart = id.equals(part) || view.way().withoutDifferences() instanceof Way.Whole;
     String key = id + END + (hasIdOfPart ? "" : part) + END + place(row);
     toRows.accept(key, row.document().copy());
     if (!hasIdOfPart) {

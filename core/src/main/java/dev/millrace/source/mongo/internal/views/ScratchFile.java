@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.UUID;
 import org.h2.mvstore.MVMap;
 import org.h2.mvstore.MVStore;
 import org.h2.mvstore.type.ByteArrayDataType;
@@ -26,7 +27,7 @@ final class ScratchFile implements AutoCloseable {
 
   private static final int MIN_PERCENT_IN_USE = 40;
 
-  private final MVStore store = open();
+  private final MVStore store;
 
   /**
    * Empty maps for reuse. The store releases a removed map only some commits later, and a few rows
@@ -42,7 +43,18 @@ final class ScratchFile implements AutoCloseable {
   /** Whether the file was written since its space was last reclaimed. */
   private boolean mayHaveWaste;
 
-  private static MVStore open() {
+  ScratchFile() {
+    this(false);
+  }
+
+  /**
+   * @param encrypts whether the file needs a key, which only this process knows
+   */
+  ScratchFile(boolean encrypts) {
+    store = open(encrypts);
+  }
+
+  private static MVStore open(boolean encrypts) {
     MVStore.Builder builder =
         new MVStore.Builder()
             .autoCommitDisabled()
@@ -56,6 +68,9 @@ final class ScratchFile implements AutoCloseable {
       LOG.info(
           "Millrace keeps the rows of a view in memory, because it cannot write to {}", folder());
       return builder.open();
+    }
+    if (encrypts) {
+      builder.encryptionKey(UUID.randomUUID().toString().toCharArray());
     }
     MVStore store = builder.fileName(file.toString()).open();
     // An open file stays usable without its name, and then not even a kill leaves it behind.

@@ -53,7 +53,13 @@ public final class ViewCheck {
   private ViewState state(View view) {
     List<String> missing =
         new IndexAdvice(catalog).of(view).stream().map(Finding::message).toList();
-    return new ViewState(view.name(), view.way().title(), way(view), missing, Optional.empty());
+    return new ViewState(
+        view.name(),
+        view.way().title(),
+        view.way().compatibleTitle(),
+        way(view),
+        missing,
+        Optional.empty());
   }
 
   private String way(View view) {
@@ -72,9 +78,9 @@ public final class ViewCheck {
                       unfollowed(view).isEmpty()
                           ? ""
                           : ", and for a change of %s the whole view".formatted(unfollowed(view)));
-          case Way.ByRanges any ->
-              ": for a change of %s, MongoDB computes the affected ranges of _id in %s, and merges the results of all ranges"
-                  .formatted(names(view, it -> true), root);
+          case Way.ByDifferences any ->
+              ": for a change of %s, MongoDB reads only the documents that it affects"
+                  .formatted(names(view, it -> true));
           case Way.Whole it when views.topology() == Topology.SCANNED ->
               ": MongoDB computes all of it for each scan";
           case Way.Whole it ->

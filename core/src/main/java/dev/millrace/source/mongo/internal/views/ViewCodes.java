@@ -63,12 +63,12 @@ public final class ViewCodes implements CodeSection {
         new Code(
             "MR-VIEW-DISK",
             Reaction.RETRIES,
-            "Millrace cannot write the temporary file with its copy of a view's rows.",
+            "Millrace cannot write the temporary file with its copy of a view's rows or groups.",
             "Free space, or choose another folder with `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
         new Code(
             "MR-VIEW-CHANGED",
             Reaction.RETRIES,
-            "A view was redefined or dropped, or turns out to have several rows for one document. The pipeline starts again, with a new snapshot of that view.",
+            "A view was redefined or dropped, turns out to have several rows for one document, or cannot be kept by differences. The pipeline starts again, usually with a new snapshot of that view.",
             "Nothing. If `verify` reports it, run `verify` again."),
         new Code(
             "MR-VIEW-ROW",

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.views;
 
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
@@ -16,10 +17,11 @@ final class ViewFollower {
   /** Limits the memory of changes that wait. */
   private static final int MAX_KEYS = 50_000;
 
+  private static final int BACKLOG_OF_TOTALS = MAX_KEYS / 10;
+
   final View view;
 
-  /** Unlike the rest, any thread may read it. */
-  final CostMeter meter;
+  private final CostMeter meter;
 
   private final ViewWork work;
   private final @Nullable RememberedView remembered;
@@ -28,9 +30,10 @@ final class ViewFollower {
   private final GatheredEvents gathered;
   private KeyChanges waiting = new KeyChanges();
   private boolean isRunning;
+  private boolean awaitsEndOfTime;
 
-  /** The time of the last transaction whose first keys had to be read before its end. */
-  private long dividedTransaction = ClusterTime.NONE;
+  /** The last cluster time whose first keys had to be read before all its events had arrived. */
+  private long dividedTime = ClusterTime.NONE;
 
   /** As {@link ViewWork#openSince}, which must not be asked during a step. */
   private long workOpenSince = KeyChanges.NONE_OPEN;
@@ -51,7 +54,7 @@ final class ViewFollower {
     this.meter = new CostMeter(rules::nanoTime);
     this.work = work;
     this.remembered = remembered;
-    this.account = budget.open(view.way());
+    this.account = budget.open();
     this.rules = rules;
     this.gathered = new GatheredEvents(view, rules);
   }
@@ -66,11 +69,10 @@ final class ViewFollower {
       return;
     }
     long last = events.getLast().event().clusterTime();
-    dividedTransaction =
-        gathered.isUnfinished(events.getLast(), frontier) ? last : dividedTransaction;
+    dividedTime = gathered.isUnfinished(events.getLast(), frontier) ? last : dividedTime;
     boolean needsKeys =
         remembered == null
-            || view.way() instanceof Way.ByRanges
+            || view.way() instanceof Way.ByDifferences
             || (remembered.needsChanges() && ClusterTime.isAfter(last, remembered.covers()));
     long before = ServerTime.nanosOfThisThread();
     waiting.add(view, events, needsKeys, reads, rules);
@@ -96,19 +98,30 @@ final class ViewFollower {
     return isRunning;
   }
 
+  /** Whether only an empty reply is missing, which shows that its last event's time has no more. */
+  boolean awaitsEndOfTime() {
+    return awaitsEndOfTime;
+  }
+
+  /** Adds the cost, and what the view does at present. Any thread may call it. */
+  ViewState described(ViewState planned) {
+    String reason = wholeBecause();
+    return (reason.isEmpty() ? planned : planned.readWhole(reason)).with(Optional.of(meter.cost()));
+  }
+
   /** Returns the next step, for another thread; empty if one runs, or nothing is due. */
   Optional<Callable<Step>> nextStep(long streamTime, long frontier, KeyReads reads) {
     boolean isReady =
         !isRunning
             && work.takesChanges()
-            && (!rules.hasBudget() || hasBacklog() || account.allowsRound());
+            && (!rules.hasBudget() || hasBacklog() || account.allowsRound(paysPerChange()));
     if (!gathered.isEmpty() && (isReady || !gathered.canWait())) {
       readKeys(reads, frontier);
     }
     boolean isDivided =
-        dividedTransaction != ClusterTime.NONE
-            && !ClusterTime.isAfter(frontier, dividedTransaction);
+        dividedTime != ClusterTime.NONE && !ClusterTime.isAfter(frontier, dividedTime);
     boolean handsOver = isReady && !waiting.isEmpty() && !isDivided;
+    awaitsEndOfTime = isReady && !handsOver && (isDivided || !gathered.isEmpty());
     if (handsOver) {
       account.beginRound();
     } else if (isRunning || !work.isDue()) {
@@ -125,10 +138,20 @@ final class ViewFollower {
     });
   }
 
+  private String wholeBecause() {
+    return remembered == null ? "" : remembered.wholeBecause();
+  }
+
+  private boolean paysPerChange() {
+    return view.way() instanceof Way.ByRow
+        || (view.way() instanceof Way.ByDifferences && wholeBecause().isEmpty());
+  }
+
   /** Whether waiting would hold up the stream, or save nothing because a query is full. */
   private boolean hasBacklog() {
     return isFull()
-        || (view.way() instanceof Way.ByRow && waiting.keys.size() >= ViewQueries.MAX_IDS);
+        || (view.way() instanceof Way.ByRow && waiting.keys.size() >= ViewQueries.MAX_IDS)
+        || (view.way() instanceof Way.ByDifferences && waiting.keys.size() >= BACKLOG_OF_TOTALS);
   }
 
   /**

@@ -48,8 +48,8 @@ final class ViewFollowers implements AutoCloseable {
     ViewWork work =
         new RememberedWork(
             rows,
-            view.way() instanceof Way.ByRanges
-                ? new RangeParts(rows, rules)
+            view.way() instanceof Way.ByDifferences
+                ? new DifferenceParts(rows, rules)
                 : parts(view, rows::wholeNanos),
             view.isTimed() ? views.interval() : null,
             rules,
@@ -74,7 +74,7 @@ final class ViewFollowers implements AutoCloseable {
       case Way.ByGroup(GroupKey key) ->
           new GroupParts(
               new GroupQueries(view, key, aggregations, rules), newKeyReads(), rules, wholeNanos);
-      case Way.ByRanges any -> null;
+      case Way.ByDifferences any -> null;
       case Way.Whole any -> null;
     };
   }

@@ -9,8 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiPredicate;
-import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -20,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the cheapest {@link Way} that is certain to keep a target table equal to one MongoDB
  * view. After a change, Millrace can compute the affected rows ({@code ByRow}), the affected groups
- * ({@code ByGroup}), the affected ranges of ids ({@code ByRanges}), or all rows ({@code Whole}).
+ * ({@code ByGroup}), the changed documents ({@code ByDifferences}), or all rows ({@code Whole}).
  */
 final class ViewPlanner {
   private final Catalog catalog;
@@ -93,13 +91,12 @@ final class ViewPlanner {
     return kept;
   }
 
-  /**
-   * @param suitRanges whether ranges are cheaper than groups, for a collection and a key
-   */
-  View plan(BiPredicate<String, GroupKey> suitRanges) {
-    View plain = choose(suitRanges);
+  View plan(boolean allowsDifferences) {
+    View plain = choose(allowsDifferences);
     View view =
-        plain.way() instanceof Way.Whole ? byRanges(plain, () -> true).orElse(plain) : plain;
+        allowsDifferences && plain.way() instanceof Way.Whole
+            ? byDifferences(plain).orElse(plain)
+            : plain;
     FieldTrace.noteUsedFields(flow);
     if (view.isTimed() || !facts.reasonsForWhole.isEmpty()) {
       // The result of a filter can then depend on the time or a collation, and an insert into a
@@ -110,38 +107,68 @@ final class ViewPlanner {
   }
 
   /**
-   * Ranges need a replica set. On shards, a transaction can be visible before its events, so one
-   * range could show it while another does not.
+   * Differences need a replica set. On shards, a transaction can be visible before its events, so a
+   * read just before them may not show the former state.
    */
-  private Optional<View> byRanges(View view, BooleanSupplier isCheaper) {
+  private Optional<View> byDifferences(View view) {
     if (topology != Topology.REPLICA_SET || view.isTimed() || !facts.reasonsForWhole.isEmpty()) {
       return Optional.empty();
     }
-    int division = RangeStages.division(written());
-    List<BsonDocument> before = written().subList(0, division);
+    Optional<DividedStages.Grouping> grouping = DividedStages.Grouping.of(view.query().pipeline());
+    DividedStages stages = grouping.isPresent() ? grouping.get() : topList(written()).orElse(null);
+    if (stages == null || isAnsweredByIndex(stages)) {
+      return Optional.empty();
+    }
     ViewReader ofBefore = new ViewReader(catalog);
-    boolean keepsId =
-        ofBefore
-            .read(name.collection(), new Views.Definition(flow.input().collection, before))
-            .keepsId();
-    if (division == steps.size() || !ofBefore.reasonsAgainstRows.isEmpty()) {
+    ofBefore.read(
+        name.collection(), new Views.Definition(flow.input().collection, stages.before()));
+    if (!ofBefore.reasonsAgainstRows.isEmpty()) {
       return Optional.empty();
     }
-    List<Input> inputs = flow.between(0, steps.get(division).from()).inputs().toList();
-    boolean hasUniqueIds = keepsId && before.stream().noneMatch(it -> it.containsKey("$unwind"));
-    Optional<RangeStages> stages = RangeStages.of(view.query().pipeline(), hasUniqueIds);
-    if (stages.isEmpty() || !isCheaper.getAsBoolean()) {
-      return Optional.empty();
-    }
+    List<Input> inputs =
+        flow.between(0, steps.get(stages.before().size()).from()).inputs().toList();
+    boolean followsLaterJoins =
+        view.way() instanceof Way.ByGroup && facts.reasonsAgainstRows.size() == 1;
     for (Input input : view.inputs()) {
-      // ChangedRoots reads the keys of joins itself, and a join after the merge affects no range.
+      // ChangedRoots reads the keys of joins itself.
       input.keys = List.of(FieldPath.ID);
-      input.link = inputs.contains(input) ? input.link : null;
+      boolean isFollowed =
+          inputs.contains(input) || (followsLaterJoins && input.leadsTo(flow.input()));
+      input.link = isFollowed ? input.link : null;
     }
-    return Optional.of(view.readBy(new Way.ByRanges(stages.get(), inputs, view.way())));
+    // With a join before its $sort, a group could change its rank without changing itself.
+    Optional<DividedStages.TopList> topGroups =
+        grouping
+            .flatMap(it -> topList(it.after()))
+            .filter(it -> it.before().stream().noneMatch(stage -> stage.containsKey("$lookup")));
+    return Optional.of(view.readBy(new Way.ByDifferences(stages, topGroups, inputs, view.way())));
   }
 
-  /** Names the usual reason why a top list is not read by ranges, which users can easily remove. */
+  /** Returns the top list of these stages, if each candidate reaches the sort once, with its id. */
+  private Optional<DividedStages.TopList> topList(List<BsonDocument> stages) {
+    return DividedStages.TopList.of(stages)
+        .filter(it -> it.before().stream().noneMatch(stage -> stage.containsKey("$unwind")))
+        .filter(it ->
+            new ViewReader(catalog)
+                .read(name.collection(), new Views.Definition(flow.input().collection, it.before()))
+                .keepsId());
+  }
+
+  /** Whether the view lists one end of the ids, or the distinct values of an indexed field. */
+  private boolean isAnsweredByIndex(DividedStages stages) {
+    return switch (stages) {
+      case DividedStages.TopList it ->
+          it.before().size() == 1 && it.before().getFirst().getDocument("$sort").size() == 1;
+      case DividedStages.Grouping it ->
+          it.accumulators().isEmpty()
+              && it.before().isEmpty()
+              && catalog.indexes(flow.input().collection).stream()
+                  .anyMatch(index ->
+                      Bson.reference(index.getDocument("key").getFirstKey()).equals(it.key()));
+    };
+  }
+
+  /** Names the usual reason why a top list is read whole, which users can easily remove. */
   private String obstacleToTopList(Step step) {
     int index = steps.indexOf(step);
     boolean followsOpenSort =
@@ -154,7 +181,7 @@ final class ViewPlanner {
         : "";
   }
 
-  private View choose(BiPredicate<String, GroupKey> suitRanges) {
+  private View choose(boolean allowsDifferences) {
     if (topology == Topology.SCANNED) {
       // The pipeline repeats snapshots instead of following a change stream.
       return whole("the pipeline scans", true);
@@ -180,7 +207,7 @@ final class ViewPlanner {
           "it has the stage " + other.get().name() + obstacleToTopList(other.get()), false);
     }
     return multiDocumentSteps.size() == 1
-        ? byGroup(steps.indexOf(multiDocumentSteps.getFirst()), suitRanges)
+        ? byGroup(steps.indexOf(multiDocumentSteps.getFirst()), allowsDifferences)
         : whole("it has a second $group", false);
   }
 
@@ -267,7 +294,7 @@ final class ViewPlanner {
   }
 
   /** Plans a view whose only {@code $group} is at the index {@code group} of {@code steps}. */
-  private View byGroup(int group, BiPredicate<String, GroupKey> suitRanges) {
+  private View byGroup(int group, boolean allowsDifferences) {
     Rewritten stages = rewrite(group + 1, it -> List.of(it.written()));
     Optional<GroupKey> key = GroupKey.of(flow, steps.subList(0, group + 1));
     if (key.isEmpty() || !stages.showsPart()) {
@@ -276,10 +303,9 @@ final class ViewPlanner {
           false);
     }
     View view = rememberedView(stages, new Way.ByGroup(key.get()));
-    Optional<View> byRanges =
-        byRanges(view, () -> suitRanges.test(flow.input().collection, key.get()));
-    if (byRanges.isPresent()) {
-      return byRanges.get();
+    Optional<View> cheaper = allowsDifferences ? byDifferences(view) : Optional.empty();
+    if (cheaper.isPresent()) {
+      return cheaper.get();
     }
     flow.input().keys = key.get().storedFields();
     // A document that is joined before the $group can be in most groups, so only later joins are

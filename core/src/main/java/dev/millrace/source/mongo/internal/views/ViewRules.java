@@ -1,14 +1,15 @@
 package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.model.Change;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.mongo.internal.protocol.ReadCommands;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.NavigableMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -154,7 +155,7 @@ class ViewRules {
     return switch (view.way()) {
       case Way.ByRow any -> true;
       case Way.ByGroup any -> input.leadsTo(view.inputs().getFirst());
-      case Way.ByRanges any -> true;
+      case Way.ByDifferences any -> true;
       case Way.Whole any -> false;
     };
   }
@@ -228,56 +229,62 @@ class ViewRules {
     return ViewWork.Snapshot.OF_THIS_START;
   }
 
-  /** Small ranges make a change cheap, but each range costs memory, and a query at the start. */
-  long documentsPerRange(long documents) {
-    return Math.max(250, documents / 8_000);
+  /** How many of its best terms a {@code $min} or a {@code $max} keeps. */
+  int reserveOfValues() {
+    return 16;
   }
 
-  /** How many small partial results one query merges. */
-  int partialsPerMerge() {
-    return 64;
+  /** How many candidates a top list keeps beyond its length. */
+  int reserveOfLeaders() {
+    return 100;
   }
 
-  /** How many ranges to compute for some changes, before one run of the view is cheaper. */
-  int affordableRanges(long wholeNanos, long rangeNanos) {
-    return Math.clamp(wholeNanos / Math.max(1, rangeNanos), 4, Integer.MAX_VALUE);
+  /** Whether a candidate that {@link Leaders} does not know can beat a leader that has changed. */
+  boolean hasUnseenRivals(boolean knowsAll) {
+    return !knowsAll;
   }
 
-  /** The range that has this id. A bound belongs to the range that begins with it. */
-  <R> R rangeOf(BsonValue id, NavigableMap<BsonValue, R> byFirstId) {
-    return byFirstId.floorEntry(id).getValue();
+  /** The heap for the groups that a load or a round works on. */
+  long bytesOfOpenGroups() {
+    return 8 << 20;
   }
 
-  /** Whether all ids between these two have their type. */
-  boolean hasOneType(BsonValue from, BsonValue to) {
-    return IdBounds.rank(from) == IdBounds.rank(to);
+  /** Whether finding the groups of a joined document is cheaper than joining all groups again. */
+  boolean followsLaterJoins(long groups) {
+    return groups > 500;
   }
 
-  /** What a range keeps after a query, also if that has returned no row for it. */
-  RangeQueries.Partial replacing(RangeQueries.Partial former, RangeQueries.Partial present) {
-    return present;
+  /** Divides ids among queries. Each must be in exactly one. */
+  List<List<BsonValue>> pagesOf(List<BsonValue> ids) {
+    int size = ViewQueries.MAX_IDS;
+    return IntStream.range(0, Math.ceilDiv(ids.size(), size))
+        .mapToObj(i -> ids.subList(i * size, Math.min(ids.size(), (i + 1) * size)))
+        .toList();
   }
 
-  /** Whether the partial results give the view's rows. */
-  boolean mayMerge(int outdatedRanges) {
-    return outdatedRanges == 0;
+  /**
+   * The latest cluster time at which the documents had the terms that the totals count. After a
+   * quiet period, the time of the totals themselves is older than MongoDB's history.
+   */
+  long timeOfFormerTerms(long ofTotals, long firstEvent) {
+    return ClusterTime.later(ofTotals, ClusterTime.before(firstEvent));
   }
 
-  /** The cluster times at which the keys of a changed, joined document lead to ranges. */
+  /** The cluster times at which the keys of a changed, joined document lead to root documents. */
   List<Long> timesOfJoinKeys(long beforeChanges, long afterChanges) {
     return List.of(beforeChanges, afterChanges);
   }
 
-  /**
-   * The read concern for changed ranges. A later time could show a transaction in them that the
-   * other ranges lack.
-   */
-  BsonDocument concernOfRanges(long lastEvent) {
-    return ReadCommands.concern(lastEvent, true);
+  /** A read after this time would count a later change, which its own event then counts again. */
+  BsonDocument concernOfTotals(long time) {
+    return ReadCommands.concern(time, true);
   }
 
-  /** Whether the view's work must get all events of a transaction together. */
-  boolean needsWholeTransactions(View view) {
-    return view.way() instanceof Way.ByRanges;
+  /**
+   * Whether the view's work must get all events of a cluster time together. The events of a
+   * transaction share their time, and so can those of one {@code deleteMany} or {@code insertMany}.
+   */
+  boolean needsWholeTimes(View view) {
+    return view.way() instanceof Way.ByDifferences;
   }
 }

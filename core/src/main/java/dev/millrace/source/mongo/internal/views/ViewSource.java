@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionService;
 import java.util.concurrent.ExecutionException;
@@ -161,8 +160,7 @@ public final class ViewSource extends ViewStream {
       keepAlive();
       return awaitStep(TURN_MILLIS);
     }
-    boolean isRunning = followers.stream().anyMatch(ViewFollower::isRunning);
-    if (isRunning) {
+    if (followers.stream().anyMatch(it -> it.isRunning() || it.awaitsEndOfTime())) {
       readStream(1);
     } else {
       readStream(
@@ -254,14 +252,15 @@ public final class ViewSource extends ViewStream {
 
   @Override
   public List<ViewState> viewStates() {
-    return super.viewStates().stream().map(it -> it.with(costOf(it.name()))).toList();
+    return super.viewStates().stream().map(this::described).toList();
   }
 
-  private Optional<ViewState.Cost> costOf(Namespace view) {
+  private ViewState described(ViewState view) {
     return followers.stream()
-        .filter(it -> it.view.name().equals(view))
+        .filter(it -> it.view.name().equals(view.name()))
         .findAny()
-        .map(it -> it.meter.cost());
+        .map(it -> it.described(view))
+        .orElse(view);
   }
 
   private long openSince() {

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.views;
 
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The strategy by which Millrace updates the target table of a MongoDB view after a change.
@@ -23,13 +24,19 @@ sealed interface Way {
   record ByGroup(GroupKey key) implements Way {}
 
   /**
-   * For a total or a top list: Millrace keeps a partial result for each range of root ids. MongoDB
-   * computes the changed ranges, and merges all partial results.
+   * For a total or a top list: MongoDB runs the stages on the changed documents alone, and Millrace
+   * applies the {@link Differences} to what it remembers.
    *
-   * @param inputs those on which the partial results depend. Only later stages read the others.
-   * @param otherwise the way without ranges
+   * @param topGroups the top list with which the stages after a grouping begin
+   * @param inputs those of {@link DividedStages#before}. Only later stages read the others.
+   * @param otherwise the way without differences
    */
-  record ByRanges(RangeStages stages, List<Input> inputs, Way otherwise) implements Way {}
+  record ByDifferences(
+      DividedStages stages,
+      Optional<DividedStages.TopList> topGroups,
+      List<Input> inputs,
+      Way otherwise)
+      implements Way {}
 
   /**
    * Millrace reads the whole view after changes.
@@ -45,13 +52,21 @@ sealed interface Way {
     return switch (this) {
       case ByRow any -> "by row";
       case ByGroup any -> "by group";
-      case ByRanges any -> "by ranges";
+      case ByDifferences any -> "by differences";
       case Whole any -> "whole";
     };
   }
 
-  /** It decides the numbers of rows, which must not depend on whether a start has chosen ranges. */
-  default Way withoutRanges() {
-    return this instanceof ByRanges it ? it.otherwise() : this;
+  /** The API's field {@code way}, whose four values programs rely on. */
+  default String compatibleTitle() {
+    if (this instanceof ByDifferences it) {
+      return it.otherwise() instanceof ByGroup ? it.otherwise().title() : "by ranges";
+    }
+    return title();
+  }
+
+  /** It decides the numbers of rows, which must not depend on whether a start uses differences. */
+  default Way withoutDifferences() {
+    return this instanceof ByDifferences it ? it.otherwise() : this;
   }
 }

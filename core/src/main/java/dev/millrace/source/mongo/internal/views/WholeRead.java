@@ -3,15 +3,19 @@ package dev.millrace.source.mongo.internal.views;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoCollection;
+import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.SequencedSet;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
@@ -19,14 +23,14 @@ import org.bson.BsonNull;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
-/** Reads all rows of one view into its {@link RowStore}. */
+/** Reads the rows of one view into its {@link RowStore}: all at once, or from its totals. */
 final class WholeRead {
   private final View view;
   private final ResolvedViews views;
   private final MongoClient client;
   private final Aggregations aggregations;
   private final ViewQueries ofRoots;
-  private final @Nullable RangeTotals totals;
+  private final Optional<Differences> differences;
 
   /**
    * @param client must wait longer for a reply than {@code limit}
@@ -37,10 +41,10 @@ final class WholeRead {
     this.client = client;
     this.aggregations = new Aggregations(client, views, limit);
     this.ofRoots = new ViewQueries(new Aggregations(client, views, rules.queryLimit()), false);
-    this.totals =
-        view.way() instanceof Way.ByRanges way
-            ? new RangeTotals(view, way, aggregations, rules)
-            : null;
+    this.differences =
+        view.way() instanceof Way.ByDifferences way
+            ? Optional.of(new Differences(view, way, views, aggregations, rules))
+            : Optional.empty();
   }
 
   /**
@@ -50,6 +54,8 @@ final class WholeRead {
    * @throws UnreadableViewException if MongoDB cannot compute the view
    */
   Aggregations.Read into(RowStore store, long after, boolean notesChanges) {
+    // The events that this read covers will not reach the totals, so those must not stay.
+    differences.ifPresent(Differences::close);
     try {
       return aggregations.after(
           after,
@@ -74,25 +80,41 @@ final class WholeRead {
     }
   }
 
-  /**
-   * Computes the view's ranges, if it has any, at the time of a read that took {@code readNanos}.
-   */
-  void loadRanges(Aggregations.Read read, long readNanos) {
-    if (totals != null) {
-      MongoCollection<?> root =
-          client.getDatabase(views.database()).getCollection(view.root().collection());
-      totals.load(read.exactlyAt(), readNanos, root::estimatedDocumentCount);
-    }
+  Optional<Differences> differences() {
+    return differences;
   }
 
-  /** Replaces all rows with {@link RangeTotals#results}, or leaves them if that fails. */
-  void fromRanges(RowStore store, KeyChanges changes) {
-    try (RowStore.Load load = store.new Load()) {
-      Objects.requireNonNull(totals).results(changes, adding(load));
-      if (!view.query().joinedViews().isEmpty()) {
-        aggregations.requireSameDefinitions();
+  /** See {@link Totals.Rows}. It leaves the store as it was if the query fails. */
+  void replace(
+      RowStore store, @Nullable List<BsonValue> groups, Consumer<Consumer<RawValue>> query) {
+    if (groups == null) {
+      try (RowStore.Load load = store.new Load()) {
+        run(query, adding(load));
+        load.commit(true);
       }
-      load.commit(true);
+      return;
+    }
+    // Only with the way by group does the store know the parts of rows, and not just their ids.
+    boolean knowsParts = view.way().withoutDifferences() instanceof Way.ByGroup;
+    Map<String, Parts.Part> parts = new HashMap<>();
+    groups.forEach(it ->
+        parts.put(
+            CanonicalKey.of(it),
+            new Parts.Part(knowsParts ? it : RowIds.asId(it), new ArrayList<>())));
+    RowIds ids = aggregations.rowIds(view);
+    run(
+        query,
+        result -> {
+          RowIds.Identified it = ids.of(result);
+          Objects.requireNonNull(parts.get(CanonicalKey.of(it.part()))).rows().add(it.row());
+        });
+    store.replace(List.copyOf(parts.values()));
+  }
+
+  private void run(Consumer<Consumer<RawValue>> query, Consumer<RawValue> each) {
+    query.accept(each);
+    if (!view.query().joinedViews().isEmpty()) {
+      aggregations.requireSameDefinitions();
     }
   }
 

@@ -94,7 +94,7 @@ final class RandomShop {
     return oneOf("abc", "abc", "ABC", "aBc", "ABc") + hex.substring(3);
   }
 
-  /** One id is a text, so that ranges of ids span several types. */
+  /** One id is a text, so that ids have several types. */
   private static BsonValue idOf(int number) {
     return number == IDS - 3 ? new BsonString("text") : new BsonInt32(number);
   }
@@ -187,7 +187,7 @@ final class RandomShop {
     return "{$lookup: {from: '%s', as: '%s', %s}}%s".formatted(from, as, lookup, after);
   }
 
-  /** One write, a transaction or, rarely, a change of a whole collection. */
+  /** One write, a transaction, a batch or, rarely, a change of a whole collection. */
   void write() {
     int kind = random.nextInt(60);
     try (ClientSession session = Lab.mongo().client().startSession()) {
@@ -201,6 +201,11 @@ final class RandomShop {
           write(session, random.nextBoolean() ? name : oneOf(COLLECTIONS), random.nextInt(IDS));
         }
         session.commitTransaction();
+      } else if (kind >= 57) {
+        // MongoDB can give the events of each of these commands one cluster time.
+        MongoCollection<BsonDocument> some = collection(oneOf(COLLECTIONS));
+        some.deleteMany(BsonDocument.parse("{_id: {$lt: 4}}"));
+        some.insertMany(IntStream.range(random.nextInt(3), 4).mapToObj(this::document).toList());
       } else if (kind < 20 && !lastWritten.isEmpty()) {
         write(session, lastWritten, lastId);
       } else {

@@ -50,16 +50,25 @@ class RandomViewsTest {
 
   @ParameterizedTest(name = "-Dseed={0}")
   @MethodSource("seeds")
-  void theRowsEqualAViewThatIsReadByRanges(long seed) {
-    assertThat(firstDifference(seed, new SmallRanges(), RandomShop::drawTotal)).isEmpty();
+  void theRowsEqualAViewThatIsKeptByDifferences(long seed) {
+    assertThat(
+            firstDifference(
+                seed,
+                seed % 2 == 0 ? new SmallReserves() : SmallReserves.failing(seed),
+                RandomShop::drawTotal))
+        .isEmpty();
   }
 
-  /**
-   * {@link RangeTotalsTest} breaks the rules for transactions, which leave no lasting difference.
-   */
+  @ParameterizedTest(name = "-Dseed={0}")
+  @MethodSource("seeds")
+  void differencesAlsoServeViewsThatReshapeTheirRows(long seed) {
+    assertThat(firstDifference(seed, new SmallReserves(), RandomShop::drawReshapingView)).isEmpty();
+  }
+
+  /** {@link DifferencesTest} breaks the rules for the time of a round, which need exact timing. */
   @ParameterizedTest
-  @MethodSource("dev.millrace.source.mongo.internal.views.SmallRanges#broken")
-  void noticesABrokenRuleOfRanges(ViewRules broken) {
+  @MethodSource("dev.millrace.source.mongo.internal.views.SmallReserves#broken")
+  void noticesABrokenRuleOfDifferences(ViewRules broken) {
     assertThat(
             LongStream.range(0, 100)
                 .anyMatch(seed -> firstDifference(seed, broken, RandomShop::drawTotal).isPresent()))
@@ -105,7 +114,10 @@ class RandomViewsTest {
             BsonDocument.parse("{collMod: 'b', changeStreamPreAndPostImages: {enabled: true}}"));
       }
       List<String> views = Stream.generate(() -> draw.apply(shop)).limit(VIEWS).toList();
-      try (ViewTables tables = new ViewTables(database, views, rules)) {
+      try (ViewTables tables =
+          rules instanceof SmallReserves
+              ? new ViewTables(database, views, rules)
+              : ViewTables.withoutDifferences(database, views, rules)) {
         for (int round = 0; round < ROUNDS; round++) {
           play(random, shop, tables);
           Optional<String> difference = tables.difference();

@@ -99,7 +99,8 @@ class ReshapingRulesTest {
       run.accept(
           "{insert: 'lines', documents: [{_id: 1, v: 1, o: {$oid: 'abc000000000000000000000'}}]}");
       run.accept("{create: 'v', viewOn: 'orders', pipeline: [%s]}".formatted(story.stages()));
-      try (ViewTables tables = new ViewTables(origin.database(), List.of("v"), rules)) {
+      try (ViewTables tables =
+          ViewTables.withoutDifferences(origin.database(), List.of("v"), rules)) {
         if (story.kills()) {
           tables.kill();
         }

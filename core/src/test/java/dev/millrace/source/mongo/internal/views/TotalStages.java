@@ -15,7 +15,9 @@ final class TotalStages {
     return oneOf("", "", "{$match: {v: {$gt: 0}}}, ")
         + switch (turn % 6) {
           case 0 -> group("null") + oneOf("", ", {$unset: '_id'}");
-          case 1 -> group(oneOf("'$w'", "'$k'", "{w: '$w'}", "{w: '$w', j: '$j'}")) + afterGroup();
+          case 1 ->
+              group(oneOf("'$w'", "'$k'", "{w: '$w'}", "['$w']", "{w: '$w', j: '$j'}"))
+                  + afterGroup();
           case 2 -> "{$unwind: '$k'}, " + group("'$k'") + afterGroup();
           case 3 ->
               join(oneOf("v", "k"), oneOf("_id", "w", "j"))
@@ -59,9 +61,14 @@ final class TotalStages {
     return oneOf("'$v'", "'$k'", "{$divide: ['$w', 4]}", "{$toDecimal: '$w'}");
   }
 
-  /** Each has a stage that rules out reading by group. */
   private String afterGroup() {
     String top = ", {$sort: {n: -1, _id: 1}}, {$limit: 3}";
-    return oneOf(top, top + ", " + join("n", "_id"), ", {$group: {_id: '$n', v: {$max: '$v'}}}");
+    return oneOf(
+        "",
+        ", " + join("_id", "_id") + ", {$set: {m: {$sum: '$m.v'}}}",
+        ", {$match: {n: {$gt: 1}}}, {$project: {_id: 0, v: 1}}",
+        top,
+        top + ", " + join("n", "_id"),
+        ", {$group: {_id: '$n', v: {$max: '$v'}}}");
   }
 }

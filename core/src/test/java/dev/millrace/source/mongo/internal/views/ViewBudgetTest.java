@@ -19,7 +19,7 @@ class ViewBudgetTest {
   private final ViewBudget budget = new ViewBudget(() -> millis * MILLISECOND);
 
   private final class BusyView {
-    final ViewBudget.Account account = budget.open(new Way.Whole("", false));
+    final ViewBudget.Account account = budget.open();
     final int costMillis;
     long endsAt = -1;
     long worked;
@@ -33,7 +33,7 @@ class ViewBudgetTest {
       if (millis == endsAt) {
         account.charge(costMillis * MILLISECOND);
         worked += costMillis;
-      } else if (millis > endsAt && account.allowsRound()) {
+      } else if (millis > endsAt && account.allowsRound(false)) {
         account.beginRound();
         longestWait = Math.max(longestWait, millis - endsAt);
         endsAt = millis + costMillis;
@@ -55,7 +55,31 @@ class ViewBudgetTest {
 
     assertThat(views.stream().mapToDouble(it -> it.worked).sum() / RUN_MILLIS)
         .isBetween(0.19, 0.22);
-    assertThat(views).allMatch(it -> it.longestWait < 4_000);
+    assertThat(views).allSatisfy(it -> assertThat(it.worked).isBetween(1_100L, 1_500L));
+  }
+
+  @Test
+  void aCheapViewKeepsItsShareAmongManyCostlyOnes() {
+    assertThat(run(IntStream.range(0, 17).map(i -> i == 0 ? 15 : 400)).getFirst().longestWait)
+        .isLessThan(1_500);
+  }
+
+  @Test
+  void theTimeOfIdleViewsGoesToABusyOne() {
+    IntStream.range(0, 19).forEach(i -> budget.open());
+    assertThat((double) run(IntStream.of(100)).getFirst().worked / RUN_MILLIS)
+        .isBetween(0.16, 0.21);
+  }
+
+  @Test
+  void aBacklogLeavesOnlyTheDebtOfItsLastRound() {
+    ViewBudget.Account account = new BusyView(0).account;
+    for (int round = 0; round < 10; round++) {
+      account.beginRound();
+      account.charge(500 * MILLISECOND);
+    }
+    millis += 3_000;
+    assertThat(account.allowsRound(false)).isTrue();
   }
 
   /** The server has one core, so queries that overlap take longer, and are charged for that. */
@@ -72,7 +96,7 @@ class ViewBudgetTest {
         served.account.charge((millis - beganAt.remove(served)) * MILLISECOND);
       }
       for (BusyView each : views) {
-        if (!beganAt.containsKey(each) && each.account.allowsRound()) {
+        if (!beganAt.containsKey(each) && each.account.allowsRound(false)) {
           each.account.beginRound();
           beganAt.put(each, millis);
           running.add(each);
@@ -85,21 +109,21 @@ class ViewBudgetTest {
   }
 
   @Test
-  void aViewByRowWaitsAtMostTwoSecondsAmongCostlyOnes() {
+  void aViewThatPaysPerChangeWaitsAtMostTwoSecondsAmongCostlyOnes() {
     run(IntStream.range(0, 20).map(i -> 250));
-    ViewBudget.Account account = budget.open(new Way.ByRow(true));
+    ViewBudget.Account account = budget.open();
     account.beginRound();
     account.charge(100 * MILLISECOND);
 
     millis += 1_000;
-    assertThat(account.allowsRound()).isFalse();
+    assertThat(account.allowsRound(true)).isFalse();
     millis += 1_000;
-    assertThat(account.allowsRound()).isTrue();
+    assertThat(account.allowsRound(true)).isTrue();
   }
 
   @Test
   void aCheapViewDoesNotWaitForACostlyOne() {
-    List<BusyView> views = run(IntStream.of(5, 10_000));
+    List<BusyView> views = run(IntStream.of(5, 5_000));
 
     assertThat(views.getFirst().longestWait).isLessThan(300);
     assertThat(views.getLast().longestWait).isGreaterThan(40_000);
@@ -112,7 +136,7 @@ class ViewBudgetTest {
       account.beginRound();
       account.charge(12_000 * MILLISECOND);
       millis += 1_000;
-      assertThat(account.allowsRound()).isEqualTo(isFirst);
+      assertThat(account.allowsRound(false)).isEqualTo(isFirst);
     }
   }
 

@@ -58,7 +58,8 @@ class ViewCostsTest {
     run("{createIndexes: 'orders', indexes: [{key: {k: 1, n: -1}, name: 'i'}]}");
     run("{create: 'names'}");
     run("{create: 'v', viewOn: 'orders', pipeline: [%s]}".formatted(stages));
-    return new ViewTables(origin.database(), List.of("v"), new ViewRules.WithoutPauses());
+    return ViewTables.withoutDifferences(
+        origin.database(), List.of("v"), new ViewRules.WithoutPauses());
   }
 
   /** Catches up, checks the rows, and returns how many documents their queries have read. */

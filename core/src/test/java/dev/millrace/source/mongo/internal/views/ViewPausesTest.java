@@ -79,6 +79,7 @@ class ViewPausesTest {
       value = {
         "posts |" + LIKES,
         "likes | {$group: {_id: '$post', n: {$sum: 1}}}",
+        "likes | {$group: {_id: '$post', n: {$sum: 1}, first: {$first: '$_id'}}}",
         "likes | {$group: {_id: '$post', n: {$sum: 1}}}, {$limit: 5}"
       })
   void changesDuringAPauseCostOneRowAndDelayNoOtherView(String on, String stages) {
@@ -90,6 +91,7 @@ class ViewPausesTest {
       Position held = tables.position();
       like(1, tables);
       like(1, tables);
+      tables.readStream();
       assertThat(likesOf(1, tables)).isOne();
       assertThat(tables.position()).isEqualTo(held);
 

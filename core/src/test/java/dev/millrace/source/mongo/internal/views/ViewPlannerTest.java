@@ -82,7 +82,7 @@ class ViewPlannerTest {
       quoteCharacter = '"',
       textBlock =
           """
-          {$group: {_id: '$customer'}} | by group
+          {$group: {_id: '$customer'}} | by differences, or by group
           {$limit: 5} | the stage $limit
           {$sort: {a: -1}}, {$limit: 5} | its $sort lacks _id
           {$unionWith: 'lines'} | the stage $unionWith
@@ -133,22 +133,22 @@ class ViewPlannerTest {
           BUYER, {$set: {b: {$first: '$buyer'}}}, {$lookup: {from: 'lines', localField: 'b.k', foreignField: '_id', as: 't'}} | by row, directly
           {$lookup: {from: 'lines', let: {i: {$toString: '$_id'}}, pipeline: [{$match: {$expr: {$eq: ['$order', '$$i']}}}], as: 'l'}} | by row, directly
           {$unwind: '$items'}, BUYER, {$group: {_id: '$_id', all: {$push: '$buyer'}}} | by row, directly
-          {$group: {_id: {$dateToString: {date: '$at', format: '%Y-%m'}}}}, {$sort: {_id: 1}} | by group
-          {$project: {day: {$dateTrunc: {date: '$at', unit: 'day'}}}}, {$group: {_id: '$day'}} | by group
-          {$group: {_id: {y: {$year: '$at'}, m: {$month: '$at'}}}}, {$project: {_id: 0, y: '$_id.y'}} | by group
-          {$unwind: '$items'}, {$group: {_id: '$items.sku'}}, BUYER | by group
-          {$group: {_id: {$month: '$at'}}} | by ranges
-          {$group: {_id: {$year: {date: '$at', timezone: '$zone'}}}} | by ranges
-          {$group: {_id: null}} | by ranges
-          BUYER, {$group: {_id: {c: '$customer', n: '$buyer.name'}}} | by ranges
+          {$group: {_id: {$dateToString: {date: '$at', format: '%Y-%m'}}}}, {$sort: {_id: 1}} | by differences, or by group
+          {$project: {day: {$dateTrunc: {date: '$at', unit: 'day'}}}}, {$group: {_id: '$day'}} | by differences, or by group
+          {$group: {_id: {y: {$year: '$at'}, m: {$month: '$at'}}}}, {$project: {_id: 0, y: '$_id.y'}} | by differences, or by group
+          {$unwind: '$items'}, {$group: {_id: '$items.sku'}}, BUYER | by differences, or by group
+          {$group: {_id: {$month: '$at'}}} | by differences, or whole
+          {$group: {_id: {$year: {date: '$at', timezone: '$zone'}}}} | by differences, or whole
+          {$group: {_id: null}} | by differences, or whole
+          BUYER, {$group: {_id: {c: '$customer', n: '$buyer.name'}}} | by differences, or whole
           {$group: {_id: '$a', b: {$last: '$b'}}}, {$group: {_id: '$b'}} | a second $group
           {$group: {_id: null, a: {$first: '$a'}}} | whole: its $group
-          {$group: {_id: '$a'}}, {$group: {_id: '$b'}} | by ranges
-          {$unwind: '$a'}, {$sortByCount: '$a'}, {$limit: 3}, BUYER | by ranges
-          LINES, {$count: 'n'} | by ranges
+          {$group: {_id: '$a'}}, {$group: {_id: '$b'}} | by differences, or whole
+          {$unwind: '$a'}, {$sortByCount: '$a'}, {$limit: 3}, BUYER | by differences, or whole
+          LINES, {$count: 'n'} | by differences, or whole
           {$lookup: {from: 'totals', localField: '_id', foreignField: '_id', as: 't'}}, {$count: 'n'} | whole
           {$lookup: {from: 'french', localField: 'a', foreignField: '_id', as: 't'}}, {$count: 'n'} | has a collation
-          {$sort: {a: -1, _id: 1}}, {$unset: '_id'}, {$skip: 5}, {$limit: 5} | by ranges
+          {$sort: {a: -1, _id: 1}}, {$unset: '_id'}, {$skip: 5}, {$limit: 5} | by differences, or whole
           {$sort: {a: -1}}, {$limit: 5} | whole
           {$sort: {a: -1, _id: 1}}, {$match: {b: 1}}, {$limit: 5} | whole
           {$unwind: '$a'}, {$sort: {b: -1, _id: 1}}, {$limit: 5} | whole
@@ -165,7 +165,7 @@ class ViewPlannerTest {
     return switch (only(views).way()) {
       case Way.ByRow any -> only(views).isRemembered() ? "by row, remembered" : "by row, directly";
       case Way.ByGroup any -> "by group";
-      case Way.ByRanges any -> "by ranges";
+      case Way.ByDifferences it -> "by differences, or " + it.otherwise().title();
       case Way.Whole it -> (it.isTimed() ? "timed: " : "whole: ") + it.reason();
     };
   }
@@ -196,6 +196,7 @@ class ViewPlannerTest {
   @Test
   void onShardsATotalIsReadWhole() {
     assertThat(way(resolve("{$count: 'n'}", true))).startsWith("whole");
+    assertThat(way(resolve("{$group: {_id: '$a', n: {$sum: 1}}}", true))).isEqualTo("by group");
   }
 
   @Test
@@ -225,7 +226,7 @@ class ViewPlannerTest {
           {$lookup: {from: 'lines', let: {i: '$_id'}, pipeline: [{$match: {$expr: {$in: ['$_id', '$$i']}}}], as: 'l'}} | no index serves $in
           {$lookup: {from: 'lines', let: {i: '$_id'}, pipeline: [{$match: {$expr: {$eq: [{$toString: '$_id'}, '$$i']}}}], as: 'l'}} | a computed value
           {$lookup: {from: 'profiles', localField: '_id', foreignField: 'name', as: 'l'}} | has a collation
-          {$group: {_id: {$year: '$at'}}} | for each changed group, because at has no index
+          {$group: {_id: {$year: '$at'}, a: {$push: '$a'}}} | for each changed group, because at has no index
           """)
   void checkNamesAQueryThatNoIndexServes(String stages, String advice) {
     assertThat(new ViewCheck(Lab.mongo().client(), resolve(stages, false)).run())

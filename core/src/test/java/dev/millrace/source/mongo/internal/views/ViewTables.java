@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.internal.views.ViewProgress;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.FailedRow;
 import dev.millrace.lab.Lab;
@@ -51,6 +52,7 @@ import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -62,6 +64,9 @@ import org.bson.BsonValue;
  */
 final class ViewTables implements AutoCloseable {
   static final BsonDocument FAILED = new BsonDocument("failed", BsonBoolean.TRUE);
+
+  /** The message of a network error that a test has made up. */
+  static final String CUT = "the test has cut the connection";
 
   private final MongoDatabase database;
   private final MongoSourceOptions options;
@@ -79,6 +84,7 @@ final class ViewTables implements AutoCloseable {
 
   private Position position;
   private long frontier = ClusterTime.NONE;
+  private long streamFrontier = ClusterTime.NONE;
 
   /** The views that had a snapshot since the first. */
   final List<String> outdated = new ArrayList<>();
@@ -87,10 +93,22 @@ final class ViewTables implements AutoCloseable {
   int delivered;
 
   ViewTables(MongoDatabase database, List<String> names, ViewRules rules) {
+    this(database, names, rules, true);
+  }
+
+  /** Reads totals by group or whole, as on shards. */
+  static ViewTables withoutDifferences(
+      MongoDatabase database, List<String> names, ViewRules rules) {
+    return new ViewTables(database, names, rules, false);
+  }
+
+  private ViewTables(
+      MongoDatabase database, List<String> names, ViewRules rules, boolean usesDifferences) {
     this.database = database;
     this.rules = rules;
     options = options(database, names, PrivateFields.NONE);
     request = request(options, Views.NONE, Topology.REPLICA_SET);
+    request.withoutDifferences().addAll(usesDifferences ? List.of() : options.scope().named());
     open(new StartFrom.Now());
     position = source.opened();
     snapshotAll();
@@ -106,7 +124,12 @@ final class ViewTables implements AutoCloseable {
   static ResolvedViews.Request request(
       MongoSourceOptions options, Views configured, Topology topology) {
     return new ResolvedViews.Request(
-        options, configured, topology, Duration.ofMinutes(1), ConcurrentHashMap.newKeySet());
+        options,
+        configured,
+        topology,
+        Duration.ofMinutes(1),
+        ConcurrentHashMap.newKeySet(),
+        ConcurrentHashMap.newKeySet());
   }
 
   /** The cluster time at which a remembered view was last read whole. */
@@ -115,6 +138,12 @@ final class ViewTables implements AutoCloseable {
         .remembered()
         .of(views.usable().get(new Namespace(database.getName(), view)))
         .covers();
+  }
+
+  /** What the status says of the first view. */
+  ViewState state() {
+    source.checked(new ViewCheck(Lab.mongo().client(), views).states());
+    return source.viewStates().getFirst();
   }
 
   Position position() {
@@ -163,7 +192,10 @@ final class ViewTables implements AutoCloseable {
     try {
       work.run();
     } catch (MillraceException e) {
-      if (!e.failure().message().contains("several rows for one document")) {
+      boolean wasCut = e.getCause() != null && CUT.equals(e.getCause().getMessage());
+      if (!wasCut
+          && Stream.of("several rows for one document", "will be read by group")
+              .noneMatch(e.failure().message()::contains)) {
         throw e;
       }
       kill();
@@ -212,6 +244,7 @@ final class ViewTables implements AutoCloseable {
 
   private void applyBatch() {
     Batch batch = source.poll(1);
+    streamFrontier = ViewProgress.of(batch).frontier();
     ViewChanges changes = batch.ofViews();
     if (changes != null) {
       for (Change.Renewed row : changes.rows()) {
@@ -238,6 +271,14 @@ final class ViewTables implements AutoCloseable {
   void kill() {
     close();
     open(new StartFrom.After(position));
+  }
+
+  /** Reads all events, also if a view pauses. */
+  void readStream() {
+    long now = snapshots.now();
+    while (!ClusterTime.isAfter(streamFrontier, now)) {
+      step();
+    }
   }
 
   void catchUp() {

@@ -3,17 +3,20 @@ package dev.millrace.source.mongo.internal.views;
 import dev.millrace.source.mongo.internal.views.Parts.Answer;
 
 /**
- * Paces a view that is read by ranges. Any row can depend on any range, so a round replaces all
- * remembered rows itself, and answers with no parts.
+ * Paces a view that is kept by {@link Differences}. A round replaces the remembered rows itself,
+ * and answers with no parts.
  */
-final class RangeParts implements Parts {
+final class DifferenceParts implements Parts {
+  /** Each changed document must be read however long it waits, so this time earns no pause. */
+  private static final long NANOS_PER_DOCUMENT = 50_000;
+
   private final RememberedView rows;
   private final ViewRules rules;
   private final UsualTime rounds = new UsualTime();
   private KeyChanges open = new KeyChanges();
   private long pausedUntil;
 
-  RangeParts(RememberedView rows, ViewRules rules) {
+  DifferenceParts(RememberedView rows, ViewRules rules) {
     this.rows = rows;
     this.rules = rules;
     this.pausedUntil = rules.nanoTime();
@@ -42,9 +45,9 @@ final class RangeParts implements Parts {
   @Override
   public Answer step(long after) {
     long before = ServerTime.nanosOfThisThread();
-    rows.updateRanges(open);
-    pausedUntil =
-        rules.nanoTime() + rules.pauseNanos(rounds.count(ServerTime.nanosOfThisThread() - before));
+    rows.applyDifferences(open);
+    long work = ServerTime.nanosOfThisThread() - before - NANOS_PER_DOCUMENT * open.keys.size();
+    pausedUntil = rules.nanoTime() + rules.pauseNanos(rounds.count(Math.max(0, work)));
     clear();
     return Answer.NONE;
   }

@@ -1,6 +1,5 @@
 package dev.millrace.source.mongo.internal.views;
 
-import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.protocol.IdOrder;
 import java.math.BigDecimal;
@@ -14,49 +13,32 @@ import org.bson.BsonBinarySubType;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
-import org.bson.BsonMinKey;
 import org.bson.BsonNumber;
 import org.bson.BsonString;
+import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.bson.types.Decimal128;
 
-/** Orders ids as MongoDB does without a collation, as far as is needed to find an id's range. */
-final class IdBounds {
-  static final BsonValue FIRST = new BsonMinKey();
-
-  /** Those of a long. MongoDB rounds a double to 34 digits when it compares it with a decimal. */
-  private static final int MOST_DIGITS = 19;
-
-  private IdBounds() {}
-
-  /** Whether a range may begin at this id. Each other id still falls into some range. */
-  static boolean canBeBound(BsonValue id) {
-    return switch (id.getBsonType()) {
-      case INT32, INT64, STRING, BINARY, OBJECT_ID, BOOLEAN, DATE_TIME, TIMESTAMP -> true;
-      case DOUBLE, DECIMAL128 -> exact(id).filter(it -> it.precision() <= MOST_DIGITS).isPresent();
-      case DOCUMENT ->
-          !hasLostFields(id) && id.asDocument().values().stream().allMatch(IdBounds::canBeBound);
-      default -> false;
-    };
-  }
+/** Orders values as MongoDB's expressions do without a collation. */
+final class ValueOrder {
+  private ValueOrder() {}
 
   /**
-   * Compares two ids, of which at least one is a bound.
-   *
-   * @throws AffectedRowsUnknownException if their order is not certain
+   * @throws AffectedRowsUnknownException for unusual types, such as JavaScript
    */
   static int compare(BsonValue a, BsonValue b) {
-    if (rank(a) != rank(b)) {
-      return rank(a) - rank(b);
+    if (compareTypes(a, b) != 0) {
+      return compareTypes(a, b);
     }
     return switch (a.getBsonType()) {
-      case MIN_KEY -> 0;
+      case MIN_KEY, NULL, MAX_KEY -> 0;
+      case ARRAY -> compareAll(a.asArray(), b.asArray(), ValueOrder::compare);
       case INT32, INT64, DOUBLE, DECIMAL128 -> compareNumbers(a, b);
       case STRING, SYMBOL -> compareTexts(text(a), text(b));
       case DOCUMENT -> compareDocuments(a.asDocument(), b.asDocument());
       case BINARY ->
-          Comparator.comparingInt(IdBounds::storedLength)
+          Comparator.comparingInt(ValueOrder::storedLength)
               .thenComparingInt(it -> Byte.toUnsignedInt(it.getType()))
               .thenComparing(BsonBinary::getData, Arrays::compareUnsigned)
               .compare(a.asBinary(), b.asBinary());
@@ -65,36 +47,50 @@ final class IdBounds {
       case DATE_TIME -> a.asDateTime().compareTo(b.asDateTime());
       case TIMESTAMP ->
           Long.compareUnsigned(a.asTimestamp().getValue(), b.asTimestamp().getValue());
-      default -> throw new IllegalArgumentException("no bound has the type " + a.getBsonType());
+      default -> throw unordered();
     };
   }
 
-  static int rank(BsonValue value) {
-    int rank = IdOrder.rank(value.getBsonType());
-    if (rank < 0 || hasLostFields(value)) {
-      throw new AffectedRowsUnknownException(
-          "the _id of a changed document contains an array, a pattern or a repeated field");
+  private static int compareTypes(BsonValue a, BsonValue b) {
+    // ExactBson leaves a document raw if it has a repeated field.
+    if (a instanceof RawBsonDocument || b instanceof RawBsonDocument) {
+      throw unordered();
+    }
+    return a.getBsonType() == b.getBsonType() ? 0 : Double.compare(rank(a), rank(b));
+  }
+
+  private static double rank(BsonValue value) {
+    double rank =
+        value.isArray() ? IdOrder.rank(BsonType.DOCUMENT) + 0.5 : IdOrder.rank(value.getBsonType());
+    if (rank < 0) {
+      throw unordered();
     }
     return rank;
   }
 
-  /** {@link ExactBson} leaves a document raw if it cannot list all its fields. */
-  private static boolean hasLostFields(BsonValue value) {
-    return value instanceof RawBsonDocument;
+  private static AffectedRowsUnknownException unordered() {
+    return new AffectedRowsUnknownException("its $min or $max has a value of an unusual type");
   }
 
   private static int compareNumbers(BsonValue a, BsonValue b) {
-    Optional<BigDecimal> x = exact(a);
-    Optional<BigDecimal> y = exact(b);
-    if (x.isPresent() && y.isPresent()) {
-      return x.get().compareTo(y.get());
+    double x = ((BsonNumber) a).doubleValue();
+    double y = ((BsonNumber) b).doubleValue();
+    if (Double.isNaN(x) || Double.isNaN(y)) {
+      return Boolean.compare(!Double.isNaN(x), !Double.isNaN(y));
     }
-    // One is infinite or NaN, which MongoDB puts before all other numbers.
-    boolean isGreatest = ((BsonNumber) (x.isEmpty() ? a : b)).decimal128Value().doubleValue() > 0;
-    return isGreatest == x.isEmpty() ? 1 : -1;
+    if (x != y) {
+      return Double.compare(x, y);
+    }
+    Optional<BigDecimal> first = exact(a);
+    Optional<BigDecimal> second = exact(b);
+    // A decimal can be too large for a double, and still be less than infinity.
+    return first.isPresent() && second.isPresent()
+        ? first.get().compareTo(second.get())
+        : Boolean.compare(first.isEmpty(), second.isEmpty()) * (int) Math.signum(x);
   }
 
-  private static Optional<BigDecimal> exact(BsonValue number) {
+  /** Returns empty for NaN and the infinities. */
+  static Optional<BigDecimal> exact(BsonValue number) {
     return switch (number) {
       case BsonDouble it ->
           Optional.of(it.getValue()).filter(Double::isFinite).map(BigDecimal::new);
@@ -130,12 +126,16 @@ final class IdBounds {
 
   private static int compareDocuments(BsonDocument a, BsonDocument b) {
     Comparator<Map.Entry<String, BsonValue>> ofFields =
-        Comparator.<Map.Entry<String, BsonValue>>comparingInt(it -> rank(it.getValue()))
-            .thenComparing(Map.Entry::getKey, IdBounds::compareTexts)
-            .thenComparing(Map.Entry::getValue, IdBounds::compare);
-    Iterator<Map.Entry<String, BsonValue>> others = b.entrySet().iterator();
-    for (Map.Entry<String, BsonValue> field : a.entrySet()) {
-      int order = others.hasNext() ? ofFields.compare(field, others.next()) : 1;
+        Map.Entry.<String, BsonValue>comparingByValue(ValueOrder::compareTypes)
+            .thenComparing(Map.Entry::getKey, ValueOrder::compareTexts)
+            .thenComparing(Map.Entry::getValue, ValueOrder::compare);
+    return compareAll(a.entrySet(), b.entrySet(), ofFields);
+  }
+
+  private static <T> int compareAll(Iterable<T> a, Iterable<T> b, Comparator<T> ofElements) {
+    Iterator<T> others = b.iterator();
+    for (T each : a) {
+      int order = others.hasNext() ? ofElements.compare(each, others.next()) : 1;
       if (order != 0) {
         return order;
       }

@@ -8,18 +8,20 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Updates;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.lab.Lab;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -30,22 +32,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What random totals do not show: costs, unusual ids and numbers, and the states in between. */
 @NeedsServers
 @SystemTest
-class RangeTotalsTest {
+class DifferencesTest {
   private static final String TOTAL =
       "{$group: {_id: null, sum: {$sum: '$v'}, mean: {$avg: '$v'}}}";
 
-  private final Origin origin = new Origin(Lab.mongo(), Lab.freshName("ranges"));
+  private final Origin origin = new Origin(Lab.mongo(), Lab.freshName("differences"));
   private final MongoDatabase database = origin.database();
   private final MongoCollection<BsonDocument> orders =
       database.getCollection("orders", BsonDocument.class);
-
-  /** Never prefers one run of the view, which would hide a mistake. */
-  private static class OnlyRanges extends SmallRanges {
-    @Override
-    int affordableRanges(long wholeNanos, long rangeNanos) {
-      return Integer.MAX_VALUE;
-    }
-  }
 
   @AfterEach
   void dropDatabase() {
@@ -68,6 +62,11 @@ class RangeTotalsTest {
   private long costOfChange(int id, ViewTables tables) {
     tables.catchUp();
     orders.updateOne(Filters.eq(id), Updates.inc("v", 1));
+    return costOfCatchingUp(tables);
+  }
+
+  private long costOfCatchingUp(ViewTables tables) {
+    database.getCollection("system.profile").drop();
     database.runCommand(BsonDocument.parse("{profile: 2}"));
     tables.catchUp();
     database.runCommand(BsonDocument.parse("{profile: 0}"));
@@ -77,7 +76,8 @@ class RangeTotalsTest {
         .find(Filters.eq("command.aggregate", "orders"))
         .into(new ArrayList<>())
         .stream()
-        .mapToLong(it -> Math.max(it.getInteger("docsExamined"), it.getInteger("keysExamined")))
+        .mapToLong(
+            it -> Math.max(it.getInteger("docsExamined", 0), it.getInteger("keysExamined", 0)))
         .sum();
   }
 
@@ -86,19 +86,19 @@ class RangeTotalsTest {
       strings = {
         "{$match: {status: 1}}, " + TOTAL,
         "{$group: {_id: '$status', sum: {$sum: '$v'}}}",
-        "{$sort: {v: -1, _id: 1}}, {$limit: 3}"
+        "{$group: {_id: {$mod: ['$_id', 3000]}, sum: {$sum: '$v'}}}, {$sort: {sum: -1, _id: 1}}, {$limit: 3}"
       })
-  void aChangeCostsOneRangeAlsoAfterTheCollectionHasGrown(String stages) {
+  void aChangeCostsItsDocumentTwice(String stages) {
     orders.createIndex(Indexes.ascending("status"));
     insert(0, 6_000, i -> "v: 1, status: " + i % 2);
     try (ViewTables tables = follow(stages, new ViewRules.WithoutPauses())) {
       insert(6_000, 9_000, i -> "v: 1, status: " + i % 2);
-      assertThat(costOfChange(8_999, tables)).isBetween(1L, 1_500L);
+      assertThat(costOfChange(8_999, tables)).isEqualTo(2);
     }
   }
 
   @Test
-  void theLatestDocumentsCostNoRange() {
+  void theLatestDocumentsNeedNoReserve() {
     insert(0, 200, i -> "v: 1");
     try (ViewTables tables =
         follow("{$sort: {_id: -1}}, {$limit: 3}", new ViewRules.WithoutPauses())) {
@@ -107,50 +107,119 @@ class RangeTotalsTest {
   }
 
   @Test
-  void aViewWithTooManyGroupsCostsOneRun() {
-    insert(0, 2_000, i -> "v: 1, name: '%0200d'".formatted(i));
-    String stages = "{$group: {_id: '$name', sum: {$sum: '$v'}}}, {$sort: {sum: -1}}, {$limit: 1}";
-    try (ViewTables tables = follow(stages, new ViewRules.WithoutPauses())) {
-      assertThat(costOfChange(0, tables)).isEqualTo(2_000);
+  void aTopListReadsAllDocumentsOnlyWhenItsReserveIsUsedUp() {
+    insert(0, 2_000, i -> "v: " + i);
+    try (ViewTables tables =
+        follow("{$sort: {v: -1, _id: 1}}, {$limit: 3}", new ViewRules.WithoutPauses())) {
+      orders.deleteMany(Filters.gte("v", 1_950));
+      assertThat(costOfCatchingUp(tables)).isBetween(1L, 1_500L);
+      orders.updateMany(Filters.gte("v", 1_800), Updates.set("v", 0));
+      assertThat(costOfCatchingUp(tables)).isGreaterThan(1_950);
+      assertThat(costOfChange(0, tables)).isLessThan(200);
     }
   }
 
   @Test
-  void aRunOfTheViewCountsAsCostlierWhenItsCollectionHasGrown() {
-    List<Long> runs = new CopyOnWriteArrayList<>();
+  void aMinimumWhoseReserveIsUsedUpCostsItsGroupOnce() {
+    orders.createIndex(Indexes.ascending("device"));
+    insert(0, 4_000, i -> "v: %d, device: %d".formatted(i / 2, i / 200));
+    try (ViewTables tables =
+        follow("{$group: {_id: '$device', oldest: {$min: '$v'}}}", new ViewRules.WithoutPauses())) {
+      orders.deleteMany(Filters.lt("_id", 80));
+      assertThat(costOfCatchingUp(tables)).isBetween(200L, 1_000L);
+      orders.deleteOne(Filters.eq(80));
+      assertThat(costOfChange(81, tables)).isEqualTo(2);
+    }
+  }
+
+  @Test
+  void aDocumentThatIsJoinedToOneOfManyGroupsCostsThatGroup() {
+    orders.createIndex(Indexes.ascending("k"));
+    database.createCollection("names");
+    insert(0, 2_000, i -> "k: " + i / 2);
+    try (ViewTables tables =
+        follow(
+            "{$group: {_id: '$k', n: {$sum: 1}}}, {$lookup: {from: 'names', localField: '_id', foreignField: '_id', as: 'name'}}",
+            new ViewRules.WithoutPauses())) {
+      origin.collection("names").insertOne(Bson.of("_id", Bson.ONE));
+      assertThat(costOfCatchingUp(tables)).isBetween(1L, 10L);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{$group: {_id: {v: '$v', c: '$c'}, n: {$sum: 1}}}",
+        "{$group: {_id: '$v', set: {$addToSet: '$c'}}}",
+        "{$group: {_id: '$v', n: {$sum: {$cond: [{$eq: ['$c', null]}, 1, 0]}}}}"
+      })
+  void aMissingFieldIsAsInTheViewWithAndWithoutACoveringIndex(String group) {
+    insert(0, 30, i -> i % 3 == 0 ? "paid: 1, v: 1, c: null" : "paid: 1, v: 1");
+    try (ViewTables tables =
+        follow("{$match: {paid: 1}}, " + group, new ViewRules.WithoutPauses())) {
+      assertThat(costOfChange(1, tables)).isEqualTo(2);
+      orders.createIndex(Indexes.ascending("paid", "v", "c"));
+      assertThat(costOfChange(2, tables)).isGreaterThan(30);
+      assertThat(costOfChange(2, tables)).isEqualTo(2);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, false", "true, true"})
+  void laterStagesGetTheLastDigitThatTheyGetInTheView(boolean hasIndex, boolean unwinds) {
+    orders.createIndex(Indexes.ascending(hasIndex ? "shop" : "other", "v"));
+    Random random = new Random(1);
+    IntFunction<String> invoice =
+        i -> "shop: %d, v: %s".formatted(i % 100, random.nextInt(9_999) / 100.0);
+    insert(0, 500, invoice);
+    try (ViewTables tables =
+        follow(
+            (unwinds ? "{$unwind: '$v'}, " : "")
+                + "{$group: {_id: '$shop', v: {$sum: '$v'}}}, {$set: {cents: {$mod: ['$v', 1]}}}",
+            new ViewRules.WithoutPauses())) {
+      for (int from = 500; from < 800; from += 100) {
+        insert(from, from + 100, invoice);
+        assertThat(tables.difference()).isEmpty();
+      }
+      assertThat(tables.state().method()).isEqualTo(hasIndex ? "by differences" : "whole");
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"k, by group", "other, whole"})
+  void theStatusSaysWhatReplacesDifferencesWhileMongoDbHasNoHistory(String index, String method) {
+    AtomicBoolean hasHistory = new AtomicBoolean(true);
     ViewRules rules =
-        new OnlyRanges() {
+        new ViewRules.WithoutPauses() {
           @Override
-          int affordableRanges(long wholeNanos, long rangeNanos) {
-            runs.add(wholeNanos);
-            return super.affordableRanges(wholeNanos, rangeNanos);
+          BsonDocument concernOfTotals(long time) {
+            return super.concernOfTotals(
+                hasHistory.get() ? time : new BsonTimestamp(1, 1).getValue());
           }
         };
-    insert(0, 2, i -> "v: 1");
-    try (ViewTables tables = follow(TOTAL, rules)) {
-      insert(2, 40, i -> "v: 1");
-      assertThat(costOfChange(0, tables)).isBetween(1L, 10L);
-      assertThat(runs.getLast()).isGreaterThan(10 * runs.getFirst());
-    }
-  }
-
-  @Test
-  void smallGroupsWithAnIndexAreReadByGroup() {
-    orders.createIndex(Indexes.ascending("customer"));
-    insert(0, 2_000, i -> "v: 1, customer: " + i / 4);
-    try (ViewTables tables =
-        follow("{$group: {_id: '$customer', sum: {$sum: '$v'}}}", new ViewRules.WithoutPauses())) {
-      assertThat(costOfChange(1_000, tables)).isBetween(1L, 20L);
+    orders.createIndex(Indexes.ascending(index));
+    insert(0, 20, i -> "v: 1, k: " + i % 5);
+    try (ViewTables tables = follow("{$group: {_id: '$k', v: {$sum: '$v'}}}", rules)) {
+      assertThat(tables.state())
+          .extracting(ViewState::method, ViewState::way)
+          .containsExactly("by differences", "by group");
+      hasHistory.set(false);
+      IntStream.range(0, 2).forEach(id -> costOfChange(id, tables));
+      assertThat(tables.state()).extracting(ViewState::method, ViewState::way).containsOnly(method);
+      hasHistory.set(true);
+      IntStream.range(0, 3).forEach(id -> costOfChange(id, tables));
+      assertThat(tables.state().method())
+          .isEqualTo(method.equals("whole") ? "by differences" : method);
     }
   }
 
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
-  void partialResultsBeyond16MegabytesMeanAWholeRead(boolean fromTheStart) {
+  void groupsBeyond16MegabytesMeanAWholeRead(boolean fromTheStart) {
     IntFunction<String> large = i -> "v: 1, name: '%d%s'".formatted(i, "x".repeat(1 << 20));
     insert(0, 20, fromTheStart ? large : i -> "v: 1");
     try (ViewTables tables =
-        follow("{$group: {_id: '$name'}}, {$count: 'names'}", new OnlyRanges())) {
+        follow("{$group: {_id: '$name'}}, {$count: 'names'}", new SmallReserves())) {
       long loadedAt = tables.lastWholeRead("v");
       insert(20, fromTheStart ? 21 : 40, large);
       assertThat(tables.difference()).isEmpty();
@@ -159,7 +228,7 @@ class RangeTotalsTest {
   }
 
   @Test
-  void eachKindOfIdFindsItsRange() {
+  void eachKindOfValueIsAnIdAndHasItsPlaceInTheOrder() {
     BsonArray ids =
         BsonArray.parse(
             """
@@ -171,17 +240,13 @@ class RangeTotalsTest {
              {$date: -1}, {$date: 1}, Timestamp(1, 1), {$code: 'f'}, {$maxKey: 1}]
             """);
     orders.insertMany(ids.stream().map(it -> Bson.of("_id", it)).toList());
-    ViewRules single =
-        new OnlyRanges() {
-          @Override
-          long documentsPerRange(long documents) {
-            return 1;
-          }
-        };
-    try (ViewTables tables = follow(TOTAL, single)) {
+    try (ViewTables tables =
+        follow(
+            "{$group: {_id: null, n: {$sum: 1}, low: {$min: '$_id'}, high: {$max: {list: ['$_id']}}}}",
+            new ViewRules.WithoutPauses())) {
       long loadedAt = tables.lastWholeRead("v");
       for (BsonValue id : ids) {
-        orders.updateOne(Filters.eq(id), Updates.inc("v", 1));
+        orders.deleteOne(Filters.eq(id));
         assertThat(tables.difference()).as("%s", id).isEmpty();
       }
       assertThat(tables.lastWholeRead("v")).isEqualTo(loadedAt);
@@ -200,12 +265,14 @@ class RangeTotalsTest {
         "9223372036854775807; 9; 1; 1; 1",
         "NumberDecimal('1.10'); 2; NumberDecimal('0.005'); null; 1",
         "Infinity; 1; 1; 1; 1",
+        "NumberDecimal('1.10'); 0.5; NumberDecimal('1E+3'); 0.125; 1",
+        "NumberDecimal('NaN'); 1; 1; 1; 1",
         "null; '1'; [1]; {}; [[2]]"
       })
   void aSumHasTheDigitsAndTheTypeOfMongoDbs(String terms) {
     List<String> values = List.of(terms.split(";"));
     insert(0, 4, i -> "v: " + values.get(i));
-    try (ViewTables tables = follow(TOTAL, new OnlyRanges())) {
+    try (ViewTables tables = follow(TOTAL, new SmallReserves())) {
       long loadedAt = tables.lastWholeRead("v");
       insert(4, 5, i -> "v: " + values.get(i));
       tables.catchUp();
@@ -225,13 +292,13 @@ class RangeTotalsTest {
   void doublesThatCancelOutLeaveWhatTheyLeaveInTheView(String terms) {
     List<String> values = List.of(terms.split(";"));
     insert(0, 4, i -> "v: " + values.get(i));
-    try (ViewTables tables = follow(TOTAL, new OnlyRanges())) {
+    try (ViewTables tables = follow(TOTAL, new SmallReserves())) {
       insert(4, 5, i -> "v: " + values.get(i));
       assertThat(tables.difference()).isEmpty();
     }
   }
 
-  /** Moves an amount from the first range to the last. */
+  /** Moves an amount from the first order to the last. */
   private void transfer(int megabytesBetween) {
     try (ClientSession session = Lab.mongo().client().startSession()) {
       session.startTransaction();
@@ -245,17 +312,17 @@ class RangeTotalsTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"true, false", "true, true", "false, false"})
-  void aTransactionAfterTheEventsChangesNoTotal(boolean keepsRule, boolean joinsLastOrder) {
+  @ValueSource(booleans = {false, true})
+  void aTransactionAfterTheEventsChangesNoTotal(boolean joinsLastOrder) {
     AtomicBoolean isArmed = new AtomicBoolean();
     ViewRules rules =
-        new OnlyRanges() {
+        new SmallReserves() {
           @Override
-          BsonDocument concernOfRanges(long lastEvent) {
+          BsonDocument concernOfTotals(long lastEvent) {
             if (isArmed.getAndSet(false)) {
               transfer(0);
             }
-            return keepsRule ? super.concernOfRanges(lastEvent) : new BsonDocument();
+            return super.concernOfTotals(lastEvent);
           }
         };
     String joining =
@@ -269,7 +336,7 @@ class RangeTotalsTest {
       tables.catchUp();
       assertThat(isArmed).isFalse();
       assertThat(tables.difference()).isEmpty();
-      assertThat(tables.delivered == 0).isEqualTo(keepsRule);
+      assertThat(tables.delivered).isZero();
     }
   }
 
@@ -277,17 +344,30 @@ class RangeTotalsTest {
   @ValueSource(booleans = {true, false})
   void aTransactionInSeveralRepliesChangesNoTotal(boolean keepsRule) {
     ViewRules rules =
-        new OnlyRanges() {
+        new SmallReserves() {
           @Override
-          boolean needsWholeTransactions(View view) {
-            return keepsRule && super.needsWholeTransactions(view);
+          boolean needsWholeTimes(View view) {
+            return keepsRule && super.needsWholeTimes(view);
           }
         };
     insert(0, 6, i -> "v: 10");
     try (ViewTables tables = follow(TOTAL, rules)) {
       transfer(17);
-      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.difference().isEmpty()).isEqualTo(keepsRule);
       assertThat(tables.delivered == 0).isEqualTo(keepsRule);
+    }
+  }
+
+  @Test
+  void aBatchedDeleteInSeveralRepliesCountsOnce() {
+    insert(0, 41, i -> "v: 1, note: '%s'".formatted("x".repeat(450_000)));
+    database.runCommand(
+        BsonDocument.parse("{collMod: 'orders', changeStreamPreAndPostImages: {enabled: true}}"));
+    try (ViewTables tables = follow(TOTAL, new ViewRules.WithoutPauses())) {
+      long loadedAt = tables.lastWholeRead("v");
+      orders.deleteMany(Filters.gt("_id", 0));
+      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.lastWholeRead("v")).isEqualTo(loadedAt);
     }
   }
 }

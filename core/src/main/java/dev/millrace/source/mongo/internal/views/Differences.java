@@ -1,0 +1,206 @@
+package dev.millrace.source.mongo.internal.views;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.MongoExecutionTimeoutException;
+import dev.millrace.json.CanonicalKey;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.bson.BsonMaximumSizeExceededException;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Moves the {@link Totals} of a view from one cluster time to the next. A change must count exactly
+ * once, so any failure discards them, and they are loaded again after the next whole read. One
+ * thread at a time may use it, apart from {@link #wholeBecause} and {@link #close}.
+ */
+final class Differences implements AutoCloseable {
+  /** Limits the memory of a round. */
+  private static final int MAX_IDS = 100_000;
+
+  private static final int MOST_SKIPPED_LOADS = 64;
+
+  /** After a slower read, a load would not end within MongoDB's history of five minutes. */
+  private static final long SLOWEST_READ_NANOS = TimeUnit.MINUTES.toNanos(2);
+
+  /** During a slower load, so many changes may gather that they need the next whole read. */
+  private static final long SLOW_LOAD_NANOS = TimeUnit.SECONDS.toNanos(30);
+
+  private final View view;
+  private final Way.ByDifferences way;
+  private final ResolvedViews views;
+  private final ViewRules rules;
+  private final IndexCover cover;
+  private volatile @Nullable Totals totals;
+  private volatile String wholeBecause = "";
+
+  /** Reads at the time that the totals show. */
+  private TotalQueries queries;
+
+  /** Counts the failures and the slow loads since the last round that has succeeded. */
+  private int setbacks;
+
+  private int loadsToSkip;
+
+  Differences(
+      View view,
+      Way.ByDifferences way,
+      ResolvedViews views,
+      Aggregations aggregations,
+      ViewRules rules) {
+    this.view = view;
+    this.way = way;
+    this.views = views;
+    this.rules = rules;
+    this.cover = new IndexCover(view, aggregations);
+    this.queries = new TotalQueries(view, aggregations, rules, List.of(), ClusterTime.NONE);
+  }
+
+  /** Why MongoDB reads all documents for the view's changes at present; empty if it does not. */
+  String wholeBecause() {
+    return wholeBecause;
+  }
+
+  /** Restarts the pipeline if reading by group is better than further attempts. */
+  void beforeWholeReadOfChanges() {
+    if (setbacks > 1 && queries.indexedKey().isPresent()) {
+      throw views.readByGroup(view, wholeBecause);
+    }
+    wholeBecause =
+        wholeBecause.isEmpty() ? "its last changes affected too many documents" : wholeBecause;
+  }
+
+  /**
+   * @param at the exact cluster time of a whole read; 0 if it had none
+   */
+  void load(long at, long wholeNanos) {
+    if (loadsToSkip > 0) {
+      loadsToSkip--;
+    } else if (at == ClusterTime.NONE || wholeNanos > SLOWEST_READ_NANOS) {
+      setbacks += wholeNanos > SLOWEST_READ_NANOS ? 1 : 0;
+      giveUp("MongoDB cannot read all its documents as of one time");
+    } else {
+      long began = rules.nanoTime();
+      attempt(() -> {
+        queries = new TotalQueries(view, queries.aggregations(), rules, cover.stages(), at);
+        Totals loaded = newTotals();
+        totals = loaded;
+        loaded.load(queries);
+      });
+      setbacks += rules.nanoTime() - began > SLOW_LOAD_NANOS ? 1 : 0;
+    }
+  }
+
+  private Totals newTotals() {
+    return switch (way.stages()) {
+      case DividedStages.TopList it -> new TopDocuments(new Leaders(it, rules));
+      case DividedStages.Grouping it ->
+          new GroupTotals(
+              view,
+              it,
+              way.topGroups().map(list -> new Leaders(list, rules)).orElse(null),
+              new GroupStore(it, rules, !views.options().privateFields().isNone()));
+    };
+  }
+
+  /**
+   * Brings the totals to the time of the last of these changes.
+   *
+   * @param changes all since the last call or load, including all events of their last time
+   * @throws AffectedRowsUnknownException if the view must be read whole
+   */
+  void update(KeyChanges changes, Totals.Rows rows) {
+    Totals loaded = totals;
+    if (loaded != null) {
+      attempt(() -> {
+        if (!cover.stages().equals(queries.cover())) {
+          throw new AffectedRowsUnknownException("MongoDB has chosen another index for it");
+        }
+        Totals.Round round = round(changes, loaded.size());
+        wholeBecause = loaded.update(round, rows);
+        queries = round.present();
+        setbacks = 0;
+      });
+    }
+    if (totals == null) {
+      throw new AffectedRowsUnknownException(wholeBecause);
+    }
+  }
+
+  private Totals.Round round(KeyChanges changes, long groups) {
+    long before = rules.timeOfFormerTerms(queries.at(), changes.since);
+    Map<String, BsonValue> roots = new LinkedHashMap<>();
+    ChangedRoots walk =
+        new ChangedRoots(
+            view, queries.aggregations(), rules, changes.until, id -> addBounded(roots, id));
+    boolean affectsAllRows = false;
+    for (Input input : view.inputs()) {
+      List<BsonValue> ids =
+          changes.keys.stream()
+              .filter(it -> it.input() == input)
+              .map(it -> Bson.id(it.fields()))
+              .toList();
+      if (way.inputs().contains(input) || (input.link != null && rules.followsLaterJoins(groups))) {
+        walk.follow(input, ids, before);
+      } else {
+        affectsAllRows |= !ids.isEmpty();
+      }
+    }
+    return new Totals.Round(
+        queries.asOf(before), queries.asOf(changes.until), roots, affectsAllRows);
+  }
+
+  /**
+   * Adds the id of a document or a group by its {@link CanonicalKey}, so that 1.0 is not a second
+   * 1.
+   */
+  static void addBounded(Map<String, BsonValue> ids, BsonValue id) {
+    ids.put(CanonicalKey.of(id), id);
+    if (ids.size() > MAX_IDS) {
+      throw new AffectedRowsUnknownException("its last changes affected too many documents");
+    }
+  }
+
+  /** Gives up if the work fails. Only a whole read shows whether the view itself fails. */
+  private void attempt(Runnable work) {
+    try {
+      work.run();
+    } catch (AffectedRowsUnknownException e) {
+      giveUp(e.reason());
+    } catch (BsonMaximumSizeExceededException e) {
+      giveUp("a query for its differences exceeds 16 MB");
+    } catch (MongoCommandException | MongoExecutionTimeoutException e) {
+      close();
+      boolean isTooOld = e instanceof MongoCommandException it && MongoFailures.isNotAtThatTime(it);
+      if (!isTooOld && e.getCode() != Aggregations.PLAN_KILLED) {
+        MongoFailures.throwIfWorthRetrying(e);
+      }
+      giveUp(
+          isTooOld
+              ? "MongoDB no longer has the former state of its documents"
+              : "MongoDB cannot compute its differences (code %d)".formatted(e.getCode()));
+    } catch (RuntimeException e) {
+      close();
+      throw e;
+    }
+  }
+
+  /** After repeated failures, ever more whole reads leave out the costly load. */
+  private void giveUp(String reason) {
+    close();
+    wholeBecause = reason;
+    loadsToSkip = (int) Math.min(Math.pow(2, setbacks++) - 1, MOST_SKIPPED_LOADS);
+  }
+
+  /** Discards the totals. A later {@link #load} is allowed. */
+  @Override
+  public void close() {
+    Optional.ofNullable(totals).ifPresent(Totals::close);
+    totals = null;
+  }
+}

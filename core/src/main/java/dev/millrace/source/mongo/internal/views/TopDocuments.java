@@ -1,0 +1,29 @@
+package dev.millrace.source.mongo.internal.views;
+
+import dev.millrace.model.ExactBson;
+import java.util.ArrayList;
+import java.util.List;
+import org.bson.BsonValue;
+
+/** Keeps a top list of root documents. Running the view on its leaders gives all its rows. */
+record TopDocuments(Leaders leaders) implements Totals {
+  @Override
+  public void load(TotalQueries queries) {
+    List<BsonValue> best = new ArrayList<>();
+    queries.run(leaders.ranking, it -> best.add(Bson.id(ExactBson.document(it))));
+    leaders.load(best.iterator(), (ids, each) -> queries.onIds(ids, leaders.ranking, each));
+  }
+
+  @Override
+  public String update(Round round, Rows rows) {
+    TotalQueries queries = round.present();
+    boolean hasReserve =
+        leaders.update(round.roots(), (ids, each) -> queries.onIds(ids, leaders.ranking, each));
+    if (!hasReserve) {
+      load(queries);
+    }
+    rows.replace(
+        null, each -> queries.onIds(leaders.best(), queries.view().query().pipeline(), each));
+    return hasReserve ? "" : "the changes have used up its reserve of rows";
+  }
+}
