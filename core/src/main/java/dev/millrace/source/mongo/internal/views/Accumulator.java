@@ -27,7 +27,7 @@ sealed interface Accumulator permits ExactSum, CountedValues {
   /** Fills an empty accumulator from the result of {@link #saved}. */
   void restore(Iterator<BsonValue> saved);
 
-  /** An expression that depends on the order of joined documents can cause this. */
+  /** For a term that is taken back although the state shows that it was never added. */
   static AffectedRowsUnknownException neverAdded() {
     return new AffectedRowsUnknownException(
         "its stages have given two results for the same document");

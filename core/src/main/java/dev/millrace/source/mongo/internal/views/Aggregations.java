@@ -200,7 +200,12 @@ final class Aggregations {
       while (true) {
         for (ReplyOffsets offsets = new ReplyOffsets(reply); offsets.hasNext(); ) {
           int at = offsets.next();
-          each.accept(RawValue.document(reply.bytes, at, BsonBytes.readInt32(reply.bytes, at)));
+          try {
+            each.accept(RawValue.document(reply.bytes, at, BsonBytes.readInt32(reply.bytes, at)));
+          } catch (AffectedRowsUnknownException e) {
+            RawReply.run(database, session, ReadCommands.killCursor(on, reply.cursorId));
+            throw e;
+          }
         }
         if (reply.cursorId == 0) {
           return new Read(exactlyAt, reply.readAt(), true);

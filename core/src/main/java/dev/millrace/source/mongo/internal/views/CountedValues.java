@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonString;
@@ -28,9 +29,9 @@ final class CountedValues implements Accumulator {
   /** Puts the best term first; null for a set. */
   private final @Nullable Comparator<BsonValue> order;
 
-  private final int reserve;
+  private int reserve;
 
-  /** In the order of arrival, because of equal terms such as 1 and 1.0, MongoDB shows the first. */
+  /** In the order of arrival. If terms are equal, such as 1 and 1.0, MongoDB shows the first. */
   private final Map<Term, Long> counts = new LinkedHashMap<>();
 
   /** All better terms are counted, some equal ones, and no worse one. Null if all are counted. */
@@ -94,7 +95,8 @@ final class CountedValues implements Accumulator {
   }
 
   /** Renews a reserve that is used up, from the result of {@code $minN} or {@code $maxN}. */
-  void refill(BsonArray best) {
+  void refill(BsonArray best, int size) {
+    reserve = size;
     edge = best.size() < reserve ? null : best.getLast();
     best.forEach(it -> change(it, 1));
   }
@@ -116,13 +118,15 @@ final class CountedValues implements Accumulator {
 
   @Override
   public BsonArray saved() {
-    BsonArray saved = Bson.array(Objects.requireNonNullElse(edge, BsonNull.VALUE));
+    BsonArray saved =
+        Bson.array(new BsonInt32(reserve), Objects.requireNonNullElse(edge, BsonNull.VALUE));
     counts.forEach((term, count) -> saved.addAll(List.of(term.value(), new BsonInt64(count))));
     return saved;
   }
 
   @Override
   public void restore(Iterator<BsonValue> saved) {
+    reserve = saved.next().asInt32().getValue();
     edge = Optional.of(saved.next()).filter(it -> !it.isNull()).orElse(null);
     while (saved.hasNext()) {
       set(new Term(saved.next()), saved.next().asInt64().getValue());

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonMaximumSizeExceededException;
 import org.bson.BsonValue;
+import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -46,6 +47,7 @@ final class Differences implements AutoCloseable {
   private int setbacks;
 
   private int loadsToSkip;
+  private int wholeReadsInARow;
 
   Differences(
       View view,
@@ -66,13 +68,20 @@ final class Differences implements AutoCloseable {
     return wholeBecause;
   }
 
-  /** Restarts the pipeline if reading by group is better than further attempts. */
+  /**
+   * Notes a repeated whole read in the status. Restarts the pipeline if reading by group is better
+   * than further attempts.
+   */
   void beforeWholeReadOfChanges() {
-    if (setbacks > 1 && queries.indexedKey().isPresent()) {
-      throw views.readByGroup(view, wholeBecause);
+    if (setbacks > 1
+        && way.otherwise() instanceof Way.ByGroup
+        && queries.indexedKey().isPresent()) {
+      throw views.readByGroup(
+          view, wholeBecause.isEmpty() ? "loading its totals takes too long" : wholeBecause);
     }
-    wholeBecause =
-        wholeBecause.isEmpty() ? "its last changes affected too many documents" : wholeBecause;
+    if (++wholeReadsInARow > 1 && setbacks == 0) {
+      wholeBecause = "its collections are replaced, or change in large bursts";
+    }
   }
 
   /**
@@ -91,6 +100,7 @@ final class Differences implements AutoCloseable {
         Totals loaded = newTotals();
         totals = loaded;
         loaded.load(queries);
+        wholeBecause = wholeReadsInARow > 1 ? wholeBecause : "";
       });
       setbacks += rules.nanoTime() - began > SLOW_LOAD_NANOS ? 1 : 0;
     }
@@ -125,6 +135,7 @@ final class Differences implements AutoCloseable {
         wholeBecause = loaded.update(round, rows);
         queries = round.present();
         setbacks = 0;
+        wholeReadsInARow = 0;
       });
     }
     if (totals == null) {
@@ -172,6 +183,10 @@ final class Differences implements AutoCloseable {
       work.run();
     } catch (AffectedRowsUnknownException e) {
       giveUp(e.reason());
+    } catch (MVStoreException e) {
+      giveUp(
+          "Millrace cannot write its groups to %s. Free space there"
+              .formatted(ScratchFile.folder()));
     } catch (BsonMaximumSizeExceededException e) {
       giveUp("a query for its differences exceeds 16 MB");
     } catch (MongoCommandException | MongoExecutionTimeoutException e) {
@@ -180,10 +195,13 @@ final class Differences implements AutoCloseable {
       if (!isTooOld && e.getCode() != Aggregations.PLAN_KILLED) {
         MongoFailures.throwIfWorthRetrying(e);
       }
-      giveUp(
-          isTooOld
-              ? "MongoDB no longer has the former state of its documents"
-              : "MongoDB cannot compute its differences (code %d)".formatted(e.getCode()));
+      if (isTooOld) {
+        giveUp("MongoDB no longer has the former state of its documents");
+      } else if (String.valueOf(e.getMessage()).contains(JoinOrder.IS_OPEN)) {
+        giveUp(JoinOrder.REASON);
+      } else {
+        giveUp("MongoDB cannot compute its differences (code %d)".formatted(e.getCode()));
+      }
     } catch (RuntimeException e) {
       close();
       throw e;

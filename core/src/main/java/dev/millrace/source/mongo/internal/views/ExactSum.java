@@ -20,6 +20,7 @@ import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A {@code $sum} or an {@code $avg} without rounding, so that a term can be taken back. The types
@@ -73,7 +74,7 @@ final class ExactSum implements Accumulator {
 
   @Override
   public Optional<BsonValue> value() {
-    long count = kinds.values().stream().mapToLong(it -> it).sum();
+    long count = count();
     if (count == 0) {
       return Optional.of(isAverage ? BsonNull.VALUE : new BsonInt32(0));
     }
@@ -85,7 +86,9 @@ final class ExactSum implements Accumulator {
     }
     int bits = total.toBigInteger().bitLength();
     if (isAverage || has(BsonType.DOUBLE) || bits >= Long.SIZE) {
-      return asDouble(count);
+      return !dependsOnOrder() || tolerance.accepts(asDouble(-1), asDouble(1))
+          ? Optional.of(new BsonDouble(asDouble(0)))
+          : Optional.empty();
     }
     boolean isInt = bits < Integer.SIZE && !has(BsonType.INT64);
     return Optional.of(isInt ? new BsonInt32(total.intValue()) : new BsonInt64(total.longValue()));
@@ -95,18 +98,34 @@ final class ExactSum implements Accumulator {
    * MongoDB carries each rounding error over to the next term. So before the final rounding, its
    * sum is off by less than the last bit of the largest term, whatever the order of the documents
    * is.
+   *
+   * @param side -1 for the least result that MongoDB can have, 1 for the greatest, 0 for the exact
+   *     one
    */
-  private Optional<BsonValue> asDouble(long count) {
+  private double asDouble(int side) {
+    long count = count();
     int bits = greatest(Kind::bits);
     boolean losesNothing =
         count <= 2 || Math.scalb((double) count, bits + greatest(Kind::scale) - DOUBLE_BITS) <= 1;
-    BigDecimal error = new BigDecimal(losesNothing ? 0 : Math.scalb(1.0, bits - DOUBLE_BITS));
-    long divisor = isAverage ? count : 1;
-    double low = total.subtract(error).doubleValue() / divisor;
-    double high = total.add(error).doubleValue() / divisor;
-    return low == high || tolerance.accepts(low, high)
-        ? Optional.of(new BsonDouble(total.doubleValue() / divisor))
-        : Optional.empty();
+    BigDecimal error =
+        new BigDecimal(losesNothing ? 0 : Math.scalb((double) side, bits - DOUBLE_BITS));
+    return total.add(error).doubleValue() / (isAverage ? count : 1);
+  }
+
+  boolean dependsOnOrder() {
+    return asDouble(-1) != asDouble(1);
+  }
+
+  /** Whether MongoDB can find two sums equal, of which at least one has doubles. */
+  boolean isNear(@Nullable Accumulator other) {
+    return other instanceof ExactSum it
+        && (has(BsonType.DOUBLE) || it.has(BsonType.DOUBLE))
+        && asDouble(-1) <= it.asDouble(1)
+        && it.asDouble(-1) <= asDouble(1);
+  }
+
+  private long count() {
+    return kinds.values().stream().mapToLong(it -> it).sum();
   }
 
   /** MongoDB rounds to 34 digits after each term, and keeps the trailing zeros of decimals. */
@@ -133,7 +152,7 @@ final class ExactSum implements Accumulator {
   }
 
   private int greatest(ToIntFunction<Kind> property) {
-    return kinds.keySet().stream().mapToInt(property).max().orElseThrow();
+    return kinds.keySet().stream().mapToInt(property).max().orElse(0);
   }
 
   @Override

@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class GroupStore implements AutoCloseable {
   private static final int LONGEST_KEY = 100;
 
   private final BsonDocument fields;
-  private final Tolerance tolerance;
+  private final Map<String, Tolerance> tolerances = new HashMap<>();
   private final ViewRules rules;
   private final boolean isPrivate;
   private final ScratchFile file;
@@ -45,7 +46,7 @@ final class GroupStore implements AutoCloseable {
    */
   GroupStore(DividedStages.Grouping stages, ViewRules rules, boolean isPrivate) {
     this.fields = stages.accumulators();
-    this.tolerance = new Tolerance(stages.after());
+    fields.keySet().forEach(it -> tolerances.put(it, new Tolerance(it, stages.after())));
     this.rules = rules;
     this.isPrivate = isPrivate;
     this.file = new ScratchFile(isPrivate);
@@ -64,7 +65,7 @@ final class GroupStore implements AutoCloseable {
     Group(String key) {
       this.key = key;
       all.put("_id", new CountedValues(null, 0));
-      fields.forEach((name, it) -> all.put(name, accumulator(Bson.operator(it))));
+      fields.forEach((name, it) -> all.put(name, accumulator(name, Bson.operator(it))));
       byte[] state = states.get(key);
       if (state != null) {
         BsonDocument saved = decoded(state);
@@ -117,13 +118,14 @@ final class GroupStore implements AutoCloseable {
     return key.length() <= LONGEST_KEY ? key : '\1' + RowKey.sha256(key);
   }
 
-  private Accumulator accumulator(String operator) {
+  private Accumulator accumulator(String field, String operator) {
     Comparator<BsonValue> ascending = ValueOrder::compare;
     return switch (operator) {
       case "$min" -> new CountedValues(ascending, rules.reserveOfValues());
       case "$max" -> new CountedValues(ascending.reversed(), rules.reserveOfValues());
       case "$addToSet" -> new CountedValues(null, 0);
-      default -> new ExactSum(operator.equals("$avg"), tolerance);
+      default ->
+          new ExactSum(operator.equals("$avg"), Objects.requireNonNull(tolerances.get(field)));
     };
   }
 
@@ -185,18 +187,41 @@ final class GroupStore implements AutoCloseable {
     return doubtful.keySet();
   }
 
-  /** Completes a group from a result of {@link TotalQueries#wholeGroups}, if it is doubtful. */
-  void settle(BsonDocument computed) {
+  /** Completes a group from a result of {@link TotalQueries#wholeGroups}, if its key is wanted. */
+  void settle(RawValue result, Collection<String> wanted) {
+    BsonDocument computed = ExactBson.document(result);
     String key = keyOf(Bson.id(computed));
-    if (doubtful.remove(key) != null) {
+    if (wanted.contains(key) && doubtful.remove(key) != null) {
       Group group = new Group(key);
       group.all.forEach((name, it) -> {
         if (it instanceof CountedValues values && it.value().isEmpty()) {
-          values.refill(computed.getArray(name));
+          values.refill(computed.getArray(name), refillSize());
         }
       });
       group.save(computed);
     }
+  }
+
+  int refillSize() {
+    return rules.reserveAfterRefill(size());
+  }
+
+  /** Whether the groups on both sides of a cut tie in a sum whose last digit is uncertain. */
+  boolean mayRankOtherwise(List<BsonValue> ranked, int cut) {
+    if (ranked.size() <= cut) {
+      return false;
+    }
+    Group last = new Group(keyOf(ranked.get(cut - 1)));
+    Group next = new Group(keyOf(ranked.get(cut)));
+    return fields.keySet().stream()
+        .anyMatch(field ->
+            last.all.get(field) instanceof ExactSum sum
+                && sum.isNear(next.all.get(field))
+                && ranked.stream()
+                    .anyMatch(id ->
+                        new Group(keyOf(id)).all.get(field) instanceof ExactSum it
+                            && sum.isNear(it)
+                            && it.dependsOnOrder()));
   }
 
   long size() {

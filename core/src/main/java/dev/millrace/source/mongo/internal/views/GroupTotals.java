@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.ObjIntConsumer;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -47,10 +48,10 @@ final class GroupTotals implements Totals {
   @Override
   public void load(TotalQueries queries) {
     try (GroupStore.Update update = store.new Update()) {
-      queries.onAll(toTerms, it -> update.change(terms(it), 1));
+      queries.onAll(JoinOrder.guarded(toTerms), it -> update.change(terms(it), 1));
       update.commit();
     }
-    settleDoubts(queries, List.of());
+    settleByScan(queries);
     rank(queries, Map.of());
   }
 
@@ -73,7 +74,7 @@ final class GroupTotals implements Totals {
     try (GroupStore.Update update = store.new Update()) {
       readTwice(
           round,
-          toTerms,
+          JoinOrder.guarded(toTerms),
           (document, sign) -> {
             BsonDocument terms = terms(document);
             Differences.addBounded(changed, Bson.id(terms));
@@ -81,16 +82,19 @@ final class GroupTotals implements Totals {
           });
       update.commit();
     }
-    String scanReason = "";
     if (!store.doubtfulKeys().isEmpty()) {
-      List<BsonDocument> filters = filtersOfDoubts(round);
-      settleDoubts(queries, filters);
-      scanReason =
-          filters.isEmpty()
-              ? "a $min, a $max or the last digit of a sum needs all documents of its group"
-              : "";
+      queries.indexedKey().ifPresent(key -> settleByIndex(round, key));
     }
+    String scanReason =
+        store.doubtfulKeys().isEmpty()
+            ? ""
+            : "a $min, a $max or the last digit of a sum needs all documents of a group, and no index finds them";
+    settleByScan(queries);
     rank(queries, changed);
+    if (leaders != null && store.mayRankOtherwise(leaders.all(), leaders.best().size())) {
+      rows.replace(null, each -> queries.run(queries.view().query().pipeline(), each));
+      return "the last digit of a sum of doubles decides a tie at the end of its list";
+    }
     if (hasParts && !round.affectsAllRows()) {
       for (List<BsonValue> some : queries.rules().pagesOf(List.copyOf(changed.values()))) {
         rows.replace(some, each -> queries.onResults(store.results(some), stages.after(), each));
@@ -113,13 +117,8 @@ final class GroupTotals implements Totals {
     }
   }
 
-  /** Returns no filter unless an index finds the documents of all doubtful groups. */
-  private List<BsonDocument> filtersOfDoubts(Round round) {
+  private void settleByIndex(Round round, GroupKey key) {
     TotalQueries queries = round.present();
-    GroupKey key = queries.indexedKey().orElse(null);
-    if (key == null || store.doubtfulKeys().size() > GroupParts.GROUPS_PER_QUERY) {
-      return List.of();
-    }
     List<BsonDocument> toKeys = new ArrayList<>(key.stages());
     toKeys.addFirst(
         Bson.of("$match", queries.view().inputs().getFirst().narrowed(new BsonDocument())));
@@ -135,20 +134,26 @@ final class GroupTotals implements Totals {
     GroupQueries groups =
         new GroupQueries(queries.view(), key, queries.aggregations(), queries.rules());
     try {
-      return found.size() < store.doubtfulKeys().size()
-          ? List.of()
-          : found.values().stream()
-              .flatMap(it -> groups.group(it).filters().stream())
-              .distinct()
-              .toList();
+      while (!found.isEmpty()) {
+        List<String> some = found.keySet().stream().limit(GroupParts.GROUPS_PER_QUERY).toList();
+        List<BsonDocument> filters =
+            some.stream()
+                .flatMap(
+                    it -> groups.group(Objects.requireNonNull(found.remove(it))).filters().stream())
+                .distinct()
+                .toList();
+        // The filters can also find a part of other groups.
+        queries.wholeGroups(stages, filters, store.refillSize(), it -> store.settle(it, some));
+      }
     } catch (AffectedRowsUnknownException e) {
-      return List.of();
+      // No filter finds a key of an unusual type, so its group stays doubtful.
     }
   }
 
-  private void settleDoubts(TotalQueries queries, List<BsonDocument> filters) {
+  private void settleByScan(TotalQueries queries) {
     if (!store.doubtfulKeys().isEmpty()) {
-      queries.wholeGroups(stages, filters, it -> store.settle(ExactBson.document(it)));
+      queries.wholeGroups(
+          stages, List.of(), store.refillSize(), it -> store.settle(it, store.doubtfulKeys()));
     }
     if (!store.doubtfulKeys().isEmpty()) {
       throw Accumulator.neverAdded();

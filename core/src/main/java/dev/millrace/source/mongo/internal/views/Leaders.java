@@ -72,7 +72,7 @@ final class Leaders {
           ids.stream().map(CanonicalKey::of).toList().indexOf(CanonicalKey.of(unchanged.getLast()));
       ids = last < 0 ? ids : ids.subList(0, last + 1);
     }
-    return hasAll || ids.size() >= length;
+    return hasAll || ids.size() > length;
   }
 
   private void admit(Iterator<BsonValue> candidates, Ranker ranker) {
@@ -86,6 +86,10 @@ final class Leaders {
       ids = best;
     }
     hasAll &= ids.size() < capacity;
+  }
+
+  List<BsonValue> all() {
+    return ids;
   }
 
   /** The candidates from which the list's rows come. */

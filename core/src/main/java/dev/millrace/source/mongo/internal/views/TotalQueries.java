@@ -85,14 +85,16 @@ record TotalQueries(
    * @param filters find the documents of the wanted groups; none to compute all groups
    */
   void wholeGroups(
-      DividedStages.Grouping stages, List<BsonDocument> filters, Consumer<RawValue> each) {
+      DividedStages.Grouping stages,
+      List<BsonDocument> filters,
+      int reserve,
+      Consumer<RawValue> each) {
     BsonDocument group = Bson.of("_id", stages.key());
     stages
         .accumulators()
         .forEach((name, it) -> {
           BsonDocument best =
-              Bson.of("input", Bson.body(it.asDocument()))
-                  .append("n", new BsonInt32(rules.reserveOfValues()));
+              Bson.of("input", Bson.body(it.asDocument())).append("n", new BsonInt32(reserve));
           switch (Bson.operator(it)) {
             case "$min", "$max" -> group.put(name, Bson.of(Bson.operator(it) + "N", best));
             case "$addToSet" -> {}
@@ -118,10 +120,10 @@ record TotalQueries(
 
   /** The key by which an index finds the documents of a group, if the view has such an index. */
   Optional<GroupKey> indexedKey() {
-    return view.way().withoutDifferences() instanceof Way.ByGroup(GroupKey key)
-            && aggregations.indexesOf(view.root()).stream()
-                .anyMatch(it -> IndexAdvice.serves(it, key.searched(), view.inputs().getFirst()))
-        ? Optional.of(key)
-        : Optional.empty();
+    return ((Way.ByDifferences) view.way())
+        .key()
+        .filter(key ->
+            aggregations.indexesOf(view.root()).stream()
+                .anyMatch(it -> IndexAdvice.serves(it, key.searched(), view.inputs().getFirst())));
   }
 }

@@ -141,7 +141,12 @@ final class ViewPlanner {
         grouping
             .flatMap(it -> topList(it.after()))
             .filter(it -> it.before().stream().noneMatch(stage -> stage.containsKey("$lookup")));
-    return Optional.of(view.readBy(new Way.ByDifferences(stages, topGroups, inputs, view.way())));
+    Optional<GroupKey> key =
+        Optional.of(steps.subList(0, stages.before().size() + 1))
+            .filter(it -> it.getLast().name().equals("$group"))
+            .flatMap(it -> GroupKey.of(flow, it));
+    return Optional.of(
+        view.readBy(new Way.ByDifferences(stages, topGroups, key, inputs, view.way())));
   }
 
   /** Returns the top list of these stages, if each candidate reaches the sort once, with its id. */

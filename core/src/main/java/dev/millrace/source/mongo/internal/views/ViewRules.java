@@ -234,6 +234,11 @@ class ViewRules {
     return 16;
   }
 
+  /** A reserve that was used up once will be again, as in a queue. Few groups can afford more. */
+  int reserveAfterRefill(long groups) {
+    return Math.clamp(50_000 / groups, reserveOfValues(), 2_000);
+  }
+
   /** How many candidates a top list keeps beyond its length. */
   int reserveOfLeaders() {
     return 100;
@@ -249,7 +254,10 @@ class ViewRules {
     return 8 << 20;
   }
 
-  /** Whether finding the groups of a joined document is cheaper than joining all groups again. */
+  /**
+   * For a changed document that is joined after the grouping: whether reading the documents of its
+   * groups is cheaper than joining all groups again.
+   */
   boolean followsLaterJoins(long groups) {
     return groups > 500;
   }

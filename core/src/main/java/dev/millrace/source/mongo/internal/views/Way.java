@@ -28,12 +28,14 @@ sealed interface Way {
    * applies the {@link Differences} to what it remembers.
    *
    * @param topGroups the top list with which the stages after a grouping begin
+   * @param key empty if no query finds the documents of one group
    * @param inputs those of {@link DividedStages#before}. Only later stages read the others.
    * @param otherwise the way without differences
    */
   record ByDifferences(
       DividedStages stages,
       Optional<DividedStages.TopList> topGroups,
+      Optional<GroupKey> key,
       List<Input> inputs,
       Way otherwise)
       implements Way {}
@@ -65,7 +67,10 @@ sealed interface Way {
     return title();
   }
 
-  /** It decides the numbers of rows, which must not depend on whether a start uses differences. */
+  /**
+   * It decides which row gets which {@code NumberedId}. That must not depend on whether a start
+   * uses differences.
+   */
   default Way withoutDifferences() {
     return this instanceof ByDifferences it ? it.otherwise() : this;
   }

@@ -14,6 +14,7 @@ import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.SystemTest;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -368,6 +369,81 @@ class DifferencesTest {
       orders.deleteMany(Filters.gt("_id", 0));
       assertThat(tables.difference()).isEmpty();
       assertThat(tables.lastWholeRead("v")).isEqualTo(loadedAt);
+    }
+  }
+
+  @Test
+  void theFirstOfSeveralJoinedDocumentsLeavesNoTraceInASum() {
+    MongoCollection<BsonDocument> payments = origin.collection("payments");
+    payments.createIndex(Indexes.ascending("order", "at"));
+    insert(0, 2, i -> "v: 1");
+    payments.insertMany(
+        Bson.stages(BsonArray.parse("[{_id: 0, order: 0, at: 1, a: 70}, {order: 1, a: 80}]")));
+    try (ViewTables tables =
+        follow(
+            "{$lookup: {from: 'payments', localField: '_id', foreignField: 'order', as: 'p'}}, {$group: {_id: null, a: {$sum: {$first: '$p.a'}}}}",
+            new ViewRules.WithoutPauses())) {
+      assertThat(tables.state().method()).isEqualTo("by differences");
+      payments.insertOne(BsonDocument.parse("{order: 0, at: 2, a: 100}"));
+      tables.catchUp();
+      String status = tables.state().description();
+      payments.updateOne(Filters.eq(0), Updates.set("at", 3));
+      orders.deleteOne(Filters.eq(0));
+      assertThat(tables.difference()).isEmpty();
+      assertThat(status).startsWith("whole").contains("$sort");
+    }
+  }
+
+  @Test
+  void theLastDigitDecidesATieAtTheEndOfATopListAsInTheView() {
+    List<Double> basket = new ArrayList<>(List.of(51.52, 74.73, 42.84, 36.16, 66.03));
+    Random random = new Random(1);
+    for (int from = 0; from < 200; from += 5) {
+      Collections.shuffle(basket, random);
+      insert(from, from + 5, i -> "k: %d, v: %s".formatted(i / 5, basket.get(i % 5)));
+    }
+    try (ViewTables tables =
+        follow(
+            "{$unwind: '$v'}, {$group: {_id: '$k', v: {$sum: '$v'}}}, {$sort: {v: -1, _id: 1}}, {$limit: 20}, {$unset: 'v'}",
+            new ViewRules.WithoutPauses())) {
+      insert(200, 201, i -> "k: 99, v: 1");
+      assertThat(tables.difference()).isEmpty();
+    }
+  }
+
+  @Test
+  void anIndexFindsHundredsOfDoubtfulGroupsOfATopList() {
+    orders.createIndex(Indexes.ascending("k"));
+    insert(0, 900, i -> "k: %d, v: %d".formatted(i % 300, i));
+    try (ViewTables tables =
+        follow(
+            "{$group: {_id: '$k', v: {$min: '$v'}}}, {$sort: {v: -1, _id: 1}}, {$limit: 3}",
+            new SmallReserves())) {
+      orders.deleteMany(Filters.lt("_id", 300));
+      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.state().method()).isEqualTo("by differences");
+    }
+  }
+
+  @Test
+  void aQueueGetsALargerReserveAfterItsFirstRefill() {
+    insert(0, 3_000, i -> "v: " + i);
+    try (ViewTables tables =
+        follow("{$group: {_id: null, oldest: {$min: '$v'}}}", new ViewRules.WithoutPauses())) {
+      orders.deleteMany(Filters.lt("_id", 100));
+      tables.catchUp();
+      orders.deleteMany(Filters.lt("_id", 300));
+      assertThat(costOfCatchingUp(tables)).isLessThan(1_000);
+    }
+  }
+
+  @Test
+  void oneReplacedCollectionDoesNotChangeTheStatus() {
+    insert(0, 3, i -> "v: 1");
+    try (ViewTables tables = follow(TOTAL, new ViewRules.WithoutPauses())) {
+      orders.drop();
+      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.state().method()).isEqualTo("by differences");
     }
   }
 }

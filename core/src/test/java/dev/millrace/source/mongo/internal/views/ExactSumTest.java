@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import org.bson.BsonArray;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -46,13 +47,13 @@ class ExactSumTest {
   }
 
   private static Tolerance before(String stage) {
-    return new Tolerance(List.of(BsonDocument.parse(stage)));
+    return new Tolerance("v", Bson.stages(BsonArray.parse("[" + stage + "]")));
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"$sum", "$avg"})
   void aValueThatItIsSureOfIsMongoDbs(String operator) {
-    Tolerance none = before("{$match: {}}");
+    Tolerance none = before("{$set: {v: {$toString: '$v'}}}");
     List<BsonDocument> documents = new ArrayList<>();
     Map<Integer, BsonValue> sure = new HashMap<>();
     for (int group = 0; group < GROUPS; group++) {
@@ -92,6 +93,13 @@ class ExactSumTest {
           """
           {$sort: {v: -1}} | 0.125 | true
           {$sort: {v: -1}} | 0 | false
+          {$match: {v: {$gt: 1}}} | 0.125 | true
+          {$match: {v: {$gt: 1}}} | 1 | false
+          {$match: {v: 1}} | 1 | false
+          {$match: {$expr: {$gt: ['$v', '$w']}}} | 0.125 | false
+          {$set: {w: {$subtract: ['$w', 3]}}} | 0.125 | true
+          {$set: {w: '$v'}}, {$set: {w: {$subtract: ['$w', 3]}}} | 0.125 | false
+          {$group: {_id: '$v'}} | 0.125 | false
           {$sort: {v: -1}} | 1e17 | false
           {$set: {v: {$divide: ['$v', 3]}}} | 0.125 | true
           {$set: {v: {$subtract: ['$v', 3]}}} | 0.125 | false

@@ -19,7 +19,12 @@ class SmallReserves extends ViewRules.WithoutPauses {
 
   @Override
   int reserveOfLeaders() {
-    return 1;
+    return 2;
+  }
+
+  @Override
+  int reserveAfterRefill(long groups) {
+    return 2;
   }
 
   @Override
