@@ -16,6 +16,10 @@ import dev.millrace.testing.Moment;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.SystemTest;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bson.Document;
@@ -178,5 +182,32 @@ class ViewTargetsTest extends ViewScenario {
         .containsExactly(String.valueOf(ORDERS + ORDERS / CUSTOMERS));
     assertThat(sql("SELECT document FROM bills_history WHERE valid_to IS NULL"))
         .containsExactlyInAnyOrderElementsOf(sql("SELECT document FROM bills"));
+  }
+
+  /** A trigger shows the limit, so that the test needs no view that takes over ten seconds. */
+  @Test
+  void postgresWaitsForAViewWhileASweepIsChecked() throws Exception {
+    fillShop();
+    configure("{type: postgres, url: '%s', schema: %s}".formatted(Lab.postgres().uri(), database));
+    startAndAwaitSnapshots();
+    try (Connection connection =
+            DriverManager.getConnection(Lab.postgres().url() + "&currentSchema=" + database);
+        Statement statement = connection.createStatement()) {
+      statement.execute(
+          """
+          CREATE TABLE seen (idle text);
+          CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql SET search_path FROM CURRENT AS $$ BEGIN
+            INSERT INTO seen VALUES (current_setting('idle_in_transaction_session_timeout')); RETURN NULL;
+          END $$;
+          CREATE TRIGGER note AFTER DELETE ON names FOR EACH ROW EXECUTE FUNCTION note()
+          """);
+      run(
+          "{aggregate: 'customers', pipeline: [{$match: {_id: {$gt: 0}}}, {$out: 'customers'}], cursor: {}}");
+      awaitCommit();
+      try (ResultSet seen = statement.executeQuery("SELECT max(idle) FROM seen")) {
+        seen.next();
+        assertThat(seen.getString(1)).isEqualTo("2h");
+      }
+    }
   }
 }

@@ -20,6 +20,7 @@ import dev.millrace.table.TableStep;
 import dev.millrace.writer.columns.TextIds;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,9 @@ import java.util.TreeMap;
 public final class Sweeps {
   /** Ends the noted version of a rejected document, whose row is outdated although it stays. */
   private static final String REJECTED = "!";
+
+  /** The check of a view's stale rows runs the whole view again, while the transaction waits. */
+  private static final Duration RUN_OF_A_VIEW = Duration.ofHours(2);
 
   private final Catalog tables;
   private final Dialect dialect;
@@ -131,6 +135,9 @@ public final class Sweeps {
     Table table = tables.table(namespace);
     StaleRowRemoval removal =
         unseen -> {
+          if (config.columns().declared().readsViews()) {
+            dialect.locks().allowIdle(connection, RUN_OF_A_VIEW);
+          }
           Verdict verdict =
               check.review(namespace, through, keys -> rows(table).readIds(unmarked(unseen), keys));
           return removeAllowed(table, step, unseen, verdict, oneByOne);

@@ -39,4 +39,7 @@ public interface SqlLocks {
   default boolean ddlBlocksReaders() {
     return false;
   }
+
+  /** Keeps the server from ending this transaction, and so freeing its locks, while it is idle. */
+  default void allowIdle(Connection connection, Duration limit) throws SQLException {}
 }

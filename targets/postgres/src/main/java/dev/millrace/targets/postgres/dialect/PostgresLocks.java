@@ -54,6 +54,12 @@ final class PostgresLocks implements SqlLocks {
   }
 
   @Override
+  public void allowIdle(Connection connection, Duration limit) throws SQLException {
+    Queries.execute(
+        connection, "SET LOCAL idle_in_transaction_session_timeout = " + limit.toMillis());
+  }
+
+  @Override
   public Set<String> holders(Connection connection, String quotedTable) throws SQLException {
     return holders(connection, quotedTable, "NOT is_vacuum");
   }
