@@ -37,6 +37,9 @@ final class SnapshotStatus {
         .map(left -> "MongoDB's oplog still contains the resume position for " + Wording.time(left))
         .ifPresent(lines::add);
     copy.edits().ifPresent(edits -> lines.addAll(differences(pipeline, edits)));
+    pipeline.views().stream()
+        .filter(it -> it.way().equals("whole"))
+        .forEach(it -> lines.add("view %s is read %s".formatted(it.name(), it.description())));
     if (lines.isEmpty() && copy.collections().isEmpty()) {
       return;
     }

@@ -14,6 +14,8 @@ import org.bson.BsonMaximumSizeExceededException;
 import org.bson.BsonValue;
 import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Moves the {@link Totals} of a view from one cluster time to the next. A change must count exactly
@@ -21,6 +23,8 @@ import org.jspecify.annotations.Nullable;
  * thread at a time may use it, apart from {@link #wholeBecause} and {@link #close}.
  */
 final class Differences implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Differences.class);
+
   /** Limits the memory of a round. */
   private static final int MAX_IDS = 100_000;
 
@@ -47,7 +51,9 @@ final class Differences implements AutoCloseable {
   private int setbacks;
 
   private int loadsToSkip;
+  private boolean isLoadDue;
   private int wholeReadsInARow;
+  private boolean hasWarned;
 
   Differences(
       View view,
@@ -87,16 +93,26 @@ final class Differences implements AutoCloseable {
   /**
    * @param at the exact cluster time of a whole read; 0 if it had none
    */
-  void load(long at, long wholeNanos) {
+  void afterWholeRead(long at, long wholeNanos) {
     if (loadsToSkip > 0) {
       loadsToSkip--;
     } else if (at == ClusterTime.NONE || wholeNanos > SLOWEST_READ_NANOS) {
       setbacks += wholeNanos > SLOWEST_READ_NANOS ? 1 : 0;
       giveUp("MongoDB cannot read all its documents as of one time");
     } else {
+      queries = queries.asOf(at);
+      isLoadDue = true;
+    }
+  }
+
+  /** Loads the totals, if a whole read has called for that. */
+  void load() {
+    if (isLoadDue) {
+      isLoadDue = false;
       long began = rules.nanoTime();
       attempt(() -> {
-        queries = new TotalQueries(view, queries.aggregations(), rules, cover.stages(), at);
+        queries =
+            new TotalQueries(view, queries.aggregations(), rules, cover.stages(), queries.at());
         Totals loaded = newTotals();
         totals = loaded;
         loaded.load(queries);
@@ -125,6 +141,8 @@ final class Differences implements AutoCloseable {
    * @throws AffectedRowsUnknownException if the view must be read whole
    */
   void update(KeyChanges changes, Totals.Rows rows) {
+    queries = queries.asOf(rules.timeOfFormerTerms(queries.at(), changes.since));
+    load();
     Totals loaded = totals;
     if (loaded != null) {
       attempt(() -> {
@@ -133,6 +151,13 @@ final class Differences implements AutoCloseable {
         }
         Totals.Round round = round(changes, loaded.size());
         wholeBecause = loaded.update(round, rows);
+        if (!wholeBecause.isEmpty() && !hasWarned) {
+          hasWarned = true;
+          LOG.warn(
+              "MR-VIEW-WHOLE: MongoDB reads all documents of view {} for some changes, because {}",
+              view.name(),
+              wholeBecause);
+        }
         queries = round.present();
         setbacks = 0;
         wholeReadsInARow = 0;
@@ -144,7 +169,7 @@ final class Differences implements AutoCloseable {
   }
 
   private Totals.Round round(KeyChanges changes, long groups) {
-    long before = rules.timeOfFormerTerms(queries.at(), changes.since);
+
     Map<String, BsonValue> roots = new LinkedHashMap<>();
     ChangedRoots walk =
         new ChangedRoots(
@@ -157,13 +182,12 @@ final class Differences implements AutoCloseable {
               .map(it -> Bson.id(it.fields()))
               .toList();
       if (way.inputs().contains(input) || (input.link != null && rules.followsLaterJoins(groups))) {
-        walk.follow(input, ids, before);
+        walk.follow(input, ids, queries.at());
       } else {
         affectsAllRows |= !ids.isEmpty();
       }
     }
-    return new Totals.Round(
-        queries.asOf(before), queries.asOf(changes.until), roots, affectsAllRows);
+    return new Totals.Round(queries, queries.asOf(changes.until), roots, affectsAllRows);
   }
 
   /**
@@ -215,10 +239,11 @@ final class Differences implements AutoCloseable {
     loadsToSkip = (int) Math.min(Math.pow(2, setbacks++) - 1, MOST_SKIPPED_LOADS);
   }
 
-  /** Discards the totals. A later {@link #load} is allowed. */
+  /** Discards the totals. The next whole read can load them again. */
   @Override
   public void close() {
     Optional.ofNullable(totals).ifPresent(Totals::close);
     totals = null;
+    isLoadDue = false;
   }
 }

@@ -88,12 +88,12 @@ final class GroupTotals implements Totals {
     String scanReason =
         store.doubtfulKeys().isEmpty()
             ? ""
-            : "a $min, a $max or the last digit of a sum needs all documents of a group, and no index finds them";
+            : "a $min, a $max or the last digit of a sum needs all documents of a group, and no index finds them. Create one on the group's key, or store sums of money as decimals";
     settleByScan(queries);
     rank(queries, changed);
     if (leaders != null && store.mayRankOtherwise(leaders.all(), leaders.best().size())) {
       rows.replace(null, each -> queries.run(queries.view().query().pipeline(), each));
-      return "the last digit of a sum of doubles decides a tie at the end of its list";
+      return "the last digit of a sum of doubles decides a tie at the end of its list. Decimals avoid that";
     }
     if (hasParts && !round.affectsAllRows()) {
       for (List<BsonValue> some : queries.rules().pagesOf(List.copyOf(changed.values()))) {

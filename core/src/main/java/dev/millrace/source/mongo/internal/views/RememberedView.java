@@ -85,7 +85,7 @@ final class RememberedView implements AutoCloseable {
   private volatile boolean hasChanges;
   private volatile long wholeNanos;
   private final UsualTime wholeReads = new UsualTime();
-  private final UsualTime loads = new UsualTime();
+
   private volatile long pauseNanos;
   private volatile long wholeReadEndedAt;
 
@@ -155,6 +155,7 @@ final class RememberedView implements AutoCloseable {
       reader.differences().ifPresent(Differences::beforeWholeReadOfChanges);
       try {
         read(readAt);
+        loadTotals();
       } catch (UnreadableViewException e) {
         state = State.OUTDATED;
       }
@@ -189,13 +190,12 @@ final class RememberedView implements AutoCloseable {
       wholeNanos = wholeReadEndedAt - began;
       pauseNanos = rules.pauseNanos(wholeReads.count(wholeNanos));
     }
+    reader.differences().ifPresent(it -> it.afterWholeRead(read.exactlyAt(), wholeNanos));
+  }
+
+  private void loadTotals() {
     if (isFollowed) {
-      reader
-          .differences()
-          .ifPresent(it -> {
-            it.load(read.exactlyAt(), wholeNanos);
-            pauseNanos = rules.pauseNanos(loads.count(rules.nanoTime() - began));
-          });
+      reader.differences().ifPresent(Differences::load);
     }
   }
 
@@ -315,6 +315,7 @@ final class RememberedView implements AutoCloseable {
     return locked(() -> {
       if (state != State.CURRENT || (after == null && ClusterTime.isAfter(chunk.at(), covers))) {
         read(chunk.at());
+        loadTotals();
       }
       wasPagedSinceRead = true;
       return serve(store.after(after), chunk.rows(), chunk.at());
@@ -337,6 +338,7 @@ final class RememberedView implements AutoCloseable {
               ? wanted.idsAlone() && wasPagedSinceRead && !view.hasIdsOfRoot()
               : ClusterTime.isAfter(wanted.at(), covers);
       if (state != State.CURRENT || needsRead) {
+        // The target may wait with an open transaction, so the next change loads the totals.
         read(wanted.at());
       }
       Iterator<Row> found = wanted.ids().stream().flatMap(id -> store.find(id).stream()).iterator();

@@ -446,4 +446,15 @@ class DifferencesTest {
       assertThat(tables.state().method()).isEqualTo("by differences");
     }
   }
+
+  @Test
+  void theCheckOfASweepLeavesTheLoadToTheNextChange() {
+    insert(0, 100, i -> "v: 1");
+    try (ViewTables tables = follow(TOTAL, new ViewRules.WithoutPauses())) {
+      insert(100, 101, i -> "v: 5");
+      tables.confirmAbsent("v", Bson.ONE);
+      assertThat(costOfChange(0, tables)).isEqualTo(101 + 2);
+      assertThat(costOfChange(0, tables)).isEqualTo(2);
+    }
+  }
 }

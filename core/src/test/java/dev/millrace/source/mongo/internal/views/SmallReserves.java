@@ -76,6 +76,11 @@ class SmallReserves extends ViewRules.WithoutPauses {
             "a top list knows all candidates",
             new SmallReserves() {
               @Override
+              int reserveOfLeaders() {
+                return 1;
+              }
+
+              @Override
               boolean hasUnseenRivals(boolean knowsAll) {
                 return false;
               }

@@ -19,6 +19,7 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.ViewChanges;
+import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
@@ -144,6 +145,13 @@ final class ViewTables implements AutoCloseable {
   ViewState state() {
     source.checked(new ViewCheck(Lab.mongo().client(), views).states());
     return source.viewStates().getFirst();
+  }
+
+  /** Asks as the check of a sweep does, which reads the view again. */
+  void confirmAbsent(String view, BsonValue id) {
+    snapshots.find(
+        new CopySource.Wanted(
+            new Namespace(database.getName(), view), List.of(id), snapshots.now(), false, true));
   }
 
   Position position() {
