@@ -124,7 +124,7 @@ final class Differences implements AutoCloseable {
 
   private Totals newTotals() {
     return switch (way.stages()) {
-      case DividedStages.TopList it -> new TopDocuments(new Leaders(it, rules));
+      case DividedStages.TopList it -> new TopDocuments(it, new Leaders(it, rules));
       case DividedStages.Grouping it ->
           new GroupTotals(
               view,
@@ -169,7 +169,6 @@ final class Differences implements AutoCloseable {
   }
 
   private Totals.Round round(KeyChanges changes, long groups) {
-
     Map<String, BsonValue> roots = new LinkedHashMap<>();
     ChangedRoots walk =
         new ChangedRoots(
@@ -190,10 +189,7 @@ final class Differences implements AutoCloseable {
     return new Totals.Round(queries, queries.asOf(changes.until), roots, affectsAllRows);
   }
 
-  /**
-   * Adds the id of a document or a group by its {@link CanonicalKey}, so that 1.0 is not a second
-   * 1.
-   */
+  /** Adds the id of a document or a group. Equal ids, such as 1 and 1.0, must count once. */
   static void addBounded(Map<String, BsonValue> ids, BsonValue id) {
     ids.put(CanonicalKey.of(id), id);
     if (ids.size() > MAX_IDS) {

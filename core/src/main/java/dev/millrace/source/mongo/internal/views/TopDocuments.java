@@ -6,7 +6,7 @@ import java.util.List;
 import org.bson.BsonValue;
 
 /** Keeps a top list of root documents. Running the view on its leaders gives all its rows. */
-record TopDocuments(Leaders leaders) implements Totals {
+record TopDocuments(DividedStages.TopList list, Leaders leaders) implements Totals {
   @Override
   public void load(TotalQueries queries) {
     List<BsonValue> best = new ArrayList<>();
@@ -24,6 +24,13 @@ record TopDocuments(Leaders leaders) implements Totals {
     }
     rows.replace(
         null, each -> queries.onIds(leaders.best(), queries.view().query().pipeline(), each));
-    return hasReserve ? "" : "the changes have used up its reserve of rows";
+    return hasReserve || hasIndex(queries)
+        ? ""
+        : "the changes have used up its reserve of rows. An index for its $sort avoids that";
+  }
+
+  private boolean hasIndex(TotalQueries queries) {
+    return queries.hasIndex(
+        List.of(FieldPath.of(list.before().getLast().getDocument("$sort").getFirstKey())));
   }
 }

@@ -120,10 +120,11 @@ record TotalQueries(
 
   /** The key by which an index finds the documents of a group, if the view has such an index. */
   Optional<GroupKey> indexedKey() {
-    return ((Way.ByDifferences) view.way())
-        .key()
-        .filter(key ->
-            aggregations.indexesOf(view.root()).stream()
-                .anyMatch(it -> IndexAdvice.serves(it, key.searched(), view.inputs().getFirst())));
+    return ((Way.ByDifferences) view.way()).key().filter(key -> hasIndex(key.searched()));
+  }
+
+  boolean hasIndex(List<FieldPath> fields) {
+    return aggregations.indexesOf(view.root()).stream()
+        .anyMatch(it -> IndexAdvice.serves(it, fields, view.inputs().getFirst()));
   }
 }

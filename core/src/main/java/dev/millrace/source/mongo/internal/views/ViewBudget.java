@@ -10,6 +10,9 @@ import java.util.function.LongSupplier;
  * Divides a fifth of MongoDB's time equally among the views of a pipeline. A view owes the time of
  * its queries, and takes no further changes until its share has repaid that. What one view does not
  * need goes to the others. Not thread-safe.
+ *
+ * <p>For example, each of twenty busy views earns 10 ms a second. One that needs 15 ms comes round
+ * every 1.5 s, however slow the others are.
  */
 final class ViewBudget {
   private static final double SHARE_OF_TIME = 0.2;

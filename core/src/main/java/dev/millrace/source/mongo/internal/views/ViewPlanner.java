@@ -116,7 +116,7 @@ final class ViewPlanner {
     }
     Optional<DividedStages.Grouping> grouping = DividedStages.Grouping.of(view.query().pipeline());
     DividedStages stages = grouping.isPresent() ? grouping.get() : topList(written()).orElse(null);
-    if (stages == null || isAnsweredByIndex(stages)) {
+    if (stages == null || grouping.filter(this::listsValuesOfIndex).isPresent()) {
       return Optional.empty();
     }
     ViewReader ofBefore = new ViewReader(catalog);
@@ -159,18 +159,13 @@ final class ViewPlanner {
                 .keepsId());
   }
 
-  /** Whether the view lists one end of the ids, or the distinct values of an indexed field. */
-  private boolean isAnsweredByIndex(DividedStages stages) {
-    return switch (stages) {
-      case DividedStages.TopList it ->
-          it.before().size() == 1 && it.before().getFirst().getDocument("$sort").size() == 1;
-      case DividedStages.Grouping it ->
-          it.accumulators().isEmpty()
-              && it.before().isEmpty()
-              && catalog.indexes(flow.input().collection).stream()
-                  .anyMatch(index ->
-                      Bson.reference(index.getDocument("key").getFirstKey()).equals(it.key()));
-    };
+  /** MongoDB answers such a view from one index entry for each group, but a load reads them all. */
+  private boolean listsValuesOfIndex(DividedStages.Grouping it) {
+    return it.accumulators().isEmpty()
+        && it.before().isEmpty()
+        && catalog.indexes(flow.input().collection).stream()
+            .anyMatch(
+                index -> Bson.reference(index.getDocument("key").getFirstKey()).equals(it.key()));
   }
 
   /** Names the usual reason why a top list is read whole, which users can easily remove. */

@@ -99,11 +99,13 @@ class DifferencesTest {
   }
 
   @Test
-  void theLatestDocumentsNeedNoReserve() {
-    insert(0, 200, i -> "v: 1");
+  void anIndexRefillsTheReserveOfTheLatestDocuments() {
+    insert(0, 5_000, i -> "v: 1");
     try (ViewTables tables =
         follow("{$sort: {_id: -1}}, {$limit: 3}", new ViewRules.WithoutPauses())) {
-      assertThat(costOfChange(199, tables)).isBetween(1L, 4L);
+      orders.deleteMany(Filters.gte("_id", 4_880));
+      assertThat(costOfCatchingUp(tables)).isBetween(1L, 2_500L);
+      assertThat(tables.state().method()).isEqualTo("by differences");
     }
   }
 
