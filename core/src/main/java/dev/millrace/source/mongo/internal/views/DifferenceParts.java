@@ -7,7 +7,10 @@ import dev.millrace.source.mongo.internal.views.Parts.Answer;
  * and answers with no parts.
  */
 final class DifferenceParts implements Parts {
-  /** Each changed document must be read however long it waits, so this time earns no pause. */
+  /**
+   * The estimated time for reading one changed document. It does not count towards the pause,
+   * because a pause would only postpone that read.
+   */
   private static final long NANOS_PER_DOCUMENT = 50_000;
 
   private final RememberedView rows;

@@ -30,7 +30,10 @@ final class Differences implements AutoCloseable {
 
   private static final int MOST_SKIPPED_LOADS = 64;
 
-  /** After a slower read, a load would not end within MongoDB's history of five minutes. */
+  /**
+   * If a whole read takes longer, the totals are not loaded. The load reads as of the same cluster
+   * time, which MongoDB keeps for only five minutes.
+   */
   private static final long SLOWEST_READ_NANOS = TimeUnit.MINUTES.toNanos(2);
 
   /** During a slower load, so many changes may gather that they need the next whole read. */

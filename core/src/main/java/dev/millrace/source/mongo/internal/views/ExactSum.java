@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  * and the digits of its value follow MongoDB's {@code accumulator_sum.cpp} and {@code summation.h}.
  */
 final class ExactSum implements Accumulator {
-  /** Stands for NaN, the infinities, and numbers near the limits of their type. */
+  /**
+   * The kind of NaN, the infinities, and huge or tiny numbers. The total leaves them out, so
+   * MongoDB must compute a sum that has one.
+   */
   private static final Kind EXTREME = new Kind(BsonType.UNDEFINED, 0, 0);
 
   private static final int MAX_DIGITS = 200;

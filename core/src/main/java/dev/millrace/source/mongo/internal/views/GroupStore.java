@@ -38,7 +38,10 @@ final class GroupStore implements AutoCloseable {
   private final MVMap<String, byte[]> states;
   private final MVMap<String, byte[]> results;
 
-  /** The keys of the groups whose accumulators cannot tell their result. */
+  /**
+   * The keys of the groups that MongoDB must compute, because {@link Accumulator#value} is empty
+   * for one of their fields.
+   */
   private final MVMap<String, byte[]> doubtful;
 
   /**

@@ -32,7 +32,10 @@ final class ViewFollower {
   private boolean isRunning;
   private boolean awaitsEndOfTime;
 
-  /** The last cluster time whose first keys had to be read before all its events had arrived. */
+  /**
+   * A cluster time whose events could not all wait together, as in a large transaction. No round
+   * may begin until the stream has passed it.
+   */
   private long dividedTime = ClusterTime.NONE;
 
   /** As {@link ViewWork#openSince}, which must not be asked during a step. */
@@ -98,7 +101,7 @@ final class ViewFollower {
     return isRunning;
   }
 
-  /** Whether only an empty reply is missing, which shows that its last event's time has no more. */
+  /** Whether a round can begin as soon as the stream has passed the time of the last event. */
   boolean awaitsEndOfTime() {
     return awaitsEndOfTime;
   }
