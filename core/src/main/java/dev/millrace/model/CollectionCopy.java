@@ -60,7 +60,10 @@ public record CollectionCopy(
      * as consistent with the source.
      */
     PENDING,
-    /** As {@link #PENDING}, but MongoDB currently denies reading the collection. */
+    /**
+     * As {@link #PENDING}, but the snapshot is blocked: MongoDB denies the read, a changed filter
+     * matches no document, or the collection is replaced too often. The reason tells which.
+     */
     UNREADABLE,
     /** The snapshot is complete, or the collection never needed one. */
     DONE,

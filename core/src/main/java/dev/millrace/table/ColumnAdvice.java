@@ -1,5 +1,6 @@
 package dev.millrace.table;
 
+import dev.millrace.internal.MissingField;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Namespace;
@@ -27,7 +28,7 @@ public final class ColumnAdvice {
     if (MissingValues.hasRightType(field)) {
       return "The type is right, but the database cannot store some values in the column, such as NaN, very distant dates, text with a NUL character, or those of too wide a row. Read them from the row's whole document";
     }
-    if (MissingValues.hasUnknownType(field)) {
+    if (MissingField.decode(field).cause() == MissingField.Cause.UNKNOWN_TYPE) {
       return "`millrace verify` shows whether another type would help";
     }
     return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name"
@@ -38,7 +39,7 @@ public final class ColumnAdvice {
     if (MissingValues.isOfUnmappedIndexField(field)) {
       return "The index cannot map this field: its name is empty or reserved or has a dot, it lies inside a point, or it exceeds a limit. Rename or move it in a view. For more fields, raise index.mapping.total_fields.limit and take a new snapshot";
     }
-    return MissingValues.isOfKeptIndexField(field)
+    return MissingField.decode(field).cause() == MissingField.Cause.KEPT_MAPPING
         ? "Correct them, or define the field in a file and run `millrace rebuild %s --mapping FILE`"
             .formatted(collection)
         : "If the field has a new type, run `millrace rebuild %s`".formatted(collection);

@@ -1,5 +1,7 @@
 package dev.millrace.table;
 
+import dev.millrace.internal.MissingField;
+import dev.millrace.internal.MissingField.Cause;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Namespace;
 import java.util.Collections;
@@ -25,24 +27,6 @@ public final class MissingValues {
   private static final int MAX_FIELDS = 500;
   private static final int LONGEST_NAME = 100;
   private static final int MAX_ROWS = 50_000;
-
-  /** The suffix of {@link #ofRightType}. No real path ends with it. */
-  private static final String RIGHT_TYPE = ".\\!";
-
-  /** The suffix of {@link #ofIndex}. */
-  private static final String INDEX = ".\\?";
-
-  /** The suffix of {@link #ofKeptIndexField}. */
-  private static final String KEPT = ".\\=";
-
-  /** The suffix of {@link #ofUnmappedIndexField}. */
-  private static final String UNMAPPED = ".\\-";
-
-  /** The suffix of {@link #ofUnknownType}. */
-  private static final String UNKNOWN_TYPE = ".\\~";
-
-  private static final List<String> MARKS =
-      List.of(RIGHT_TYPE, UNKNOWN_TYPE, INDEX, KEPT, UNMAPPED);
 
   /**
    * Matches field names that look like data: a number, a date, a phone number, an ObjectId, a UUID,
@@ -76,10 +60,10 @@ public final class MissingValues {
   }
 
   private String nameIn(Map<String, Long> its, String field) {
-    String name = its.containsKey(field) ? field : shown(field) + mark(field);
+    String name = its.containsKey(field) ? field : causeOf(field).keyOf(shown(field));
     return its.containsKey(name) || (its.size() < MAX_FIELDS_OF_COLLECTION && fields < MAX_FIELDS)
         ? name
-        : UNNAMED + (isOfIndex(field) ? INDEX : "");
+        : (isOfIndex(field) ? ofIndex(UNNAMED) : UNNAMED);
   }
 
   /**
@@ -125,60 +109,47 @@ public final class MissingValues {
    * separately, because a new type for the column does not help.
    */
   public static String ofRightType(String path) {
-    return path + RIGHT_TYPE;
+    return Cause.RIGHT_TYPE.keyOf(path);
   }
 
   public static boolean hasRightType(String path) {
-    return path.endsWith(RIGHT_TYPE);
+    return causeOf(path) == Cause.RIGHT_TYPE;
   }
 
   /** Marks the path of values that were only counted, unless it has a mark. */
   public static String ofUnknownType(String path) {
-    return mark(path).isEmpty() ? path + UNKNOWN_TYPE : path;
-  }
-
-  static boolean hasUnknownType(String path) {
-    return path.endsWith(UNKNOWN_TYPE);
+    return causeOf(path) == Cause.OTHER_TYPE ? Cause.UNKNOWN_TYPE.keyOf(path) : path;
   }
 
   /** Marks the path of a value that a search index lacks, because that has another remedy. */
   public static String ofIndex(String path) {
-    return path + INDEX;
+    return Cause.MAPPING.keyOf(path);
   }
 
   /** As {@link #ofIndex}, for a field whose definition a rebuild does not change by itself. */
   public static String ofKeptIndexField(String path) {
-    return unmarked(path) + KEPT;
+    return Cause.KEPT_MAPPING.keyOf(unmarked(path));
   }
 
   /** As {@link #ofIndex}, for a field that the index cannot map at all. */
   public static String ofUnmappedIndexField(String path) {
-    return unmarked(path) + UNMAPPED;
+    return Cause.UNMAPPED.keyOf(unmarked(path));
   }
 
   public static boolean isOfIndex(String path) {
-    return path.endsWith(INDEX) || isOfKeptIndexField(path) || isOfUnmappedIndexField(path);
-  }
-
-  static boolean isOfKeptIndexField(String path) {
-    return path.endsWith(KEPT);
+    return causeOf(path).isOfIndex();
   }
 
   public static boolean isOfUnmappedIndexField(String path) {
-    return path.endsWith(UNMAPPED);
+    return causeOf(path) == Cause.UNMAPPED;
   }
 
-  private static String mark(String path) {
-    for (String mark : MARKS) {
-      if (path.endsWith(mark)) {
-        return mark;
-      }
-    }
-    return "";
+  private static Cause causeOf(String path) {
+    return MissingField.decode(path).cause();
   }
 
   private static String unmarked(String path) {
-    return path.substring(0, path.length() - mark(path).length());
+    return MissingField.decode(path).path();
   }
 
   /**

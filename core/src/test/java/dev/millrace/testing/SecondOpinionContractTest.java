@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.SuspensionCause;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -60,8 +60,8 @@ public abstract class SecondOpinionContractTest extends SweepContractTest {
     sink.close();
     Sink again = startedWith(documents);
     assertThat(again.suspended().get(ORDERS)).contains("MR-SWEEP-REFUSED", "_id 2");
-    assertThat(SuspensionCause.rootOf(again.suspended().get(ORDERS)))
-        .isEqualTo(SuspensionCause.REFUSED_SWEEP);
+    assertThat(Reason.decode(again.suspended().get(ORDERS)).root().kind())
+        .isEqualTo(Reason.Kind.SWEEP_REFUSED);
 
     deliverCopy(again, COPYING, new Change.Swept(ORDERS, snapshotOf(again, 1, 2)));
 

@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.internal.MissingField;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
@@ -29,15 +30,11 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
         MissingValues.byField(fields)
             .forEach((field, count) -> {
               String key =
-                  Stream.of(
-                          field,
-                          MissingValues.ofUnknownType(field),
-                          MissingValues.ofIndex(field),
-                          MissingValues.ofKeptIndexField(field),
-                          MissingValues.ofUnmappedIndexField(field))
+                  Stream.of(MissingField.Cause.values())
+                      .map(it -> it.keyOf(field))
                       .filter(fields::containsKey)
                       .findFirst()
-                      .orElse(MissingValues.ofRightType(field));
+                      .orElseThrow();
               all.add(new Entry(name.toString(), field, count, line(name, key, count)));
             }));
     return all;

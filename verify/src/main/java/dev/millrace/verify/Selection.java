@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.internal.owner.OwnedTables;
 import dev.millrace.internal.owner.OwnerMessages;
@@ -55,7 +56,7 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
               followed.put(namespace, copyable);
             }
           } else if (entry instanceof Entry.NotCopyable(String reason)
-              && SkippedViews.isReason(reason)) {
+              && Reason.decode(reason).is(Reason.Kind.VIEW)) {
             views.add(namespace);
           } else if (entry instanceof Entry.NotCopyable(String reason)) {
             progress.say("not replicated: %s (%s)".formatted(namespace, reason));

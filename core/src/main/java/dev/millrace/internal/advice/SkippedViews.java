@@ -1,5 +1,6 @@
 package dev.millrace.internal.advice;
 
+import dev.millrace.internal.Reason;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -8,17 +9,12 @@ public final class SkippedViews {
   public static final String CURE = "name it in --views, or in the `views` of a separate pipeline";
 
   /** The reason for skipping a view that the user has not asked for. */
-  public static final String REASON = "a view; to copy it, " + CURE;
+  public static final String REASON = Reason.Kind.VIEW.with("to copy it, " + CURE).encoded();
 
   /** The reason for skipping a view that the user has listed in {@code collections}. */
   public static final String MISTAKEN = "a view and no collection: instead, " + CURE;
 
   private SkippedViews() {}
-
-  /** Whether this is {@link #REASON}, in any wording that a checkpoint may have stored. */
-  public static boolean isReason(String reason) {
-    return reason.startsWith("a view;") || reason.startsWith("a view,");
-  }
 
   /** One short line for the result of a command. */
   public static String summary(Collection<?> views) {

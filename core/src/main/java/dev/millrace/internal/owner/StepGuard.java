@@ -1,5 +1,6 @@
 package dev.millrace.internal.owner;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -280,7 +281,7 @@ final class StepGuard implements TableGuard {
       // may still win the table.
       if (progress != null && progress.uuid() != null) {
         suspensions.suspend(
-            name, OwnerMessages.FOREIGN + ": " + ownership.refusal(name), checkpoint);
+            name, Reason.Kind.FOREIGN.with(ownership.refusal(name)).encoded(), checkpoint);
       } else if (progress == null || !progress.isPending()) {
         suspensions.end(name);
       }

@@ -1,12 +1,12 @@
 package dev.millrace.internal.sweep;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -188,9 +188,11 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
 
   private static Verdict refuse(Namespace collection, long rows, String why) {
     String reason =
-        SuspensionCause.REFUSED_SWEEP.reason(
-            "Millrace deletes no rows of %s. Its snapshot would have deleted %d, but %s. Millrace takes another snapshot; if that is refused too, run `millrace explain SWEEP-REFUSED`"
-                .formatted(collection, rows, why));
+        Reason.Kind.SWEEP_REFUSED
+            .with(
+                "Millrace deletes no rows of %s. Its snapshot would have deleted %d, but %s. Millrace takes another snapshot; if that is refused too, run `millrace explain SWEEP-REFUSED`"
+                    .formatted(collection, rows, why))
+            .encoded();
     LOG.warn("{}", reason);
     return new Verdict.Refused(reason);
   }

@@ -1,5 +1,6 @@
 package dev.millrace.sink.internal;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -190,7 +191,7 @@ public class Suspensions {
   public final void requestSnapshot(Namespace collection, String reason, Checkpoint checkpoint) {
     Suspension earlier = current.get(collection);
     if (earlier == null) {
-      suspend(collection, SuspensionCause.SNAPSHOT_DUE.reason(reason), checkpoint);
+      suspend(collection, Reason.Kind.SNAPSHOT_DUE.with(reason).encoded(), checkpoint);
     } else {
       current.put(collection, new Suspension(earlier.reason(), earlier.time()));
     }
@@ -204,8 +205,7 @@ public class Suspensions {
    */
   public final boolean acceptsRows(Namespace collection) {
     Suspension suspension = current.get(collection);
-    return suspension == null
-        || SuspensionCause.of(suspension.reason()) == SuspensionCause.SNAPSHOT_DUE;
+    return suspension == null || Reason.decode(suspension.reason()).is(Reason.Kind.SNAPSHOT_DUE);
   }
 
   /** Ends a suspension whose missing changes no longer matter, for example after a drop. */

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.Checkpoint;
@@ -103,7 +104,7 @@ public final class ScanCheck {
                   Finding.warning(
                       "MR-SOURCE-ABSENT", name + " " + Entry.NotCopyable.ABSENT.reason()));
             } else if (entry instanceof Entry.NotCopyable(String reason)
-                && SkippedViews.isReason(reason)) {
+                && Reason.decode(reason).is(Reason.Kind.VIEW)) {
               views.add(name);
             } else if (entry instanceof Entry.NotCopyable(String reason)) {
               Finding.Level level =

@@ -8,7 +8,6 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
-import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.testing.Changes;
@@ -19,8 +18,6 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 class SecondOpinionTest {
   private static final Namespace ORDERS = new Namespace("shop", "orders");
@@ -134,17 +131,5 @@ class SecondOpinionTest {
               assertThat(it.failure()).isInstanceOf(Failure.Transient.class);
               assertThat(SweepCheck.isSourceError(it)).isTrue();
             });
-  }
-
-  /** The first two reasons have the forms that 1.0.0 stores. */
-  @ParameterizedTest
-  @CsvSource({
-    "a new snapshot is due: MR-SWEEP-REFUSED: Millrace deletes no rows of a.b, REFUSED_SWEEP",
-    "MR-SWEEP-REFUSED: Millrace deletes no rows of a.b, REFUSED_SWEEP",
-    "a new snapshot is due: its child table MR-SWEEP-REFUSED is new, SNAPSHOT_DUE",
-    "table logs rejects the value MR-SWEEP-REFUSED: x, TABLE"
-  })
-  void aReasonThatOnlyQuotesTheCodeIsNoRefusal(String stored, SuspensionCause cause) {
-    assertThat(SuspensionCause.rootOf(stored)).isEqualTo(cause);
   }
 }

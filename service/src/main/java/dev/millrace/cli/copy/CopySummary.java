@@ -6,6 +6,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.CopyView;
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.ClusterTime;
@@ -80,7 +81,8 @@ record CopySummary(
   }
 
   private static boolean isSkippedView(CopyView.Collection it) {
-    return it.status() == CollectionCopy.Status.NOT_COPYABLE && SkippedViews.isReason(it.reason());
+    return it.status() == CollectionCopy.Status.NOT_COPYABLE
+        && Reason.decode(it.reason()).is(Reason.Kind.VIEW);
   }
 
   private void printTable(PrintStream out) {

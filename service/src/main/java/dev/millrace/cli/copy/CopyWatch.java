@@ -5,7 +5,7 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
-import dev.millrace.internal.owner.OwnerMessages;
+import dev.millrace.internal.Reason;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
@@ -118,7 +118,8 @@ final class CopyWatch implements AutoCloseable {
   private static boolean lacksOnlyForeignTables(CopyView view) {
     return view.listed()
         && isBlocked(view)
-        && unfinished(view).stream().allMatch(it -> it.reason().startsWith(OwnerMessages.FOREIGN));
+        && unfinished(view).stream()
+            .allMatch(it -> Reason.decode(it.reason()).is(Reason.Kind.FOREIGN));
   }
 
   private CopyView awaitView(Predicate<CopyView> isFinal) {

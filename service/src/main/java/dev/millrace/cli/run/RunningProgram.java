@@ -19,9 +19,9 @@ import dev.millrace.http.GeneratedToken;
 import dev.millrace.http.Instance;
 import dev.millrace.http.Listener;
 import dev.millrace.http.PipelineHandle;
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.model.MillraceException;
-import dev.millrace.source.CopySource.Entry.NotCopyable;
 import dev.millrace.wiring.Wiring;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -225,7 +225,7 @@ public final class RunningProgram implements AutoCloseable {
     return pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
         && pipeline.copy().listed()
         && (all.isEmpty()
-            || all.stream().anyMatch(it -> it.reason().equals(NotCopyable.ABSENT.reason())));
+            || all.stream().anyMatch(it -> Reason.decode(it.reason()).is(Reason.Kind.ABSENT)));
   }
 
   /**

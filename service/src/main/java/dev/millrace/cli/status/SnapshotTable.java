@@ -3,9 +3,11 @@ package dev.millrace.cli.status;
 import dev.millrace.api.SnapshotInfo;
 import dev.millrace.cli.status.Listing.Attention;
 import dev.millrace.cli.status.Listing.Row;
+import dev.millrace.internal.Blockage;
 import dev.millrace.progress.Wording;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Prints the snapshot of each collection. Scripts get the states of the HTTP API. A terminal gets a
@@ -53,6 +55,9 @@ final class SnapshotTable {
 
   private String state(SnapshotInfo.Collection one) {
     String state = one.suspended() ? "suspended" : one.status().replace('_', ' ');
+    if (state.equals("unreadable")) {
+      state = Blockage.of(one.reason()).name().toLowerCase(Locale.ROOT);
+    }
     if (!listing.isTerminal() || !state.equals("pending")) {
       return one.paused() ? state + ", paused" : state;
     }

@@ -7,7 +7,7 @@ import { snapshotWarning } from "./snapshot.js";
 
 const PAGE = 10;
 
-const STATUS = { none: "none", pending: "not complete", unreadable: "cannot be read", not_copyable: "left out", left: "no longer followed" };
+const STATUS = { none: "none", pending: "not complete", unreadable: "blocked", not_copyable: "left out", left: "no longer followed" };
 
 /** Such a row has no figures, so its reason takes their place. */
 const isLeftOut = c => c.status === "not_copyable" && !c.changes && !c.dead_letters;

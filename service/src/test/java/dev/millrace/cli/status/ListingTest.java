@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.api.AuditInfo;
 import dev.millrace.api.SnapshotInfo;
 import dev.millrace.cli.status.SnapshotTable.Pipeline;
+import dev.millrace.internal.Reason;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
 import java.util.ArrayList;
@@ -123,5 +124,12 @@ class ListingTest {
     terminal.few("name\n".repeat(50).lines().toList()).forEach(terminal.out()::println);
 
     assertThat(text.toString(UTF_8)).hasLineCount(6).endsWith("name\nand 45 more\n");
+  }
+
+  @Test
+  void aHeldFilterIsNotCalledUnreadable() {
+    add(1, "unreadable", 0, Reason.Kind.FILTER_HELD.with("no match").encoded());
+
+    assertThat(printed(terminal, Pipeline.RUNNING)).contains(" held ").doesNotContain("unreadable");
   }
 }

@@ -1,12 +1,17 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.internal.Blockage;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -222,13 +227,18 @@ final class CommitPoints {
     if (!progress.isListed()) {
       return "the list of collections";
     }
-    List<String> unreadable =
-        progress.pending().stream()
-            .filter(each -> each.copy().status() == Status.UNREADABLE)
-            .map(each -> each.namespace + " (" + each.copy().reason() + ")")
-            .toList();
-    if (!unreadable.isEmpty()) {
-      return "collections that Millrace may not read: " + String.join(", ", unreadable);
+    Map<String, List<String>> blocked = new TreeMap<>();
+    for (CollectionSnapshot each : progress.pending()) {
+      if (each.copy().status() == Status.UNREADABLE) {
+        blocked
+            .computeIfAbsent(Blockage.of(each.copy().reason()).heading(), any -> new ArrayList<>())
+            .add(each.namespace + " (" + each.copy().reason() + ")");
+      }
+    }
+    if (!blocked.isEmpty()) {
+      return blocked.entrySet().stream()
+          .map(it -> it.getKey() + ": " + String.join(", ", it.getValue()))
+          .collect(Collectors.joining("; "));
     }
     List<String> suspended =
         progress.pending().stream()

@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
@@ -185,8 +186,11 @@ final class FilterGuard {
   private void report(CollectionSnapshot it) {
     if (reported.add(it.namespace) || it.copy().status() != Status.UNREADABLE) {
       String reason =
-          "MR-FILTER-HELD: the changed filter would DELETE every row of %s, because it matches no document. The rows stay, and get no changes, until a document matches. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot %s`"
-              .formatted(it.namespace, Shell.word(it.namespace.toString()));
+          Reason.Kind.FILTER_HELD
+              .with(
+                  "the changed filter would DELETE every row of %s, because it matches no document. The rows stay, and get no changes, until a document matches. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot %s`"
+                      .formatted(it.namespace, Shell.word(it.namespace.toString())))
+              .encoded();
       LOG.warn("{}", reason);
       update(it, it.copy().withStatus(Status.UNREADABLE, reason));
     }

@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Namespace;
 import java.util.HashMap;
 import java.util.Map;
@@ -17,7 +18,10 @@ final class ReplacedCollections {
   private static final Logger LOG = LoggerFactory.getLogger(ReplacedCollections.class);
 
   static final String REASON =
-      "it is replaced, for example by $out, more often than Millrace can read it. Replace it less often, update it with $merge, raise `scan_limit`, or exclude it";
+      Reason.Kind.REPLACED
+          .with(
+              "for example by $out, more often than Millrace can read it. Replace it less often, update it with $merge, raise `scan_limit`, or exclude it")
+          .encoded();
 
   private static final int REPORTED_AFTER = 3;
 

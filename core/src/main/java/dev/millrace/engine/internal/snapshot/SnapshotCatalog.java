@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.CollectionSnapshot.Presence;
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -8,7 +9,6 @@ import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Recovery;
-import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;
 import dev.millrace.source.PrivateFields;
@@ -313,8 +313,9 @@ final class SnapshotCatalog {
    */
   private boolean mayHaveRowsOfView(CollectionSnapshot it) {
     return it.copy().generation().equals(Generation.NONE)
-        || SuspensionCause.rootOf(context.suspended().reason(it.namespace))
-            == SuspensionCause.REFUSED_SWEEP;
+        || Reason.decode(context.suspended().reason(it.namespace))
+            .root()
+            .is(Reason.Kind.SWEEP_REFUSED);
   }
 
   /**

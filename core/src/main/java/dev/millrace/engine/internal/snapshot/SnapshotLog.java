@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -97,7 +98,7 @@ public final class SnapshotLog {
                 name,
                 endsAfterSnapshot() ? "" : ", unless it is created later");
           } else if (entry instanceof Entry.NotCopyable(String reason)
-              && SkippedViews.isReason(reason)) {
+              && Reason.decode(reason).is(Reason.Kind.VIEW)) {
             views.add(name);
           } else if (entry instanceof Entry.NotCopyable(String reason)) {
             LOG.warn("MR-SOURCE-NO-STREAM: pipeline {} leaves out {} ({})", pipeline, name, reason);

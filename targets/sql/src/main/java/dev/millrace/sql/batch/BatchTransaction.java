@@ -370,11 +370,8 @@ public final class BatchTransaction implements Tables<SQLException> {
 
   private void requestSnapshotOfChild(Namespace child, Namespace parent) {
     if (!through.copy().active() || through.copy().collections().containsKey(child)) {
-      tables
-          .incomplete()
-          .put(
-              child,
-              "a foreign key changed its rows when rows of %s were deleted".formatted(parent));
+      tables.markIncomplete(
+          child, "a foreign key changed its rows when rows of %s were deleted".formatted(parent));
     }
   }
 }

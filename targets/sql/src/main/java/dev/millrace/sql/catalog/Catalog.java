@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -9,7 +10,6 @@ import dev.millrace.sql.database.SkippedWrites;
 import dev.millrace.sql.state.ColumnNumbers;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
-import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.sql.state.UnchangedRows;
@@ -109,7 +109,7 @@ public final class Catalog {
   /** Empty if the tables store only whole documents, without columns for fields. */
   private final Optional<TypedTables> typed;
 
-  private final Map<Namespace, String> incomplete = new LinkedHashMap<>();
+  private final Map<Namespace, Reason> incomplete = new LinkedHashMap<>();
 
   /** Chooses the values of the column {@code changed_at}. */
   private final ChangeClock clock = new ChangeClock();
@@ -218,7 +218,7 @@ public final class Catalog {
    * Requests a snapshot, unless the table has no {@code version} column. A snapshot would first
    * empty such a table, so the user must decide.
    */
-  void fillBySnapshot(Namespace namespace, String reason) throws SQLException {
+  void fillBySnapshot(Namespace namespace, Reason reason) throws SQLException {
     Optional<String> name = nameOf(namespace);
     boolean isVersioned =
         name.isEmpty()
@@ -484,7 +484,7 @@ public final class Catalog {
   }
 
   /** Returns the collections that need a new snapshot to fill their tables, with the reasons. */
-  public Map<Namespace, String> incomplete() {
+  public Map<Namespace, Reason> incomplete() {
     return incomplete;
   }
 
@@ -493,10 +493,13 @@ public final class Catalog {
    * has lost values, that reason is kept. A pipeline with {@code snapshot: never} stops when it
    * sees that reason, and would wrongly continue if another reason replaced it.
    */
-  void markIncomplete(Namespace namespace, String reason) {
-    if (!incomplete.getOrDefault(namespace, "").startsWith(SuspendedTables.VALUES_LOST)) {
-      incomplete.put(namespace, reason);
-    }
+  void markIncomplete(Namespace namespace, Reason reason) {
+    incomplete.merge(
+        namespace, reason, (earlier, next) -> earlier.is(Reason.Kind.VALUES_LOST) ? earlier : next);
+  }
+
+  public void markIncomplete(Namespace namespace, String text) {
+    markIncomplete(namespace, Reason.Kind.OTHER.with(text));
   }
 
   /** Whether the collection has a table with the columns that Millrace needs. */
@@ -532,7 +535,7 @@ public final class Catalog {
    * collections' tables, and restores what the catalog knew at the savepoint.
    */
   public Runnable prepareUndo(Set<Namespace> names) {
-    Map<Namespace, String> wereIncomplete = new LinkedHashMap<>(incomplete);
+    Map<Namespace, Reason> wereIncomplete = new LinkedHashMap<>(incomplete);
     Set<Namespace> wereRecreated = Set.copyOf(recreated);
     Runnable undoMissingValues = mismatches().prepareUndo();
     Runnable undoAdopted = adopted.prepareUndo();

@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.StatementQueue;
@@ -85,8 +86,9 @@ public final class ReplacedTables {
         tables.close(each.getValue());
         tables.fillBySnapshot(
             each.getValue(),
-            "another program has replaced table %s, for example from a dump"
-                .formatted(each.getKey()));
+            Reason.Kind.OTHER.with(
+                "another program has replaced table %s, for example from a dump"
+                    .formatted(each.getKey())));
       }
     }
     StatementQueue.of(parts.connection()).together(outdated.keySet(), numbers::record);

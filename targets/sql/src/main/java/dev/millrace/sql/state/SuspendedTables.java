@@ -2,11 +2,11 @@ package dev.millrace.sql.state;
 
 import static dev.millrace.deadletters.internal.DeadLetterTable.OF_COLLECTION;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableStep;
 import dev.millrace.writer.batch.StoredSuspensions;
@@ -25,9 +25,6 @@ import org.slf4j.LoggerFactory;
 public final class SuspendedTables extends StoredSuspensions<Connection, SQLException> {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
   private static final String NAME = "millrace_suspended";
-
-  /** Begins the reason for a snapshot that the pipeline must not continue without. */
-  public static final String VALUES_LOST = "columns had the only copy of their values, and ";
 
   private final Dialect dialect;
   private final String pipeline;
@@ -81,7 +78,7 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
     Map<Namespace, Suspension> stored = new HashMap<>();
     for (List<String> row : own.rows(sql, it -> it, pipeline)) {
       Suspension suspension = Suspension.of(dialect.original(row.get(2)), row.get(3));
-      if (!isTrial || SuspensionCause.of(suspension.reason()) != SuspensionCause.SNAPSHOT_DUE) {
+      if (!isTrial || !Reason.decode(suspension.reason()).is(Reason.Kind.SNAPSHOT_DUE)) {
         stored.put(own.collection(row), suspension);
       }
     }
@@ -150,24 +147,25 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
    * @param incomplete the collections, each with the reason. This method clears the map
    */
   public void addIncomplete(
-      Connection connection, Map<Namespace, String> incomplete, Checkpoint through)
+      Connection connection, Map<Namespace, Reason> incomplete, Checkpoint through)
       throws SQLException {
-    for (Map.Entry<Namespace, String> entry : incomplete.entrySet()) {
+    for (Map.Entry<Namespace, Reason> entry : incomplete.entrySet()) {
       Namespace name = entry.getKey();
+      String reason = entry.getValue().encoded();
       CollectionCopy copy = through.copy().collections().get(name);
       if (copy != null && copy.status() == CollectionCopy.Status.LEFT) {
         // The collection was renamed to a name that the pipeline does not replicate. Its rows stay
         // as they are, so request no snapshot.
         continue;
       }
-      if (through.copy().active() || entry.getValue().startsWith(VALUES_LOST)) {
-        LOG.info("Millrace takes a new snapshot of {}: {}", name, entry.getValue());
-        awaitSnapshot(connection, name, entry.getValue(), through);
+      if (through.copy().active() || entry.getValue().is(Reason.Kind.VALUES_LOST)) {
+        LOG.info("Millrace takes a new snapshot of {}: {}", name, reason);
+        awaitSnapshot(connection, name, reason, through);
       } else {
         LOG.warn(
             "the table of {} is incomplete, because {}, and `snapshot: never` is set. To complete it, set `snapshot: initial` and run `millrace snapshot`",
             name,
-            entry.getValue());
+            reason);
       }
     }
     incomplete.clear();

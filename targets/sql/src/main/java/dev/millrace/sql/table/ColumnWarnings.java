@@ -1,11 +1,11 @@
 package dev.millrace.sql.table;
 
 import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.Reason;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
-import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.MissingValues;
@@ -40,7 +40,7 @@ public final class ColumnWarnings {
 
   /** Asks for a new snapshot of a collection. */
   public interface Snapshots {
-    void request(Namespace namespace, String reason) throws SQLException;
+    void request(Namespace namespace, Reason reason) throws SQLException;
   }
 
   public ColumnWarnings(Database database, Snapshots snapshots) {
@@ -78,16 +78,20 @@ public final class ColumnWarnings {
   }
 
   void unfilled(Namespace namespace, String table, String reason) throws SQLException {
+    unfilled(namespace, table, Reason.Kind.OTHER.with(reason));
+  }
+
+  private void unfilled(Namespace namespace, String table, Reason reason) throws SQLException {
     warn(
         dialect.code("COLUMN-UNFILLED"),
         "older rows of table %s can lack values until a new snapshot of %s completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"
-            .formatted(table, namespace, reason));
+            .formatted(table, namespace, reason.encoded()));
     snapshots.request(namespace, reason);
   }
 
   /** As {@code unfilled}, for values that {@code document} does not have either. */
   void lost(TableColumns table, String reason) throws SQLException {
-    unfilled(table, SuspendedTables.VALUES_LOST + reason);
+    unfilled(table.namespace(), table.name(), Reason.Kind.VALUES_LOST.with(reason));
   }
 
   void mismatch(TableColumns table, FieldColumn column, ColumnType found) {

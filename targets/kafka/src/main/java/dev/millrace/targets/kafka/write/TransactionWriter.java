@@ -1,9 +1,9 @@
 package dev.millrace.targets.kafka.write;
 
+import dev.millrace.internal.Reason;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.internal.SuspensionCause;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.Suspensions.Suspension;
 import dev.millrace.targets.kafka.client.KafkaErrors;
@@ -169,7 +169,7 @@ final class TransactionWriter {
         .suspended()
         .forEach((name, it) -> {
           if (!it.equals(before.get(name))
-              && SuspensionCause.rootOf(it.reason()) != SuspensionCause.REFUSED_SWEEP) {
+              && !Reason.decode(it.reason()).root().is(Reason.Kind.SWEEP_REFUSED)) {
             LOG.warn(
                 "MR-KAFKA-SUSPENDED: Millrace writes no changes of {} until it can use its topic, and then brings it up to date. {}",
                 name,
