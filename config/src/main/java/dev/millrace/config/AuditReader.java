@@ -45,7 +45,7 @@ final class AuditReader {
         new AuditConfig(
             at.value(
                     "rate",
-                    text -> Values.integer(text, 1, HIGHEST_RATE),
+                    Values.between(1, HIGHEST_RATE),
                     "a number of documents a second, 1 to " + HIGHEST_RATE)
                 .orElse(defaults.rate()),
             at.value("interval", Values::duration, Values.DURATION).orElse(defaults.interval()),
@@ -53,7 +53,7 @@ final class AuditReader {
             at.value("repair", Values::truth, Values.TRUTH).orElse(defaults.repair()),
             at.value(
                     "max_deletes",
-                    text -> Values.integer(text, 0, MAX_DELETES),
+                    Values.between(0, MAX_DELETES),
                     "a number of rows, 0 to " + MAX_DELETES)
                 .orElse(defaults.maxDeletes()));
     at.finish();

@@ -134,7 +134,7 @@ final class ClusterReader {
     String name = value(Key.NAME, Values::simpleName, NAME).orElse(defaultName);
     Optional<Path> log = value(Key.LOG, Values::path, "a directory");
     Optional<String> address = value(Key.ADDRESS, ClusterReader::address, ADDRESS);
-    int port = value(Key.PORT, Values::port, Values.PORT).orElse(0);
+    int port = value(Key.PORT, Values.ports(), Values.PORT).orElse(0);
     Duration replaceAfter =
         value(Key.REPLACE_AFTER, Values::duration, Values.DURATION).orElse(REPLACE_AFTER);
     Optional<Tls> tls = value(Key.TLS, ClusterReader::tls, TLS);

@@ -8,6 +8,14 @@ package dev.millrace.config;
  * @param expected what to write instead
  */
 public record ConfigProblem(String key, String found, String expected) {
+  static final String VALID_YAML =
+      "YAML without duplicate keys; put texts with special characters in quotes (inside {…} and […] also ${NAME})";
+
+  /** Whether the whole file cannot be parsed. */
+  public boolean breaksSyntax() {
+    return expected.equals(VALID_YAML);
+  }
+
   @Override
   public String toString() {
     return key + ": found " + found + "; expected " + expected;

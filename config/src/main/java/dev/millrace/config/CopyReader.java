@@ -40,7 +40,7 @@ final class CopyReader {
     CopyPlan read =
         new CopyPlan(
             snapshot,
-            copy.value("parallelism", t -> Values.integer(t, 1, MAX_PARALLELISM), READERS)
+            copy.value("parallelism", Values.between(1, MAX_PARALLELISM), READERS)
                 .orElse(PARALLELISM),
             copy.value("prefetch", Values::bytes, Values.BYTES).orElse(PREFETCH_BYTES),
             pipeline.value("commit_points", Values::truth, Values.TRUTH).orElse(true),

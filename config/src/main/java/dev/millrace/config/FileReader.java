@@ -175,11 +175,7 @@ final class FileReader {
       TokenStreamLocation at = e.getLocation();
       String where =
           at == null ? "" : " at line %d, column %d".formatted(at.getLineNr(), at.getColumnNr());
-      problems.add(
-          file.toString(),
-          "invalid YAML" + where,
-          "YAML without duplicate keys; put texts with special characters in quotes (inside {…} and"
-              + " […] also ${NAME})");
+      problems.add(file.toString(), "invalid YAML" + where, ConfigProblem.VALID_YAML);
     }
     return null;
   }
@@ -199,7 +195,7 @@ final class FileReader {
             section
                 .text("host", "an address of this machine, such as 127.0.0.1 or 0.0.0.0")
                 .orElse(HttpConfig.LOOPBACK),
-            section.value("port", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT),
+            section.value("port", Values.ports(), Values.PORT).orElse(HttpConfig.DEFAULT_PORT),
             section.secret("token", Values::token, Values.TOKEN).or(() -> tokenFromEnvironment),
             HttpsConfig.read(section),
             section.has("token")

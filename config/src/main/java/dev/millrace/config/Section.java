@@ -164,10 +164,9 @@ final class Section implements Settings {
     return (path.isEmpty() ? "" : path + ".") + Passwords.hidden(key);
   }
 
-  /** Reports an error in the configuration. For a missing key, {@code found} is "nothing". */
   @Override
   public void fault(String key, String found, String expected) {
-    if (found.equals("nothing")) {
+    if (!hasUnoffered(key)) {
       missed.add(key);
     }
     problems.add(path(key), found, expected);

@@ -74,7 +74,7 @@ final class SourceLoadReader {
         new ScanLimit(
             at.value(
                     "documents_per_second",
-                    text -> Values.integer(text, 1, MAX_DOCUMENTS),
+                    Values.between(1, MAX_DOCUMENTS),
                     "a whole number above 0 (for no limit, remove the key)")
                 .orElse(0),
             at.value("bytes_per_second", Values::bytes, Values.BYTES).orElse(0L));

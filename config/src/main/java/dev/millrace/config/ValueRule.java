@@ -1,12 +1,12 @@
 package dev.millrace.config;
 
+import dev.millrace.internal.NumberRange;
 import dev.millrace.settings.Values;
 import dev.millrace.settings.Words;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.regex.MatchResult;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import tools.jackson.databind.node.ArrayNode;
@@ -22,14 +22,15 @@ import tools.jackson.databind.node.ObjectNode;
 record ValueRule(Function<String, ? extends Optional<?>> parser, String expected) {
   private static final String NUMBER = "^([-+]?[0-9.]+([eE][-+]?[0-9]+)?|0[ox][0-9a-fA-F]+)$";
   private static final Pattern WORD = Pattern.compile("\\b[a-zA-Z_]+\\b");
-  private static final Pattern RANGE =
-      Pattern.compile("^(?:a|the) [a-z ]*number[a-z ,]* (\\d{1,9}) to (\\d{1,9})(?: \\(.*\\))?$");
 
   /**
-   * Returns the words in {@link #expected} that the parser accepts, as suggestions for editors;
-   * none if it accepts any text.
+   * Returns the values of a choice. For another parser, returns the words in {@link #expected} that
+   * it accepts, as suggestions for editors; none if it accepts any text.
    */
   List<String> words() {
+    if (parser instanceof Words<?> choice) {
+      return choice.constants().stream().map(it -> Words.plain(it.name())).toList();
+    }
     return accepts("anything")
         ? List.of()
         : WORD.matcher(expected)
@@ -49,7 +50,7 @@ record ValueRule(Function<String, ? extends Optional<?>> parser, String expected
     ObjectNode schema = JsonNodeFactory.instance.objectNode();
     ArrayNode types = schema.putArray("type").add("string");
     List<String> words = words();
-    Matcher range = RANGE.matcher(expected);
+
     if (expected.equals(Values.TRUTH)) {
       types.add("boolean");
       return schema.put("pattern", anyCase(List.of("true", "false", "yes", "no", "on", "off")));
@@ -64,12 +65,9 @@ record ValueRule(Function<String, ? extends Optional<?>> parser, String expected
     } else if (expected.equals(Values.BYTES)) {
       types.add("integer");
       schema.put("pattern", "^[0-9.]+\\s*([KMGTkmgt][Ii]?)?[Bb]?$|" + NUMBER).put("minimum", 1);
-    } else if (range.matches()) {
+    } else if (parser instanceof NumberRange range) {
       types.add("integer");
-      schema
-          .put("pattern", NUMBER)
-          .put("minimum", Integer.parseInt(range.group(1)))
-          .put("maximum", Integer.parseInt(range.group(2)));
+      schema.put("pattern", NUMBER).put("minimum", range.from()).put("maximum", range.to());
     } else {
       types.add("number");
       if (accepts("true") || accepts("false")) {

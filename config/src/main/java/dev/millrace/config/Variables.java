@@ -105,7 +105,7 @@ public final class Variables {
    * configured by variables usually runs in a container.
    */
   public HttpConfig http() {
-    int port = value("HTTP_PORT", Values::port, Values.PORT).orElse(HttpConfig.DEFAULT_PORT);
+    int port = value("HTTP_PORT", Values.ports(), Values.PORT).orElse(HttpConfig.DEFAULT_PORT);
     return new HttpConfig(
         HttpConfig.ALL_INTERFACES,
         port,

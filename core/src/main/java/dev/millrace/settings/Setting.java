@@ -84,10 +84,7 @@ public final class Setting<T> {
 
   public static Setting<Integer> number(String key, String description, int from, int to) {
     return value(
-        key,
-        description,
-        t -> Values.integer(t, from, to),
-        "a number, %d to %d".formatted(from, to));
+        key, description, Values.between(from, to), "a number, %d to %d".formatted(from, to));
   }
 
   public static Setting<Path> path(String key, String description) {

@@ -1,5 +1,6 @@
 package dev.millrace.settings;
 
+import dev.millrace.internal.NumberRange;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Operation;
 import java.nio.file.InvalidPathException;
@@ -12,6 +13,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.bson.BsonTimestamp;
@@ -88,8 +90,17 @@ public final class Values {
     return CoreSchema.wholeNumber(text, from, to).map(Long::intValue);
   }
 
+  /** As {@link #integer}. The JSON Schema shows the limits of a key that has this parser. */
+  public static Function<String, Optional<Integer>> between(int from, int to) {
+    return new NumberRange(from, to, text -> integer(text, from, to));
+  }
+
+  public static Function<String, Optional<Integer>> ports() {
+    return between(0, 65_535);
+  }
+
   public static Optional<Integer> port(String text) {
-    return integer(text, 0, 65_535);
+    return ports().apply(text);
   }
 
   public static Optional<String> name(String text) {

@@ -38,12 +38,12 @@ public abstract class ReplacingConnector extends MillraceSourceConnector {
       return super.validate(values);
     } catch (ConfigException e) {
       Config checked = new Config(definition.validate(values));
-      String message = String.valueOf(e.getMessage());
+
       checked.configValues().stream()
-          .filter(value -> message.contains("`" + value.name() + "`"))
+          .filter(value -> e instanceof InvalidKeyException it && it.key().equals(value.name()))
           .findFirst()
           .or(() -> checked.configValues().stream().filter(this::isUri).findFirst())
-          .ifPresent(value -> value.addErrorMessage(message));
+          .ifPresent(value -> value.addErrorMessage(e.getMessage()));
       return checked;
     }
   }

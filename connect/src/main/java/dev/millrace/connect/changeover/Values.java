@@ -47,7 +47,8 @@ public record Values(Map<String, Object> all) {
   }
 
   private static ConfigException invalidUri(String name, String found) {
-    return new ConfigException("`%s` is %s: write %s".formatted(name, found, MongoUri.EXPECTED));
+    return new InvalidKeyException(
+        name, "`%s` is %s: write %s".formatted(name, found, MongoUri.EXPECTED));
   }
 
   public boolean is(String name) {
@@ -68,7 +69,8 @@ public record Values(Map<String, Object> all) {
     try {
       return parse.apply(text(name));
     } catch (IllegalArgumentException e) {
-      throw new ConfigException("`%s` cannot be used: %s.".formatted(name, e.getMessage()));
+      throw new InvalidKeyException(
+          name, "`%s` cannot be used: %s.".formatted(name, e.getMessage()));
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.connect.debezium;
 
 import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.changeover.EventMatch;
+import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.changeover.KnownKeys;
 import dev.millrace.connect.changeover.Values;
@@ -250,7 +251,8 @@ public final class DebeziumConfig {
         } else if (NamePattern.matches(one, other)) {
           intersection.add(other);
         } else if (NamePattern.meet(one, other)) {
-          throw new ConfigException(
+          throw new InvalidKeyException(
+              COLLECTIONS,
               "`%s` and `%s` limit each other in a way that Millrace cannot follow. Write all collections into `%s`."
                   .formatted(one, other, COLLECTIONS));
         }

@@ -1,5 +1,6 @@
 package dev.millrace.connect.debezium;
 
+import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.model.Namespace;
 import java.util.HashMap;
 import java.util.List;
@@ -30,8 +31,8 @@ final class SnapshotFilters {
       try {
         queries.put(name, BsonDocument.parse(config.getOrDefault(key, "")));
       } catch (JsonParseException | BsonInvalidOperationException e) {
-        throw new ConfigException(
-            "`%s` has %s, so `%s` must be a query in JSON.".formatted(KEY, name, key));
+        throw new InvalidKeyException(
+            KEY, "`%s` has %s, so `%s` must be a query in JSON.".formatted(KEY, name, key));
       }
     }
     return name -> queries.getOrDefault(name.toString(), new BsonDocument());

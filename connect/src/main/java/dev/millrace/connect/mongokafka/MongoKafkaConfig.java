@@ -3,6 +3,7 @@ package dev.millrace.connect.mongokafka;
 import com.mongodb.ConnectionString;
 import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.changeover.EventMatch;
+import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.changeover.KnownKeys;
 import dev.millrace.connect.changeover.Values;
@@ -174,7 +175,8 @@ public final class MongoKafkaConfig {
     String collection = values.text(COLLECTION);
     if (database.isEmpty()) {
       if (!collection.isEmpty()) {
-        throw new ConfigException(COLLECTION, collection, "Set `" + DATABASE + "` as well");
+        throw new InvalidKeyException(
+            DATABASE, "`%s` is %s. Set `%s` as well".formatted(COLLECTION, collection, DATABASE));
       }
       return new Scope(
           null, match.collections().stream().map(name -> "*." + name).toList(), Set.of());

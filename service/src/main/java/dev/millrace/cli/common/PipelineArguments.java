@@ -399,7 +399,7 @@ public final class PipelineArguments {
   private static ConfigProblem asArgument(ConfigProblem problem) {
     // The user has never seen the generated file, in which only a mapping from --set can be
     // invalid.
-    if (problem.found().startsWith("invalid YAML")) {
+    if (problem.breaksSyntax()) {
       return new ConfigProblem(
           "--set collections",
           "invalid YAML",

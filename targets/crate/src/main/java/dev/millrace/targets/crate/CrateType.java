@@ -4,6 +4,7 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
+import dev.millrace.settings.Values;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Target;
@@ -41,8 +42,7 @@ public final class CrateType implements TargetType {
       Setting.value(
               "shards",
               "the number of [shards](#shards) of each new table.",
-              text ->
-                  Optional.of(text).filter(it -> it.matches("[1-9]\\d{0,2}")).map(Integer::valueOf),
+              Values.between(1, 999),
               "a number from 1 to 999")
           .defaultsTo("CrateDB's");
   private static final Setting<CrateObjects> OBJECT =

@@ -62,7 +62,7 @@ public final class NatsType implements TargetType {
       Setting.value(
               "replicas",
               "1 to 5, if Millrace creates the stream.",
-              text -> Values.integer(text, 1, 5),
+              Values.between(1, 5),
               "the number of replicas, 1 to 5")
           .orElse(1);
   private static final Setting<String> USER =

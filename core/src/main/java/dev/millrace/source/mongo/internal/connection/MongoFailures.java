@@ -384,7 +384,7 @@ public final class MongoFailures {
     String command = MongoRefusals.forbiddenCommand(e);
     // A change stream of several databases is opened in admin, however few of them it follows.
     String roles =
-        command.equals(" for aggregate in admin")
+        MongoRefusals.forbids(e, "aggregate", "admin")
             ? "`readAnyDatabase` for `databases: all`. Without that role, use one pipeline for each database"
             : "`read` on the source database, and `readWrite` on the database that stores the resume position";
     return "the MongoDB user lacks a privilege (code 13)%s while %s: it needs the role %s"

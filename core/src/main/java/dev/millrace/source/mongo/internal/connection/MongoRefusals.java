@@ -94,6 +94,11 @@ public final class MongoRefusals {
     }
   }
 
+  static boolean forbids(MongoException e, String command, String database) {
+    Matcher text = FORBIDDEN_COMMAND.matcher(String.valueOf(e.getMessage()));
+    return text.find() && text.group(1).equals(database) && text.group(2).equals(command);
+  }
+
   /** Returns " for find in shop", or "" if the text names no command. It omits the arguments. */
   public static String forbiddenCommand(MongoException e) {
     Matcher text = FORBIDDEN_COMMAND.matcher(String.valueOf(e.getMessage()));
