@@ -7,10 +7,13 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
 import dev.millrace.testing.Repository;
@@ -217,6 +220,53 @@ class ArchitectureTest {
           .resideOutsideOfPackages("dev.millrace.cli..", "dev.millrace.lab..")
           .should()
           .accessField(System.class, "out");
+
+  /** {@code WarningTemplatesTest} checks the codes that callers pass. */
+  @ArchTest
+  static final ArchRule everyWarningAndErrorHasACode =
+      noClasses()
+          .that()
+          .resideOutsideOfPackage("dev.millrace.internal.log")
+          .should()
+          .accessTargetWhere(
+              DescribedPredicate.describe(
+                  "it logs a warning or an error",
+                  it ->
+                      it.getTargetOwner().isAssignableTo(org.slf4j.Logger.class)
+                          && it.getName()
+                              .matches(
+                                  "warn|error|atWarn|atError|atLevel|makeLoggingEventBuilder")))
+          .because("Warning and CodedLog give each such line its code");
+
+  /** Relief and UploadThreads start threads that all pipelines share. */
+  @ArchTest
+  static final ArchRule threadsOfAPipelineInheritItsLogFields =
+      classes()
+          .that()
+          .resideInAnyPackage(
+              "dev.millrace.engine..",
+              "dev.millrace.source..",
+              "dev.millrace.sink.internal..",
+              "dev.millrace.internal..",
+              "dev.millrace.embedded..",
+              "dev.millrace.writer..",
+              "dev.millrace.sql..",
+              "dev.millrace.targets..",
+              "dev.millrace.verify..")
+          .and()
+          .haveNameNotMatching(".*[.](LogContext|Relief|UploadThreads)")
+          .and(DescribedPredicate.describe("create threads", ArchitectureTest::createsThreads))
+          .should()
+          .dependOnClassesThat()
+          .areAssignableTo(LogContext.class);
+
+  private static boolean createsThreads(JavaClass type) {
+    return type.getCodeUnitAccessesFromSelf().stream()
+        .anyMatch(it ->
+            (it.getTargetOwner().getSimpleName() + "." + it.getName())
+                .matches(
+                    "Thread.(<init>|ofPlatform|ofVirtual|startVirtualThread)|Executors.new.*|WrittenBeside.thread"));
+  }
 
   /** MongoDB is the source as well, and every program has a standard output. */
   private static final Set<String> ELSEWHERE = Set.of("mongodb", "stdout");

@@ -74,7 +74,7 @@ final class FileReader {
     List<PipelineConfig> pipelines = new ArrayList<>();
     List<PipelineDigest> digests = new ArrayList<>();
     for (Section section : root.sections("pipelines")) {
-      pipelines.add(new PipelineReader(section).read());
+      pipelines.add(problems.ofPipeline(new PipelineReader(section)::read));
       if (problems.found().isEmpty()) {
         digests.add(PipelineDigester.of(pipelines.getLast(), section.scalars()));
       }

@@ -1,10 +1,10 @@
 package dev.millrace.config;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Set;
+import java.util.function.Supplier;
 
 /** Collects configuration errors, so that the user sees all of them at once. */
 public final class Problems {
@@ -16,10 +16,20 @@ public final class Problems {
   private static final int MAX_ERRORS = 100;
 
   private final List<ConfigProblem> found = new ArrayList<>();
-  private final Set<Finding> warnings = new LinkedHashSet<>();
+  private final List<Finding> warnings = new ArrayList<>();
 
   void warn(Finding warning) {
     warnings.add(warning);
+  }
+
+  /** Reads a pipeline, and notes its name in the warnings that this causes. */
+  PipelineConfig ofPipeline(Supplier<PipelineConfig> reader) {
+    int earlier = warnings.size();
+    PipelineConfig pipeline = reader.get();
+    warnings
+        .subList(earlier, warnings.size())
+        .replaceAll(it -> Warning.from(it).ofPipeline(pipeline.name()).finding());
+    return pipeline;
   }
 
   void add(String key, String what, String expected) {
@@ -47,7 +57,7 @@ public final class Problems {
 
   ConfigResult reading(MillraceConfig config) {
     return found.isEmpty()
-        ? new ConfigResult.Valid(config.withWarnings(List.copyOf(warnings)))
+        ? new ConfigResult.Valid(config.withWarnings(warnings.stream().distinct().toList()))
         : new ConfigResult.Faulty(found);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.config;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.settings.InvalidSettingException;
 import dev.millrace.settings.Setting;
 import dev.millrace.sink.Sink;
@@ -9,7 +10,6 @@ import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.LoggerFactory;
 
 /** Reads the target of one pipeline, by the settings that its type declares. */
 final class TargetReader {
@@ -73,8 +73,8 @@ final class TargetReader {
     } catch (InvalidSettingException reported) {
       return new Unreadable();
     } catch (RuntimeException | LinkageError e) {
-      LoggerFactory.getLogger(TargetReader.class)
-          .warn("the target {} cannot be configured", type.name(), e);
+      Warning.of("MR-PLUGIN", "the target {} cannot be configured", type.name())
+          .log(TargetReader.class, e);
       section.fault(
           "type",
           "%s, which failed: %s".formatted(type.name(), e),

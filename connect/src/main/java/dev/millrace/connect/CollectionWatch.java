@@ -4,6 +4,7 @@ import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.connect.offsets.Pointer;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.connect.task.TaskShare;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
@@ -168,7 +169,11 @@ final class CollectionWatch implements AutoCloseable {
         context.requestTaskReconfiguration();
       }
     } catch (RuntimeException e) {
-      LOG.warn("cannot list the collections, and tries again in a minute: {}", e.toString());
+      Warning.of(
+              "MR-CONNECT-COLLECTIONS",
+              "cannot list the collections, and tries again in a minute: {}",
+              e.toString())
+          .log(CollectionWatch.class);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.connect;
 
 import dev.millrace.connect.offsets.OffsetRequest;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.mongo.Preflight;
@@ -20,16 +21,12 @@ import org.apache.kafka.connect.source.ConnectorTransactionBoundaries;
 import org.apache.kafka.connect.source.ExactlyOnceSupport;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the documents and changes of a MongoDB deployment to Kafka. Subclasses support the
  * configuration keys of other connectors.
  */
 public class MillraceSourceConnector extends SourceConnector {
-  private static final Logger LOG = LoggerFactory.getLogger(MillraceSourceConnector.class);
-
   /** The version from the jar's manifest; "unknown" if the classes are not in a jar. */
   static final String VERSION =
       Objects.requireNonNullElse(
@@ -94,7 +91,7 @@ public class MillraceSourceConnector extends SourceConnector {
               .forEach(each ->
                   each.addErrorMessage("%s: %s".formatted(finding.code(), finding.message())));
         } else if (finding.level() == Finding.Level.WARNING) {
-          LOG.warn("{}: {}", finding.code(), finding.message());
+          Warning.from(finding).log(MillraceSourceConnector.class);
         }
       }
     }

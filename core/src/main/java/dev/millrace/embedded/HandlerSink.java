@@ -1,5 +1,6 @@
 package dev.millrace.embedded;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -21,8 +22,6 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Passes changes to a {@link BatchHandler}, which belongs to a program that uses the library, or to
@@ -30,8 +29,6 @@ import org.slf4j.LoggerFactory;
  * stores.
  */
 public final class HandlerSink implements Sink {
-  private static final Logger LOG = LoggerFactory.getLogger(HandlerSink.class);
-
   /**
    * One lock per pipeline, held while a target's handler runs. The handler of a closed sink may
    * still be running, and the handler of the next sink must wait for it.
@@ -157,7 +154,8 @@ public final class HandlerSink implements Sink {
     try {
       resources.close();
     } catch (Exception e) {
-      LOG.warn("the target could not be closed: {}", e.toString());
+      Warning.of("MR-HANDLER-FAILED", "the target could not be closed: {}", e.toString())
+          .log(HandlerSink.class);
     }
   }
 

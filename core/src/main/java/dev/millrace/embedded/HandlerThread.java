@@ -1,5 +1,7 @@
 package dev.millrace.embedded;
 
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -13,8 +15,6 @@ import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Calls the program's handler, always on the same thread, which outlives the connections to
@@ -22,8 +22,6 @@ import org.slf4j.LoggerFactory;
  * cannot miss the position that it stored.
  */
 final class HandlerThread implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(HandlerThread.class);
-
   private final String name;
   private final BatchHandler handler;
   private final @Nullable Callable<@Nullable String> lastPosition;
@@ -64,7 +62,7 @@ final class HandlerThread implements AutoCloseable {
     this.name = name;
     this.handler = handler;
     this.lastPosition = lastPosition;
-    this.executor = WrittenBeside.thread("millrace-" + name + "-handler");
+    this.executor = LogContext.singleThread("millrace-" + name + "-handler");
   }
 
   /** Whether the program stores the positions, together with its data. */
@@ -155,7 +153,8 @@ final class HandlerThread implements AutoCloseable {
       throw Failure.outOfMemory(e);
     } catch (Exception e) {
       if (lastError == null && !closing) {
-        LOG.warn("pipeline {}: the handler of the changes failed", name, e);
+        Warning.of("MR-HANDLER-FAILED", "pipeline {}: the handler of the changes failed", name)
+            .log(HandlerThread.class, e);
       }
       lastError = e;
       throw Failure.transientFailure(
@@ -193,10 +192,11 @@ final class HandlerThread implements AutoCloseable {
     executor.shutdownNow();
     try {
       if (!executor.awaitTermination(1, TimeUnit.SECONDS)) {
-        LOG.warn(
-            "pipeline {}: the handler of the changes ignores that it was interrupted, and"
-                + " continues",
-            name);
+        Warning.of(
+                "MR-HANDLER-FAILED",
+                "pipeline {}: the handler of the changes ignores that it was interrupted, and continues",
+                name)
+            .log(HandlerThread.class);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -10,6 +10,7 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
@@ -109,7 +110,9 @@ public final class Replication implements AutoCloseable {
   }
 
   private void onOtherThread(String role, Runnable work) {
-    Thread.ofPlatform().name("millrace-" + supervisor.name() + "-" + role).start(work);
+    Thread.ofPlatform()
+        .name("millrace-" + supervisor.name() + "-" + role)
+        .start(LogContext.ofPipeline(supervisor.name(), work));
   }
 
   /**

@@ -175,7 +175,7 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-HANDLER-FAILED",
             Reaction.RETRIES,
-            "The handler of the changes threw an exception. It belongs to a plugin, or to a program"
+            "The handler of the changes threw an exception, or does not end. It belongs to a plugin, or to a program"
                 + " that uses Millrace as a library.",
             "Correct its cause; the log has the stack trace."),
         new Code(
@@ -244,8 +244,28 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-INTERNAL",
             Reaction.STOPS,
-            "An unexpected error in Millrace itself.",
+            "An unexpected error in Millrace itself. If the log has it as a warning, the pipeline continues.",
             "Report it with the stack trace from the log (`--verbose`). Then run `millrace"
-                + " restart`."));
+                + " restart`."),
+        new Code(
+            "MR-SNAPSHOT-DELETES",
+            Reaction.CONTINUES,
+            "A snapshot will DELETE rows: you have requested it although the settings keep rows, the rules for documents have changed, or a table has no column `version`.",
+            "Nothing, if you intend that. Otherwise stop the pipeline, and back up the tables."),
+        new Code(
+            "MR-SNAPSHOT-AGAIN",
+            Reaction.CONTINUES,
+            "Millrace takes a new snapshot, because it cannot deliver missed changes one by one.",
+            "Nothing."),
+        new Code(
+            "MR-STOP-UNCONFIRMED",
+            Reaction.STOPS,
+            "The pipeline stopped before the target had confirmed all changes. The next start can deliver them again, unless the target stores the resume position.",
+            "If it happens often, raise `limits.stop_within`."),
+        new Code(
+            "MR-LOGIN-KEPT",
+            Reaction.CONTINUES,
+            "A file with a login is missing or invalid, so the pipeline keeps the login that it read earlier.",
+            "Correct the file before the old login expires."));
   }
 }

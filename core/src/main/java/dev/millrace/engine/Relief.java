@@ -3,6 +3,7 @@ package dev.millrace.engine;
 import dev.millrace.ha.ClusterView.Role;
 import dev.millrace.ha.Leadership;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -12,8 +13,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Relieves a failing leader: makes this Millrace instance give up leadership if its pipelines fail
@@ -23,8 +22,6 @@ import org.slf4j.LoggerFactory;
  */
 @Unlisted
 public final class Relief implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Relief.class);
-
   /**
    * The first wait before giving up leadership. It is long enough for a database server to restart
    * or to elect a primary.
@@ -116,8 +113,10 @@ public final class Relief implements AutoCloseable {
   }
 
   private static void handOverLeadership(Leadership leadership) {
-    LOG.warn(
-        "MR-CLUSTER-RELIEF: no pipeline delivers on this leader, so it hands leadership to another instance");
+    Warning.of(
+            "MR-CLUSTER-RELIEF",
+            "no pipeline delivers on this leader, so it hands leadership to another instance")
+        .log(Relief.class);
     try {
       // This instance is the leader, so await() returns its leadership at once.
       leadership.await().leave();

@@ -6,6 +6,7 @@ import dev.millrace.internal.Internal;
 import dev.millrace.internal.StoredSettings;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -155,18 +156,24 @@ public final class SettingChanges {
       return now;
     }
     needSnapshot.addAll(older);
-    warn(
-        "`%s` has changed to %s, which has no effect on the documents that were already delivered. A new snapshot writes them again, and DELETES those that the source does not have: `millrace snapshot --keep-rows %s`%s"
-            .formatted(
+    warnings.add(
+        Warning.of(
+                CODE,
+                "`{}` has changed to {}, which has no effect on the documents that were already delivered",
                 setting.key(),
-                setting.value(),
+                setting.value())
+            .advice(
+                "A new snapshot writes them again, and DELETES those that the source does not have: `millrace snapshot --keep-rows {}`{}",
                 older.stream()
                     .limit(MAX_NAMES)
                     .map(SettingChanges::shellWord)
                     .collect(Collectors.joining(" ")),
                 older.size() > MAX_NAMES
                     ? ", and the same for %d more collections".formatted(older.size() - MAX_NAMES)
-                    : ""));
+                    : "")
+            .about(older)
+            .risk(Warning.Risk.DELETES)
+            .finding());
     return new Entry(now.value(), changed);
   }
 

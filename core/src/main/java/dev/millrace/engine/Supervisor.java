@@ -15,6 +15,8 @@ import dev.millrace.ha.Leadership;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.CodedLog;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.CopyState;
@@ -97,7 +99,8 @@ public final class Supervisor implements AutoCloseable {
     this.owner = owner;
     this.metrics = metrics;
     this.watchdog = new TargetWatchdog(plan.name(), nanoClock, this::endRunning);
-    this.thread = new Thread(this::run, "millrace-" + plan.name());
+    this.thread =
+        new Thread(LogContext.ofPipeline(plan.name(), this::run), "millrace-" + plan.name());
   }
 
   /** Returns a supervisor to start after this one is closed. It continues the same metrics. */
@@ -296,14 +299,20 @@ public final class Supervisor implements AutoCloseable {
 
   private void run() {
     Thread watchdogThread =
-        Thread.ofPlatform().daemon().name(thread.getName() + "-watchdog").start(watchdog::run);
+        Thread.ofPlatform()
+            .daemon()
+            .name(thread.getName() + "-watchdog")
+            .start(LogContext.inherited(watchdog::run));
     HistoryWatch history =
         new HistoryWatch(
             name(),
             () -> Optional.ofNullable(status.running()).map(it -> it.opened().copySource()),
             () -> plan.source().copying(CopyState.Edits.NONE),
             metrics.recorder);
-    Thread.ofPlatform().daemon().name(thread.getName() + "-oplog").start(history::run);
+    Thread.ofPlatform()
+        .daemon()
+        .name(thread.getName() + "-oplog")
+        .start(LogContext.inherited(history::run));
     PipelineState last;
     try {
       last = supervise();
@@ -370,8 +379,9 @@ public final class Supervisor implements AutoCloseable {
     Thread.ofPlatform()
         .daemon()
         .name("millrace-" + currentPlan.name() + "-rehearse")
-        .start(() ->
-            Rehearsal.run(currentPlan, () -> status.state() instanceof PipelineState.Waiting));
+        .start(
+            LogContext.inherited(() ->
+                Rehearsal.run(currentPlan, () -> status.state() instanceof PipelineState.Waiting)));
   }
 
   /**
@@ -417,7 +427,8 @@ public final class Supervisor implements AutoCloseable {
       } catch (RuntimeException | Error e) {
         // Catch an Error too, or the status would show a dead pipeline as running.
         if (!stopping) {
-          LOG.error("pipeline {}: internal error in Millrace", currentPlan.name(), e);
+          CodedLog.error(
+              LOG, "MR-INTERNAL", "pipeline {}: internal error in Millrace", currentPlan.name(), e);
         }
         failure = e instanceof OutOfMemoryError oom ? Failure.outOfMemory(oom) : Failure.fault(e);
       }
@@ -539,12 +550,17 @@ public final class Supervisor implements AutoCloseable {
     }
     switch (next) {
       case PipelineState.Stopped s ->
-          LOG.error(
-              "pipeline {}: stopped: {}. What to do: {}", plan.name(), s.detail(), s.advice());
+          CodedLog.error(
+              LOG,
+              s.failure().code(),
+              "pipeline {}: stopped: {}. What to do: {}",
+              plan.name(),
+              s.detail(),
+              s.advice());
       case PipelineState.Retrying r when r.failure() instanceof Failure.Again ->
           LOG.info("pipeline {}: {}", plan.name(), r.failure().message());
       case PipelineState.Retrying r ->
-          LOG.warn("pipeline {}: retrying: {}", plan.name(), r.detail());
+          CodedLog.warn(LOG, r.failure(), "pipeline {}: retrying: {}", plan.name(), r.detail());
       case PipelineState.Starting s ->
           // Do not repeat the error, which the previous log line has.
           LOG.info(

@@ -1,10 +1,13 @@
 package dev.millrace.internal;
 
+import java.util.List;
+
 /**
  * A field whose values a column or a search index lacks, with the cause. The public maps of counts
  * have one text for both, the <em>key</em>. Only this class reads its suffix.
  */
 public record MissingField(String path, Cause cause) {
+  private static final List<Cause> CAUSES = List.of(Cause.values());
 
   /** A field with several causes gets the advice for the first. */
   public enum Cause {
@@ -38,7 +41,7 @@ public record MissingField(String path, Cause cause) {
   }
 
   public static MissingField decode(String key) {
-    for (Cause cause : Cause.values()) {
+    for (Cause cause : CAUSES) {
       if (!cause.suffix.isEmpty() && key.endsWith(cause.suffix)) {
         return new MissingField(key.substring(0, key.length() - cause.suffix.length()), cause);
       }

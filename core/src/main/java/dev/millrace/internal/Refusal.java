@@ -1,5 +1,6 @@
 package dev.millrace.internal;
 
+import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.List;
@@ -30,7 +31,12 @@ public record Refusal(String server, String request, String answer) {
    */
   public void doWithout(String cost) {
     if (REPORTED.add(List.of(server, request, cost))) {
-      log.info("MR-OPTIONAL-REFUSED: {}. Millrace continues without it, so {}", this, cost);
+      CodedLog.info(
+          log,
+          "MR-OPTIONAL-REFUSED",
+          "MR-OPTIONAL-REFUSED: {}. Millrace continues without it, so {}",
+          this,
+          cost);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.plugins;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
@@ -21,8 +22,6 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the implementations of an interface: those on the class path, and those in the folder of
@@ -84,12 +83,13 @@ public final class Plugins {
     static {
       String named = System.getenv(VARIABLE);
       if (named != null && !named.isBlank() && !Files.isDirectory(Path.of(named))) {
-        log()
-            .warn(
-                "MR-PLUGIN: Millrace continues without plugins, because there is no folder {},"
+        Warning.of(
+                "MR-PLUGIN",
+                "Millrace continues without plugins, because there is no folder {},"
                     + " which {} names",
                 named,
-                VARIABLE);
+                VARIABLE)
+            .log(Plugins.class);
       }
     }
   }
@@ -156,7 +156,8 @@ public final class Plugins {
   }
 
   private static void warnLeftOut(String name, String reason) {
-    log().warn("MR-PLUGIN: Millrace continues without the plugin {}, because {}", name, reason);
+    Warning.of("MR-PLUGIN", "Millrace continues without the plugin {}, because {}", name, reason)
+        .log(Plugins.class);
   }
 
   private static String reason(Throwable e) {
@@ -179,9 +180,12 @@ public final class Plugins {
         }
       }
     } catch (IOException | UncheckedIOException e) {
-      log()
-          .warn(
-              "MR-PLUGIN: Millrace cannot read the folder of plugins {}: {}", folder, e.toString());
+      Warning.of(
+              "MR-PLUGIN",
+              "Millrace cannot read the folder of plugins {}: {}",
+              folder,
+              e.toString())
+          .log(Plugins.class);
     }
     return plugins;
   }
@@ -240,13 +244,5 @@ public final class Plugins {
     } catch (MalformedURLException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /**
-   * The logger is not a constant, because {@code --help} loads this class and needs no logging,
-   * which is slow to load.
-   */
-  private static Logger log() {
-    return LoggerFactory.getLogger(Plugins.class);
   }
 }

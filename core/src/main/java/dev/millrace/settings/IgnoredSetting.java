@@ -1,6 +1,7 @@
 package dev.millrace.settings;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 
 /**
@@ -21,9 +22,13 @@ public record IgnoredSetting(String part, String reason, String remedy) {
 
   /** The warning for the key or variable that has this setting. */
   public Finding at(String key) {
-    return Finding.warning(
-        CODE,
-        "%s`%s` has no effect, because %s. %s"
-            .formatted(part.isEmpty() ? "" : part + " in ", key, reason, remedy));
+    return Warning.of(
+            CODE,
+            "{}`{setting}` has no effect, because {}",
+            part.isEmpty() ? "" : part + " in ",
+            key,
+            reason)
+        .advice("{}", remedy)
+        .finding();
   }
 }

@@ -181,7 +181,6 @@ public interface CopySource extends AutoCloseable {
       /** A configured collection that does not exist. */
       public static final NotCopyable ABSENT =
           // Checkpoints store this text, and internal.Reason reads its words up to the colon.
-
           new NotCopyable("does not exist yet: Millrace replicates it from its first document");
     }
   }

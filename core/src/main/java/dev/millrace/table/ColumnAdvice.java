@@ -1,8 +1,10 @@
 package dev.millrace.table;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.MissingField;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.internal.log.Phrase;
 import dev.millrace.model.Namespace;
 
 /**
@@ -13,6 +15,10 @@ import dev.millrace.model.Namespace;
  */
 @Unlisted
 public final class ColumnAdvice {
+  private static final String RETYPE = "millrace tables upgrade --retype";
+  private static final String SEARCH =
+      "To find these documents, search for the field's name in _millrace.lacks";
+
   private ColumnAdvice() {}
 
   /**
@@ -21,39 +27,57 @@ public final class ColumnAdvice {
    * @param field its path, as in {@link FieldRules}
    */
   public static String retyping(Namespace namespace, String field) {
-    if (MissingValues.isOfIndex(field)) {
-      return "To find these documents, search for the field's name in _millrace.lacks. "
-          + remapping(Shell.name(namespace.toString()), field);
-    }
-    if (MissingValues.hasRightType(field)) {
-      return "The type is right, but the database cannot store some values in the column, such as NaN, very distant dates, text with a NUL character, or those of too wide a row. Read them from the row's whole document";
-    }
-    if (MissingField.decode(field).cause() == MissingField.Cause.UNKNOWN_TYPE) {
-      return "`millrace verify` shows whether another type would help";
-    }
-    return "If the field has a new type, stop the pipeline and run `%s`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name"
-        .formatted(command(namespace, field));
+    return phrase(namespace, field).toString();
   }
 
-  private static String remapping(String collection, String field) {
-    if (MissingValues.isOfUnmappedIndexField(field)) {
-      return "The index cannot map this field: its name is empty or reserved or has a dot, it lies inside a point, or it exceeds a limit. Rename or move it in a view. For more fields, raise index.mapping.total_fields.limit and take a new snapshot";
-    }
-    return MissingField.decode(field).cause() == MissingField.Cause.KEPT_MAPPING
-        ? "Correct them, or define the field in a file and run `millrace rebuild %s --mapping FILE`"
-            .formatted(collection)
-        : "If the field has a new type, run `millrace rebuild %s`".formatted(collection);
+  /** As {@link #retyping}. */
+  @Internal
+  public static Phrase phrase(Namespace namespace, String field) {
+    String collection = Shell.name(namespace.toString());
+    return switch (MissingField.decode(field).cause()) {
+      case OTHER_TYPE ->
+          Phrase.of(
+              "If the field has a new type, stop the pipeline and run `{}`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
+              commandWithNames(namespace, field));
+      case UNKNOWN_TYPE -> Phrase.of("`millrace verify` shows whether another type would help");
+      case RIGHT_TYPE ->
+          Phrase.of(
+              "The type is right, but the database cannot store some values in the column, such as NaN, very distant dates, text with a NUL character, or those of too wide a row. Read them from the row's whole document");
+      case MAPPING ->
+          Phrase.of(
+              "{}. If the field has a new type, run `millrace rebuild {collection}`",
+              SEARCH,
+              collection);
+      case KEPT_MAPPING ->
+          Phrase.of(
+              "{}. Correct them, or define the field in a file and run `millrace rebuild {collection} --mapping FILE`",
+              SEARCH,
+              collection);
+      case UNMAPPED ->
+          Phrase.of(
+              "{}. The index cannot map this field: its name is empty or reserved or has a dot, it lies inside a point, or it exceeds a limit. Rename or move it in a view. For more fields, raise index.mapping.total_fields.limit and take a new snapshot",
+              SEARCH);
+    };
   }
 
   /** Returns the command that gives a column the type of its values. */
   public static String command(Namespace namespace, String field) {
-    String shown = MissingValues.shown(field);
-    boolean isNamed = !FieldRules.steps(shown).contains(MissingValues.UNNAMED);
-    return command(namespace + "." + (isNamed ? shown : "FIELD"));
+    return commandWithNames(namespace, field).toString();
   }
 
   /** Returns the command with this argument, quoted for a shell. */
   public static String command(String argument) {
-    return "millrace tables upgrade --retype " + Shell.name(argument);
+    return RETYPE + " " + Shell.name(argument);
+  }
+
+  private static Phrase commandWithNames(Namespace namespace, String field) {
+    String shown = MissingValues.shown(field);
+    String name = FieldRules.steps(shown).contains(MissingValues.UNNAMED) ? "FIELD" : shown;
+    String argument = Shell.name(namespace + "." + name);
+    // A group's table must show a quoted argument whole, or the reader would put it together
+    // wrongly.
+    return argument.equals(namespace + "." + shown)
+        ? Phrase.of("{} {collection}.{field}", RETYPE, namespace, shown)
+        : Phrase.of("{} {name}", RETYPE, argument);
   }
 }

@@ -1,13 +1,12 @@
 package dev.millrace.table;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.Optional;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Identifies the data of a target that stores its checkpoint with its rows. Checkpoints carry this
@@ -19,8 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 @Unlisted
 public record DataMark(String place, long written) {
-  private static final Logger LOG = LoggerFactory.getLogger(DataMark.class);
-
   /** Returns the mark in the target's own checkpoint, or a new mark if there is none. */
   public static DataMark of(Optional<Checkpoint> own) {
     return in(own).orElseGet(() -> new DataMark(UUID.randomUUID().toString(), 0));
@@ -84,9 +81,11 @@ public record DataMark(String place, long written) {
     if (here.get().written() >= expected.get().written()) {
       return stored;
     }
-    LOG.warn(
-        "MR-SINK-BEHIND: {}: the data is older than the stored resume position, as after a restore. Millrace resumes from the position that is stored with the data",
-        sink);
+    Warning.of(
+            "MR-SINK-BEHIND",
+            "{}: the data is older than the stored resume position, as after a restore. Millrace resumes from the position that is stored with the data",
+            sink)
+        .log(DataMark.class);
     return Optional.empty();
   }
 

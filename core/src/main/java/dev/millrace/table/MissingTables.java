@@ -1,19 +1,16 @@
 package dev.millrace.table;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Schedules a new snapshot of the collections whose tables are missing at a start. */
 @Unlisted
 public final class MissingTables {
-  private static final Logger LOG = LoggerFactory.getLogger(MissingTables.class);
-
   private final String sink;
   private final String code;
 
@@ -44,11 +41,13 @@ public final class MissingTables {
           "%s no longer contains the data of collections %s, and with `snapshot: never` Millrace does not take a new snapshot. Restore the data, or set `snapshot: initial`%s"
               .formatted(sink, vanished, orElse));
     }
-    LOG.warn(
-        "{}: {} no longer contains the data of collections {}. Millrace takes a new snapshot of them",
-        code,
-        sink,
-        vanished);
+    Warning.of(
+            code,
+            "{} no longer contains the data of collections {}. Millrace takes a new snapshot of them",
+            sink,
+            vanished)
+        .about(vanished)
+        .log(MissingTables.class);
     return checkpoint.with(checkpoint.copy().again(vanished));
   }
 }

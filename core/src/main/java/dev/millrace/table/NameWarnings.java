@@ -1,6 +1,8 @@
 package dev.millrace.table;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import java.util.ArrayList;
@@ -36,7 +38,7 @@ public final class NameWarnings {
    * @param remedy a sentence without its full stop, such as {@link #UPGRADE}
    */
   public static Optional<Finding> tablesKept(Map<String, String> names, String remedy) {
-    return kept("existing tables", "`sink.table`", names, remedy);
+    return kept(Phrase.of("existing tables"), "`sink.table`", names, remedy);
   }
 
   /**
@@ -46,11 +48,15 @@ public final class NameWarnings {
    *     would give it
    */
   public static Optional<Finding> columnsKept(String table, Map<String, String> names) {
-    return kept("the fields of table " + table, "`snake_case`, `rename` or `key`", names, UPGRADE);
+    return kept(
+        Phrase.of("the fields of table {table}", table),
+        "`snake_case`, `rename` or `key`",
+        names,
+        UPGRADE);
   }
 
   private static Optional<Finding> kept(
-      String what, String settings, Map<String, String> names, String remedy) {
+      Phrase what, String settings, Map<String, String> names, String remedy) {
     if (names.isEmpty()) {
       return Optional.empty();
     }
@@ -62,10 +68,15 @@ public final class NameWarnings {
                 .collect(Collectors.joining(", "));
     String more = names.size() > SHOWN ? ", and %d more".formatted(names.size() - SHOWN) : "";
     return Optional.of(
-        Finding.warning(
-            KEPT,
-            "%s keep their names, although %s asks for others: %s%s. %s"
-                .formatted(what, settings, shown, more, remedy)));
+        Warning.of(
+                KEPT,
+                "{} keep their names, although {} asks for others: {name}{}",
+                what,
+                settings,
+                shown,
+                more)
+            .advice("{}", remedy)
+            .finding());
   }
 
   /**
@@ -95,10 +106,12 @@ public final class NameWarnings {
    * tenants cause one warning.
    */
   public static Finding shared(String table, Namespace owner, String remedy) {
-    return Finding.warning(
-        SHARED,
-        "table %s has only the documents of %s. Collections of other databases ask for the same name, so their tables begin with the database's name. To name all tables alike, set `sink.table: \"{database}_{collection}\"`. Existing tables keep their names. %s"
-            .formatted(table, owner, remedy));
+    return Warning.of(SHARED, "table {table} has only the documents of {collection}", table, owner)
+        .advice(
+            "Collections of other databases ask for the same name, so their tables begin with the database's name. To name all tables alike, set `sink.table: \"{}\"`. Existing tables keep their names. {}",
+            "{database}_{collection}",
+            remedy)
+        .finding();
   }
 
   /**

@@ -109,6 +109,31 @@ public final class TableCodes implements CodeSection {
             "MR-LETTER-UNKNOWN",
             Reaction.REFUSES,
             "No dead letter has this collection and id.",
-            "`millrace deadletters list` shows them."));
+            "`millrace deadletters list` shows them."),
+        new Code(
+            "MR-TABLE-SEIZED",
+            Reaction.CONTINUES,
+            "`--overwrite` takes a table from another pipeline. Unless both keep rows, it DELETES those that this pipeline does not have.",
+            "Exclude the collection from the other pipeline, or stop that."),
+        new Code(
+            "MR-TABLE-INCOMPLETE",
+            Reaction.CONTINUES,
+            "Rows lack values, because `snapshot: never` forbids the snapshot that they need, or `millrace tables upgrade` was interrupted.",
+            "Run the command that the message names."),
+        new Code(
+            "MR-UPGRADE-WAITS",
+            Reaction.RETRIES,
+            "`millrace tables upgrade` must change a table that another session uses. It gives up after a few attempts.",
+            "End that session's transaction."),
+        new Code(
+            "MR-ROWS-HIDDEN",
+            Reaction.CONTINUES,
+            "Row-level security hides some rows from Millrace, so no snapshot removes them.",
+            "Nothing, if they belong to another program. Otherwise run the statement in the message."),
+        new Code(
+            "MR-NAME-RESERVED",
+            Reaction.CONTINUES,
+            "A field's column has another name, because the database uses the field's name for row numbers.",
+            "Use the column that the message names in your queries."));
   }
 }

@@ -1,6 +1,8 @@
 package dev.millrace.targets;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
@@ -73,8 +75,11 @@ public record Trial(String pipeline, Optional<Stored> stored, List<Change.Read> 
     sink.suspended()
         .forEach((name, reason) ->
             errors.add(
-                Finding.fault(
-                    "MR-CHECK-WRITE",
-                    "documents of %s cannot be written: %s".formatted(name, reason))));
+                Warning.of(
+                        "MR-CHECK-WRITE",
+                        "documents of {collection} cannot be written: {}",
+                        name,
+                        Phrase.about(name, reason))
+                    .finding(Finding.Level.FAULT)));
   }
 }

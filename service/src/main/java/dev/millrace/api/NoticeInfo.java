@@ -2,5 +2,14 @@ package dev.millrace.api;
 
 import java.util.List;
 
-/** An element of a pipeline's {@code notices}: one advice, and a table of what it concerns. */
-public record NoticeInfo(String text, List<String> headings, List<List<String>> rows) {}
+/**
+ * An element of a pipeline's {@code notices}: one advice, and a table of what it concerns.
+ *
+ * @param list the pipeline's list from which it comes. Millrace 1.1 sends neither this nor {@code
+ *     shortText}
+ */
+public record NoticeInfo(
+    String text, List<String> headings, List<List<String>> rows, String shortText, String list) {
+  public static final String POSTPONED_CHANGES = "postponed_changes";
+  public static final String MISSING_VALUES = "missing_values";
+}

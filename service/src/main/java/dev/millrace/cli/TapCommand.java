@@ -9,6 +9,7 @@ import dev.millrace.cli.log.LogOptions;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.SavedText;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Tables;
@@ -293,8 +294,10 @@ final class TapCommand implements Callable<Integer> {
 
   private int run(Tables tables, Input input) {
     if (input.streams().isEmpty()) {
-      LOG.warn(
-          "MR-TAP-NOTHING: the catalog selects no stream: in the metadata of each stream to read, write {\"breadcrumb\": [], \"metadata\": {\"selected\": true, …}}");
+      Warning.of(
+              "MR-TAP-NOTHING",
+              "the catalog selects no stream: in the metadata of each stream to read, write {\"breadcrumb\": [], \"metadata\": {\"selected\": true, …}}")
+          .log(TapCommand.class);
     }
     Tap tap =
         TapFactory.tap(
@@ -303,8 +306,11 @@ final class TapCommand implements Callable<Integer> {
     try (end) {
       tap.run(follow);
       if (!tap.hasDeliveredAll()) {
-        LOG.warn(
-            "MR-TAP-STOPPED: the target lacks records, because the tap was stopped before it had delivered all data. To continue, run it again with the last state that the target has printed");
+        Warning.of(
+                "MR-TAP-STOPPED",
+                "the target lacks records, because the tap was stopped before it had delivered all data")
+            .advice("To continue, run it again with the last state that the target has printed")
+            .log(TapCommand.class);
         return ExitCode.FAILED;
       }
       end.confirmSuccess();

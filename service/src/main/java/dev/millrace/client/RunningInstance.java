@@ -7,6 +7,7 @@ import dev.millrace.api.ConfigurationInfo;
 import dev.millrace.api.InstanceInfo;
 import dev.millrace.api.InstanceInfo.Access;
 import dev.millrace.api.InstanceInfo.Cluster;
+import dev.millrace.api.NoticeInfo;
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.model.MillraceException;
@@ -179,6 +180,13 @@ public final class RunningInstance {
   /** As {@link #pipelineInfos}, but with the fields that this version does not know. */
   public Optional<JsonNode> pipelines() {
     return id().flatMap(any -> get("/api/pipelines", JsonNode.class)).filter(JsonNode::isArray);
+  }
+
+  /** Returns the grouped notices of a pipeline; none if the instance does not answer. */
+  public List<NoticeInfo> notices(String pipeline) {
+    return get("/api/pipelines/" + pipeline + "/notices", NoticeInfo[].class)
+        .map(List::of)
+        .orElse(List.of());
   }
 
   /**

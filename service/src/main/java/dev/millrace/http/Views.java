@@ -7,11 +7,12 @@ import dev.millrace.api.PipelineInfo;
 import dev.millrace.codes.Codes;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.ha.ClusterView;
-import dev.millrace.internal.advice.NoticeGroup;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.RemarkGroup;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
-import dev.millrace.model.Finding;
 import dev.millrace.model.Position;
 import dev.millrace.verify.MissingValueReport;
 import java.time.Duration;
@@ -86,14 +87,19 @@ final class Views {
   }
 
   static List<NoticeInfo> notices(PipelineHandle pipeline) {
-    Stream<String> texts =
-        Stream.concat(
-            pipeline.postponedChanges().stream().map(Finding::message),
-            new MissingValueReport(pipeline.missingValues())
-                .entries().stream().map(MissingValueReport.Entry::message));
-    return NoticeGroup.of(texts.toList()).stream()
-        .map(it -> new NoticeInfo(it.text(), it.headings(), it.rows()))
+    List<Remark> postponed =
+        pipeline.postponedChanges().stream().map(it -> Warning.from(it).message()).toList();
+    return Stream.concat(
+            notices(NoticeInfo.POSTPONED_CHANGES, postponed),
+            notices(
+                NoticeInfo.MISSING_VALUES,
+                new MissingValueReport(pipeline.missingValues()).remarks()))
         .toList();
+  }
+
+  private static Stream<NoticeInfo> notices(String list, List<Remark> remarks) {
+    return RemarkGroup.of(remarks).stream()
+        .map(it -> new NoticeInfo(it.text(), it.headings(), it.rows(), it.shortText(), list));
   }
 
   static List<InterruptionInfo> history(PipelineHandle pipeline) {

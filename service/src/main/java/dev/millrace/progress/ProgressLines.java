@@ -1,6 +1,8 @@
 package dev.millrace.progress;
 
+import dev.millrace.internal.log.LogContext;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 
 /** Prints a line for each collection every ten seconds, for output that is not a terminal. */
@@ -42,7 +44,12 @@ public final class ProgressLines implements ProgressDisplay {
       return;
     }
     nextNanos = nanos + EVERY_NANOS;
-    inProgress.stream().limit(MOST_LINES).map(copy -> copy.line(activity)).forEach(out);
+    inProgress.stream()
+        .limit(MOST_LINES)
+        .forEach(it ->
+            LogContext.run(
+                Map.of(LogContext.PIPELINE, it.pipeline(), LogContext.COLLECTION, it.collection()),
+                () -> out.accept(it.line(activity))));
     if (inProgress.size() > MOST_LINES) {
       out.accept(activity + " " + (inProgress.size() - MOST_LINES) + " more");
     }

@@ -64,12 +64,14 @@ public final class Checks {
    * The result of checking a pipeline's source.
    *
    * @param ofTarget the error, if the resume position could not be read from the target
+   * @param ofViews the findings that are about the views themselves
    */
   public record SourceCheck(
       List<Finding> findings,
       Optional<Stored> stored,
       SourceSample sample,
-      Optional<Finding> ofTarget) {
+      Optional<Finding> ofTarget,
+      List<Finding> ofViews) {
     /** Returns a copy with at most this many documents. */
     public SourceCheck withFirst(int limit) {
       return new SourceCheck(
@@ -79,7 +81,8 @@ public final class Checks {
               sample.collections(),
               sample.documents().stream().limit(limit).toList(),
               sample.refusals()),
-          ofTarget);
+          ofTarget,
+          ofViews);
     }
 
     /** How the pipeline's settings differ from the stored ones. */
@@ -176,7 +179,8 @@ public final class Checks {
     } catch (MillraceException e) {
       findings.add(Finding.fault(e.failure()));
     }
-    return new SourceCheck(findings, source.stored(), source.sample(), source.ofTarget());
+    return new SourceCheck(
+        findings, source.stored(), source.sample(), source.ofTarget(), source.ofViews());
   }
 
   /** Uses the estimate of {@code millrace status}, which counts the oplog's free space too. */
@@ -247,7 +251,8 @@ public final class Checks {
     }
     findings.addAll(ofViews);
     if (findings.stream().anyMatch(finding -> finding.level() == Level.FAULT)) {
-      return new SourceCheck(findings, Optional.empty(), SourceSample.NONE, Optional.empty());
+      return new SourceCheck(
+          findings, Optional.empty(), SourceSample.NONE, Optional.empty(), ofViews);
     }
     Optional<Stored> stored = Optional.empty();
     SourceSample sample = SourceSample.NONE;
@@ -277,11 +282,12 @@ public final class Checks {
       }
     } catch (MillraceException e) {
       if (!hasReadStore && pipeline.checkpoint() instanceof CheckpointConfig.InSink) {
-        return new SourceCheck(findings, stored, sample, Optional.of(Finding.fault(e.failure())));
+        return new SourceCheck(
+            findings, stored, sample, Optional.of(Finding.fault(e.failure())), ofViews);
       }
       findings.add(Finding.fault(e.failure()));
     }
-    return new SourceCheck(findings, stored, sample, Optional.empty());
+    return new SourceCheck(findings, stored, sample, Optional.empty(), ofViews);
   }
 
   private static Finding position(

@@ -3,6 +3,7 @@ package dev.millrace.wiring;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.SettingChanges;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -21,8 +22,6 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a mistake in a mapping of names from deleting data. Users map a collection to another name
@@ -35,7 +34,6 @@ import org.slf4j.LoggerFactory;
 record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
   static final String CODE = "MR-MAPPING-UNUSED";
 
-  private static final Logger LOG = LoggerFactory.getLogger(MappingCheck.class);
   private static final int MAX_NAMES = 10;
 
   /** Logs the warning, or throws the error. */
@@ -45,7 +43,7 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
           if (it.level() == Finding.Level.FAULT) {
             throw Failure.fatal(it.code(), it.message());
           }
-          LOG.warn("{}: {}", it.code(), it.message());
+          Warning.from(it).log(MappingCheck.class);
         });
   }
 
@@ -79,10 +77,15 @@ record MappingCheck(Wiring wiring, PipelineConfig pipeline) {
         endangered.isEmpty()
             ? Finding.warning(
                 CODE, cause + ". Correct the key, unless the collection is created later")
-            : Finding.fault(
-                CODE,
-                "a snapshot would DELETE data that this pipeline did not write, in %s. A mapping may be meant to prevent that, but %s. Correct the key; letter case counts. To replace that data, remove the entry"
-                    .formatted(shown(endangered), cause)));
+            : Warning.of(
+                    CODE,
+                    "a snapshot would DELETE data that this pipeline did not write, in {}. A mapping may be meant to prevent that, but {}",
+                    shown(endangered),
+                    cause)
+                .advice(
+                    "Correct the key; letter case counts. To replace that data, remove the entry")
+                .risk(Warning.Risk.DELETES)
+                .finding(Finding.Level.FAULT));
   }
 
   private Optional<Checkpoint> stored() {

@@ -1,5 +1,7 @@
 package dev.millrace.wiring;
 
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.FailedRow;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
@@ -86,9 +88,12 @@ public record SourceSample(
       }
       if (outcome instanceof Outcome.Refused refused && !tolerated.contains(name)) {
         refusals.add(
-            Finding.fault(
-                "MR-CHECK-READ",
-                "collection %s cannot be read: %s".formatted(name, refused.reason())));
+            Warning.of(
+                    "MR-CHECK-READ",
+                    "collection {collection} cannot be read: {}",
+                    name,
+                    Phrase.about(name, refused.reason()))
+                .finding(Finding.Level.FAULT));
       } else if (outcome instanceof Outcome.Rows rows) {
         for (Row row : rows.rows()) {
           if (!FailedRow.is(row.document())) {

@@ -1,5 +1,7 @@
 package dev.millrace.wiring;
 
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -39,7 +41,9 @@ final class WarningOpener implements SourceOpener, Origin.Known {
           // The check can take seconds. A failover, or a restart with the same rules, must not
           // wait.
           if (checkpoint.filter(it -> it.scope().equals(source.scope())).isPresent()) {
-            Thread.ofVirtual().name("millrace-fields").start(() -> logFindings(edits));
+            Thread.ofVirtual()
+                .name("millrace-fields")
+                .start(LogContext.inherited(() -> logFindings(edits)));
           } else {
             logFindings(edits);
           }
@@ -60,7 +64,7 @@ final class WarningOpener implements SourceOpener, Origin.Known {
         if (it.level() == Finding.Level.OK) {
           LOG.info("{}", it.message());
         } else {
-          LOG.warn("{}: {}", it.code(), it.message());
+          Warning.from(it).log(WarningOpener.class);
         }
       }
     } catch (RuntimeException e) {

@@ -8,6 +8,7 @@ import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.internal.advice.Command;
 import dev.millrace.internal.advice.Messages;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.testing.Repository;
 import java.io.ByteArrayOutputStream;
@@ -163,7 +164,7 @@ class PrintedAdviceTest {
     assertThat(
             CompletableFuture.supplyAsync(
                     () -> advice.complete("run `millrace restart`"),
-                    work -> new Thread(work, "millrace-shop-eu-sql").start())
+                    work -> new Thread(LogContext.ofPipeline("shop-eu", work)).start())
                 .get())
         .endsWith(" -p shop-eu`");
   }

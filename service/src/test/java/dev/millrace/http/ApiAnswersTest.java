@@ -9,6 +9,7 @@ import dev.millrace.engine.internal.pipeline.MetricsRecorder;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.ClusterView.Member;
 import dev.millrace.ha.ClusterView.Role;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -131,7 +132,9 @@ class ApiAnswersTest {
   @Test
   void notices() throws Exception {
     shop.postponedChanges =
-        Stream.of("a", "b", "c").map(it -> Finding.ok("table " + it + " waits")).toList();
+        Stream.of("a", "b", "c")
+            .map(it -> Warning.of("MR-TEST", "table {table} waits", it).finding())
+            .toList();
     start(Patience.LIMIT);
     get(SHOP + "notices");
     assertAnswers("notices");

@@ -1,11 +1,11 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.RawValue;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -15,8 +15,6 @@ import org.bson.BsonDouble;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -24,11 +22,9 @@ import tools.jackson.databind.JsonNode;
  * numbers, and as text they would make the target fail or change the column. Not thread-safe.
  */
 final class DeclaredNumbers {
-  private static final Logger LOG = LoggerFactory.getLogger(DeclaredNumbers.class);
-
   private final TapStream stream;
   private final boolean hasNumbers;
-  private final Set<String> reported = new HashSet<>();
+  private final WarnOnce warnings = new WarnOnce(DeclaredNumbers.class);
 
   DeclaredNumbers(TapStream stream) {
     this.stream = stream;
@@ -45,13 +41,17 @@ final class DeclaredNumbers {
     }
     BsonDocument edited = document.toDocument();
     for (String field : List.copyOf(edited.keySet())) {
-      if (!field.equals("_id")
-          && editField(edited, field, List.of(stream.fields().schema()))
-          && reported.add(field)) {
-        LOG.warn(
-            "{}: the target gets no value for NaN and Infinity in the field {}, because the catalog declares a number there. To keep them, declare a string",
-            stream.id(),
-            field);
+      if (!field.equals("_id") && editField(edited, field, List.of(stream.fields().schema()))) {
+        warnings.warn(
+            field,
+            () ->
+                Warning.of(
+                        "MR-TAP-VALUES",
+                        "{stream}: the target gets no value for NaN and Infinity in the field {field}, because the catalog declares a number there",
+                        stream.id(),
+                        field)
+                    .advice("To keep them, declare a string")
+                    .about(stream.namespace()));
       }
     }
     return RawValue.of(edited);

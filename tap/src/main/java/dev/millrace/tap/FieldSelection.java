@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.SingerColumns;
 import dev.millrace.source.Subset;
 import java.util.ArrayList;
@@ -15,8 +16,6 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 
 /**
@@ -26,8 +25,6 @@ import tools.jackson.databind.JsonNode;
 final class FieldSelection {
   /** The entry for an object's unlisted fields. In Meltano, only a wildcard selects it. */
   static final String OTHERS = "*";
-
-  private static final Logger LOG = LoggerFactory.getLogger(FieldSelection.class);
 
   private final Map<List<String>, Set<String>> only = new HashMap<>();
   private final BsonDocument projection;
@@ -56,9 +53,12 @@ final class FieldSelection {
     if (!marked.contains(List.of(OTHERS))
         && !deselected.isEmpty()
         && !Collections.disjoint(marked, selected)) {
-      LOG.warn(
-          "{}: fields that the catalog does not list stay out, because it selects some and deselects others. To get them, run the discovery again and select the field *",
-          id);
+      Warning.of(
+              "MR-TAP-FIELDS",
+              "{stream}: fields that the catalog does not list stay out, because it selects some and deselects others",
+              id)
+          .advice("To get them, run the discovery again and select the field *")
+          .log(FieldSelection.class);
       deselected.add(List.of(OTHERS));
     }
     selected.addAll(List.of(this.key, List.of("_id")));
@@ -104,8 +104,12 @@ final class FieldSelection {
               .collect(Collectors.toSet());
       if (only.putIfAbsent(object, names) == null && names.isEmpty()) {
         String all = id + "." + String.join(".", path);
-        LOG.warn(
-            "{}: an object arrives empty, because no field of it is selected: select {}", id, all);
+        Warning.of(
+                "MR-TAP-FIELDS",
+                "{stream}: an object arrives empty, because no field of it is selected: select {}",
+                id,
+                all)
+            .log(FieldSelection.class);
       }
     }
   }

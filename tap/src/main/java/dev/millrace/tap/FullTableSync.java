@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
@@ -82,9 +83,12 @@ final class FullTableSync {
   private boolean readRemaining(TapRetries retries) throws InterruptedException {
     PagedReads.Kind kind = context.pages().kindOf(stream.namespace());
     if (kind == PagedReads.Unpaged.ABSENT) {
-      LOG.warn(
-          "{}: the tap tells the target to delete all rows, because the collection does not exist",
-          stream.namespace());
+      Warning.of(
+              "MR-TAP-DELETES",
+              "{collection}: the tap tells the target to delete all rows, because the collection does not exist",
+              stream.namespace())
+          .risk(Warning.Risk.DELETES)
+          .log(FullTableSync.class);
       startOver();
       return true;
     }

@@ -1,6 +1,7 @@
 package dev.millrace.tap;
 
 import dev.millrace.internal.NumberTypes;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
@@ -64,15 +65,23 @@ final class IncrementalSync {
     context.messages().activate(stream, version);
     LOG.info("{}: {} documents read", stream.id(), rows);
     if (rows > 0 && state.keyValue(stream).isEmpty()) {
-      LOG.warn(
-          "{}: no document has a value in the replication key {}, so the next run will read all documents again",
-          stream.id(),
-          field);
+      Warning.of(
+              "MR-TAP-KEY",
+              "{stream}: no document has a value in the replication key {field}, so the next run will read all documents again",
+              stream.id(),
+              field)
+          .about(stream.namespace())
+          .log(IncrementalSync.class);
     } else if (keyTypes.size() > 1) {
-      LOG.warn(
-          "{}: later runs will miss documents, because the replication key {} is absent or has another type in some. They read only those with the type of the bookmark. Give all documents a key of one type, or use LOG_BASED",
-          stream.id(),
-          field);
+      Warning.of(
+              "MR-TAP-KEY",
+              "{stream}: later runs will miss documents, because the replication key {field} is absent or has another type in some",
+              stream.id(),
+              field)
+          .advice(
+              "They read only those with the type of the bookmark. Give all documents a key of one type, or use LOG_BASED")
+          .about(stream.namespace())
+          .log(IncrementalSync.class);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -28,16 +29,12 @@ import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Replicates LOG_BASED streams through one change stream, which starts at the oldest of their
  * positions. Not thread-safe.
  */
 final class LogSync implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LogSync.class);
-
   private static final Comparator<TapState.LogPosition> BY_POSITION =
       Comparator.<TapState.LogPosition, Long>comparing(
               TapState.LogPosition::time, Long::compareUnsigned)
@@ -265,10 +262,12 @@ final class LogSync implements AutoCloseable {
     TapStream overwritten =
         change instanceof Change.Renamed renamed ? followed.get(renamed.to()) : null;
     if (overwritten != null && !wasEmitted(overwritten, change)) {
-      LOG.warn(
-          "{}: the tap reads the collection again in full, because {} was renamed to this name",
-          overwritten.namespace(),
-          change.namespace());
+      Warning.of(
+              "MR-TAP-FULL-READ",
+              "{collection}: the tap reads the collection again in full, because {collection} was renamed to this name",
+              overwritten.namespace(),
+              change.namespace())
+          .log(LogSync.class);
       requireSnapshot(overwritten);
     }
   }
@@ -312,9 +311,11 @@ final class LogSync implements AutoCloseable {
 
   private void created(TapStream stream, Change.Created created) {
     if (created.contents() == Change.Created.Contents.UNREPORTED) {
-      LOG.warn(
-          "{}: the tap reads the collection again in full, because it is a new capped collection or was moved to another shard",
-          stream.namespace());
+      Warning.of(
+              "MR-TAP-FULL-READ",
+              "{collection}: the tap reads the collection again in full, because it is a new capped collection or was moved to another shard",
+              stream.namespace())
+          .log(LogSync.class);
       requireSnapshot(stream);
     }
   }
@@ -337,9 +338,12 @@ final class LogSync implements AutoCloseable {
 
   /** Makes the target delete all rows of the stream, by activating an empty version. */
   private void deleteAllRows(TapStream stream) {
-    LOG.warn(
-        "{}: the tap tells the target to delete all rows, because the collection was dropped or renamed",
-        stream.namespace());
+    Warning.of(
+            "MR-TAP-DELETES",
+            "{collection}: the tap tells the target to delete all rows, because the collection was dropped or renamed",
+            stream.namespace())
+        .risk(Warning.Risk.DELETES)
+        .log(LogSync.class);
     long version = context.newVersion(stream);
     context.state().version(stream, version);
     context.messages().activate(stream, version);
@@ -355,11 +359,13 @@ final class LogSync implements AutoCloseable {
     TapState.LogPosition from = from();
     for (TapStream stream : List.copyOf(followed.values())) {
       if (BY_POSITION.compare(context.state().place(stream).orElseThrow(), from) <= 0) {
-        LOG.warn(
-            "{}: {}: the tap reads the collection again in full, because {}",
-            failure.code(),
-            stream.id(),
-            failure.message());
+        Warning.of(
+                failure.code(),
+                "{stream}: the tap reads the collection again in full, because {}",
+                stream.id(),
+                failure.message())
+            .about(stream.namespace())
+            .log(LogSync.class);
         requireSnapshot(stream);
       }
     }

@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.json.SingerColumns;
@@ -14,15 +15,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes Singer messages, one per line, in the order of the calls. Output is buffered; a STATE
  * message or {@link #flush} flushes it. Not thread-safe.
  */
 final class MessageWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(MessageWriter.class);
   private static final int BUFFER_BYTES = 256 << 10;
   static final String DELETED_AT = "_sdc_deleted_at";
 
@@ -129,12 +127,16 @@ final class MessageWriter {
   private static SingerLosses lossWarnings(TapStream stream) {
     return new SingerLosses((field, loss) -> {
       if (stream.delivers(field)) {
-        LOG.warn(
-            "{}: {} in the target, because of the field {}: {}. To prevent this, correct those documents",
-            stream.id(),
-            field.equals("_id") ? "two documents can become one row" : "values change",
-            field,
-            loss);
+        Warning.of(
+                "MR-TAP-VALUES",
+                "{stream}: {} in the target, because of the field {field}: {}",
+                stream.id(),
+                field.equals("_id") ? "two documents can become one row" : "values change",
+                field,
+                loss)
+            .advice("To prevent this, correct those documents")
+            .about(stream.namespace())
+            .log(MessageWriter.class);
       }
     });
   }
@@ -183,9 +185,11 @@ final class MessageWriter {
       scratch.clear();
       noteRetyped(stream);
       if (schema.isFull() && overfull.add(stream)) {
-        LOG.warn(
-            "{}: the schema does not describe all fields, because there are too many; the records are complete",
-            stream.namespace());
+        Warning.of(
+                "MR-TAP-FIELDS",
+                "{collection}: the schema does not describe all fields, because there are too many; the records are complete",
+                stream.namespace())
+            .log(MessageWriter.class);
       }
     }
     write();
@@ -196,10 +200,13 @@ final class MessageWriter {
     Set<String> fields = of == null ? Set.of() : of.retyped();
     if (!fields.isEmpty()) {
       retyped.add(stream);
-      LOG.warn(
-          "{}: the tap delivers these fields as text from now on, because they have values of another type: {}. It reads the collection again in full. If the target cannot change a column, change its type to text there",
-          stream.namespace(),
-          String.join(", ", fields));
+      Warning.of(
+              "MR-TAP-VALUES",
+              "{collection}: the tap delivers these fields as text from now on, because they have values of another type: {field}. It reads the collection again in full",
+              stream.namespace(),
+              String.join(", ", fields))
+          .advice("If the target cannot change a column, change its type to text there")
+          .log(MessageWriter.class);
     }
   }
 

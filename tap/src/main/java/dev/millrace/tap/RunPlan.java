@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.source.internal.PagedReads;
@@ -8,8 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * How one run reads the selected streams. Making it finds what MongoDB would refuse, before the
@@ -21,8 +20,6 @@ import org.slf4j.LoggerFactory;
  */
 record RunPlan(
     List<TapStream> streams, List<List<TapStream>> changeStreams, PagedReads.Present start) {
-  private static final Logger LOG = LoggerFactory.getLogger(RunPlan.class);
-
   static RunPlan of(TapContext context, List<TapStream> selected) {
     Tap.requireChangeStreams(context.tables(), selected);
     selected.stream().filter(TapStream::hasExpressions).forEach(it -> tryProjection(context, it));
@@ -78,9 +75,13 @@ record RunPlan(
     if (kind != PagedReads.Unpaged.TIME_SERIES && alone.includes(stream.namespace())) {
       return stream;
     }
-    LOG.warn(
-        "{}: each run reads the collection in full, because MongoDB reports no changes of time series, system collections and the database admin. To read less, set replication-method: INCREMENTAL",
-        stream.id());
+    Warning.of(
+            "MR-TAP-FULL-READ",
+            "{stream}: each run reads the collection in full, because MongoDB reports no changes of time series, system collections and the database admin",
+            stream.id())
+        .advice("To read less, set replication-method: INCREMENTAL")
+        .about(stream.namespace())
+        .log(RunPlan.class);
     return stream.readWith(TapStream.Method.FULL_TABLE);
   }
 }

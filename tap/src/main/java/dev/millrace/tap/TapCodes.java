@@ -45,6 +45,36 @@ public final class TapCodes implements CodeSection {
             "MR-TAP-REFUSED",
             Reaction.REFUSES,
             "MongoDB cannot read a collection as the catalog asks, or does not let the user read it.",
-            "Correct the catalog, or grant the privilege that the message names."));
+            "Correct the catalog, or grant the privilege that the message names."),
+        new Code(
+            "MR-TAP-VALUES",
+            Reaction.CONTINUES,
+            "The target gets some values of a field changed, as text, or not at all, because they do not fit the schema.",
+            "Correct the documents, or declare the field as a string in the catalog."),
+        new Code(
+            "MR-TAP-FIELDS",
+            Reaction.CONTINUES,
+            "The catalog's selection leaves out fields that you may expect, or the schema has no room to describe all fields.",
+            "Select the fields that the message names, if you need them."),
+        new Code(
+            "MR-TAP-KEY",
+            Reaction.CONTINUES,
+            "Some documents lack the replication key, or have it with another type. Later runs miss them, or read everything again.",
+            "Give all documents a key of one type, or use `LOG_BASED`."),
+        new Code(
+            "MR-TAP-FULL-READ",
+            Reaction.CONTINUES,
+            "The tap reads a whole collection, because MongoDB reports no changes for its documents.",
+            "Nothing."),
+        new Code(
+            "MR-TAP-DELETES",
+            Reaction.CONTINUES,
+            "The tap tells the target to DELETE all rows of a stream, because its collection was dropped or renamed, or does not exist.",
+            "If you did not expect that, check the names in the catalog and the server in the config."),
+        new Code(
+            "MR-TAP-RENAMED",
+            Reaction.CONTINUES,
+            "A stream has another name than in the last run, so its former table gets no more changes.",
+            "To keep that table, correct the setting that the message names."));
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.time.Duration;
@@ -83,7 +84,7 @@ final class TapRetries {
     }
     long pause = Math.min(FIRST_PAUSE << Math.min(failures, 10), LONGEST_PAUSE);
     failures++;
-    LOG.warn("retrying: {} (next attempt in {} ms)", e.getMessage(), pause);
+    CodedLog.warn(LOG, e.failure(), "retrying: {} (next attempt in {} ms)", e.getMessage(), pause);
     if (stop.await(pause, TimeUnit.MILLISECONDS)) {
       throw new InterruptedException("stopping");
     }

@@ -1,6 +1,7 @@
 package dev.millrace.tap;
 
 import dev.millrace.config.ConfigProblem;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.DistinctNames;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.SingerColumns;
@@ -21,8 +22,6 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -33,8 +32,6 @@ import tools.jackson.databind.node.ObjectNode;
  * are preserved.
  */
 public final class TapState {
-  private static final Logger LOG = LoggerFactory.getLogger(TapState.class);
-
   private static final String METHOD = "last_replication_method";
   private static final String KEY_NAME = "replication_key_name";
   private static final String KEY_VALUE = "replication_key_value";
@@ -245,12 +242,17 @@ public final class TapState {
     }
     String nameBefore = bookmark.path(STREAM_NAME).asString(stream.name());
     if (!nameBefore.equals(stream.name())) {
-      LOG.warn(
-          "{}: the table {} gets no more changes, because the stream is named {}. To keep that table, correct {} in the config, or `stream` in the catalog",
-          stream.id(),
-          nameBefore,
-          stream.name(),
-          TapConfigReader.DATABASE_IN_NAMES);
+      Warning.of(
+              "MR-TAP-RENAMED",
+              "{stream}: the table {table} gets no more changes, because the stream is named {name}",
+              stream.id(),
+              nameBefore,
+              stream.name())
+          .advice(
+              "To keep that table, correct {} in the config, or `stream` in the catalog",
+              TapConfigReader.DATABASE_IN_NAMES)
+          .about(stream.namespace())
+          .log(TapState.class);
       why = Optional.of("its name has changed");
       // The user may have renamed the table too, so its version and its columns still count.
       bookmark.retain(VERSION, TYPES, NAMES);

@@ -47,7 +47,8 @@ class TapFieldsTest extends TapFixture {
       return log.list.stream()
           .filter(event -> event.getLevel().equals(Level.WARN))
           .map(ILoggingEvent::getFormattedMessage)
-          .filter(message -> message.startsWith(database + "-"))
+          .filter(
+              message -> message.startsWith("MR-TAP-") && message.contains(": " + database + "-"))
           .toList();
     }
   }

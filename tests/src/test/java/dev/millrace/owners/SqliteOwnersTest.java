@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.model.Filters;
 import dev.millrace.cli.Ran;
+import dev.millrace.internal.Blockage;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
 import dev.millrace.testing.Patience;
@@ -157,6 +158,7 @@ class SqliteOwnersTest extends SqlOwnerCases {
     ofProduction("shop", "").start().awaitConsistent().close();
     Neighbour held = ofProduction("shop", ", filter: {n: 9}, projection: {a: 0}").start();
     await().until(() -> held.snapshots().collections().toString().contains("MR-FILTER-HELD"));
+    assertThat(held.snapshots().waitingFor()).startsWith(Blockage.HELD.heading());
     assertThat(held.keys("jobs")).hasSize(3);
     insert(production, "jobs", 9, 10);
     held.awaitRows("jobs", 1).awaitConsistent().close();

@@ -1,12 +1,13 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.MissingField;
+import dev.millrace.internal.MissingField.Cause;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Remark;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingValues;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -19,37 +20,46 @@ public record MissingValueReport(Map<Namespace, Map<String, Long>> counts) {
   /** One field, as the API and {@code verify --json} show it. */
   public record Entry(String collection, String field, long count, String message) {}
 
-  /** One line for each field. */
-  public List<String> lines() {
-    return entries().stream().map(Entry::message).toList();
+  /** One remark for each field. */
+  public List<Remark> remarks() {
+    return fields().map(Field::remark).toList();
   }
 
   public List<Entry> entries() {
-    List<Entry> all = new ArrayList<>();
-    counts.forEach((name, fields) ->
-        MissingValues.byField(fields)
-            .forEach((field, count) -> {
-              String key =
-                  Stream.of(MissingField.Cause.values())
-                      .map(it -> it.keyOf(field))
-                      .filter(fields::containsKey)
-                      .findFirst()
-                      .orElseThrow();
-              all.add(new Entry(name.toString(), field, count, line(name, key, count)));
-            }));
-    return all;
+    return fields()
+        .map(it ->
+            new Entry(it.collection().toString(), it.path(), it.count(), it.remark().toString()))
+        .toList();
   }
 
-  private static String line(Namespace name, String field, long count) {
-    return String.format(
-        Locale.ROOT,
-        MissingValues.isOfIndex(field)
-            ? "%s: searches in field %s miss %,d %s that the mapping cannot hold exactly. %s"
-            : "%s: the column of field %s lacks %,d %s, stored there as NULL or as text. %s",
-        name,
-        MissingValues.inSentence(field),
-        count,
-        count == 1 ? "value" : "values",
-        ColumnAdvice.retyping(name, field));
+  private Stream<Field> fields() {
+    List<Field> all = new ArrayList<>();
+    counts.forEach((name, byKey) ->
+        MissingValues.byField(byKey)
+            .forEach(
+                (path, count) -> all.add(new Field(name, path, firstCause(path, byKey), count))));
+    return all.stream();
+  }
+
+  private static Cause firstCause(String path, Map<String, Long> byKey) {
+    return Stream.of(Cause.values())
+        .filter(it -> byKey.containsKey(it.keyOf(path)))
+        .findFirst()
+        .orElseThrow();
+  }
+
+  private record Field(Namespace collection, String path, Cause cause, long count) {
+    Remark remark() {
+      String key = cause.keyOf(path);
+      return new Remark(
+          Phrase.of(
+              cause.isOfIndex()
+                  ? "{collection}: searches in field {field} miss {} that the mapping cannot hold exactly"
+                  : "{collection}: the column of field {field} lacks {}, stored there as NULL or as text",
+              collection,
+              MissingValues.inSentence(key),
+              Phrase.counted(count, "value")),
+          ColumnAdvice.phrase(collection, key));
+    }
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.table.TableView;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,15 +32,16 @@ final class TableViews implements AutoCloseable {
     Thread.ofPlatform()
         .daemon()
         .name("millrace-verify-connect")
-        .start(() -> {
-          try {
-            for (int i = 1; i < count; i++) {
-              first.another().ifPresent(this::add);
-            }
-          } catch (RuntimeException e) {
-            LOG.debug("the comparison continues with fewer connections", e);
-          }
-        });
+        .start(
+            LogContext.inherited(() -> {
+              try {
+                for (int i = 1; i < count; i++) {
+                  first.another().ifPresent(this::add);
+                }
+              } catch (RuntimeException e) {
+                LOG.debug("the comparison continues with fewer connections", e);
+              }
+            }));
   }
 
   private void add(TableView view) {

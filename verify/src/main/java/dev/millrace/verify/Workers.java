@@ -1,5 +1,6 @@
 package dev.millrace.verify;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.ArrayDeque;
@@ -29,7 +30,7 @@ final class Workers implements AutoCloseable {
 
   private final ExecutorService threads =
       Executors.newFixedThreadPool(
-          COUNT, Thread.ofPlatform().daemon().name("millrace-verify-", 1).factory());
+          COUNT, LogContext.inheriting(Thread.ofPlatform().daemon().name("millrace-verify-", 1)));
   private final BlockingQueue<Runnable> results = new LinkedBlockingQueue<>();
   private final Deque<Step<?>> waiting = new ArrayDeque<>();
   private int running;

@@ -3,6 +3,7 @@ package dev.millrace.writer;
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.json.JsonBuffer;
@@ -13,7 +14,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.MissingTables;
@@ -87,7 +87,7 @@ final class StorageSink extends TableWriter {
     // WrittenBeside supplies an executor with one background thread.
     this.thread =
         new WritingThread(
-            WrittenBeside.thread("millrace-" + pipeline + "-tables"),
+            LogContext.singleThread("millrace-" + pipeline + "-tables"),
             storage.name(),
             this::closedError);
   }

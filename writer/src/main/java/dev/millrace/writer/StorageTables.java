@@ -1,6 +1,9 @@
 package dev.millrace.writer;
 
 import dev.millrace.checkpoint.internal.PositionKeeper;
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.internal.owner.TableGuard;
@@ -41,16 +44,12 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies the batches of one pipeline to its tables in a {@link TableStorage}. The methods that use
  * the storage must run on the sink's writing thread.
  */
 final class StorageTables implements Tables<RuntimeException> {
-  private static final Logger LOG = LoggerFactory.getLogger(StorageTables.class);
-
   private final StorageCalls calls;
   private final TableOptions options;
 
@@ -197,7 +196,7 @@ final class StorageTables implements Tables<RuntimeException> {
       writes.add(() -> {
         try {
           if (!suspensions.skips(name) && errors.values().stream().allMatch(Blame::isAssigned)) {
-            write(name, step);
+            LogContext.runFor(name, () -> write(name, step));
           }
         } catch (RuntimeException e) {
           errors.put(name, e);
@@ -311,7 +310,7 @@ final class StorageTables implements Tables<RuntimeException> {
   @Override
   public void attempt(Namespace collection, Work<RuntimeException> work) {
     try {
-      work.run();
+      LogContext.runFor(collection, work::run);
     } catch (MillraceException e) {
       suspendOrThrow(collection, e);
     }
@@ -338,10 +337,13 @@ final class StorageTables implements Tables<RuntimeException> {
     }
     books.saveSuspensions(records, batch);
     suspensions.storeAtOnce(name);
-    LOG.warn(
-        "{}: the table of collection {} rejects writes: {}. The other collections continue. Millrace tries again by itself and then brings it up to date",
-        calls.errorCode("SUSPENDED"),
-        name,
-        reason);
+    Warning.of(
+            calls.errorCode("SUSPENDED"),
+            "the table of collection {collection} rejects writes: {}",
+            name,
+            Phrase.about(name, reason))
+        .advice(
+            "The other collections continue. Millrace tries again by itself and then brings it up to date")
+        .log(StorageTables.class);
   }
 }

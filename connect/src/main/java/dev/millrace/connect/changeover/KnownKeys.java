@@ -1,6 +1,7 @@
 package dev.millrace.connect.changeover;
 
 import dev.millrace.connect.SourceLoadKeys;
+import dev.millrace.internal.log.Warning;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -192,10 +193,13 @@ public final class KnownKeys {
     if (why != null) {
       log.info("`{}` is ignored: {}", name, why);
     } else if (!knows(name) && COMMON_PREFIXES.stream().noneMatch(name::startsWith)) {
-      log.warn(
-          "`{}` is ignored: it is a key of neither {} nor Kafka Connect. Check its spelling.",
-          name,
-          connector);
+      Warning.of(
+              "MR-SETTING-IGNORED",
+              "`{setting}` is ignored: it is a key of neither {} nor Kafka Connect",
+              name,
+              connector)
+          .advice("Check its spelling.")
+          .log(KnownKeys.class);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.millrace.connect.heartbeat.HeartbeatRecord.Shape;
 import dev.millrace.connect.heartbeat.TransformChain.Step;
 import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.offsets.Pointer;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Position;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -90,9 +91,11 @@ public final class Heartbeats {
       return chain.load(settings);
     } catch (ReflectiveOperationException | RuntimeException | LinkageError e) {
       // Log only the class, because the message could quote a transform's password.
-      LOG.warn(
-          "cannot try the transforms on a heartbeat ({}). The task stops if they drop or reroute one",
-          e.getClass().getName());
+      Warning.of(
+              "MR-CONNECT-HEARTBEAT",
+              "cannot try the transforms on a heartbeat ({}). The task stops if they drop or reroute one",
+              e.getClass().getName())
+          .log(Heartbeats.class);
       return null;
     }
   }

@@ -1,5 +1,6 @@
 package dev.millrace.connect.offsets;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -13,16 +14,12 @@ import java.util.Objects;
 import java.util.Optional;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Converts the checkpoints of one {@link Run} to offset entries, and back. Each batch stores the
  * position. Large snapshot progress goes into {@link SnapshotPages}. Not thread-safe.
  */
 public final class RunEntries {
-  private static final Logger LOG = LoggerFactory.getLogger(RunEntries.class);
-
   static final String CHECKPOINT = "checkpoint";
   static final String SNAPSHOTS = "snapshots";
   static final String DELIVERED = "delivered";
@@ -121,9 +118,11 @@ public final class RunEntries {
     if (found.isPresent()) {
       return SnapshotPages.with(checkpoint, found.get());
     }
-    LOG.warn(
-        "the task takes a new snapshot, because a worker ended before it had stored all offsets of run {}",
-        run);
+    Warning.of(
+            "MR-SNAPSHOT-AGAIN",
+            "the task takes a new snapshot, because a worker ended before it had stored all offsets of run {}",
+            run)
+        .log(RunEntries.class);
     return checkpoint.with(checkpoint.copy().lost());
   }
 

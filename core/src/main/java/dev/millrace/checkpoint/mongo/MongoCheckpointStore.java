@@ -22,6 +22,7 @@ import dev.millrace.checkpoint.internal.Continuity;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Messages;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -50,8 +51,6 @@ import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Stores one document per pipeline in a MongoDB collection: {@code {_id: pipeline, format, term,
@@ -64,8 +63,6 @@ import org.slf4j.LoggerFactory;
  */
 @Unlisted
 public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
-  private static final Logger LOG = LoggerFactory.getLogger(MongoCheckpointStore.class);
-
   /** The timeout keeps a missing majority from blocking the thread for ever. */
   private static final WriteConcern MAJORITY =
       WriteConcern.MAJORITY.withWTimeout(10, TimeUnit.SECONDS);
@@ -377,9 +374,11 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
       throw e;
     }
     knownState = next;
-    LOG.warn(
-        "MR-STATE-GONE: the resume position of pipeline {} was deleted from MongoDB while the pipeline was running; Millrace stored it again",
-        id.getValue());
+    Warning.of(
+            "MR-STATE-GONE",
+            "the resume position of pipeline {} was deleted from MongoDB while the pipeline was running; Millrace stored it again",
+            id.getValue())
+        .log(MongoCheckpointStore.class);
     return true;
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.internal.advice;
 
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.log.Warning;
 import java.util.Collection;
 import java.util.stream.Collectors;
 
@@ -24,10 +25,17 @@ public final class SkippedViews {
             listed(views));
   }
 
-  /** The rest of a sentence whose subject is a pipeline. */
-  public static String withCure(Collection<?> views) {
-    return "leaves out %s %s. To copy a view, %s"
-        .formatted(views.size() == 1 ? "the view" : "the views", listed(views), CURE);
+  /**
+   * @param pipeline the sentence's subject
+   */
+  public static Warning leftOut(String pipeline, Collection<?> views) {
+    return Warning.of(
+            "MR-SOURCE-NO-STREAM",
+            "{} leaves out {} {}",
+            pipeline,
+            views.size() == 1 ? "the view" : "the views",
+            listed(views))
+        .advice("To copy a view, {}", CURE);
   }
 
   private static String listed(Collection<?> views) {

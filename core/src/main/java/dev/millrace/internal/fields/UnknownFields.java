@@ -2,6 +2,7 @@ package dev.millrace.internal.fields;
 
 import dev.millrace.internal.fields.FieldSample.Search;
 import dev.millrace.internal.fields.NamedField.Use;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
@@ -205,18 +206,22 @@ public final class UnknownFields {
 
   private static Finding warning(
       NamedField field, List<Evidence.Missing> misses, Optional<String> meant) {
-    return Finding.warning(
-        field.use() == Use.PRIVATE ? "MR-PRIVATE-UNUSED" : "MR-FIELD-UNKNOWN",
-        "%s, because `%s` names the field %s, which no document in a sample of %s%s has: %s"
-            .formatted(
-                field.use().risk(),
-                field.setting(),
-                dotted(field.path()),
-                misses.getFirst().place(),
-                misses.size() == 1 ? "" : " (and %d more)".formatted(misses.size() - 1),
-                meant
-                    .map("did you mean %s?"::formatted)
-                    .orElse("correct the path, unless the field is rare or new")));
+    return Warning.of(
+            field.use() == Use.PRIVATE ? "MR-PRIVATE-UNUSED" : "MR-FIELD-UNKNOWN",
+            "{}, because `{setting}` names the field {field}, which no document in a sample of {name}{} has: {}",
+            field.use().risk(),
+            field.setting(),
+            dotted(field.path()),
+            misses.getFirst().place(),
+            misses.size() == 1 ? "" : " (and %d more)".formatted(misses.size() - 1),
+            meant
+                .map("did you mean %s?"::formatted)
+                .orElse("correct the path, unless the field is rare or new"))
+        .risk(
+            field.use() == Use.COLUMN || field.use() == Use.INCLUDED
+                ? Warning.Risk.NONE
+                : Warning.Risk.EXPOSES)
+        .finding();
   }
 
   private static String dotted(List<String> path) {

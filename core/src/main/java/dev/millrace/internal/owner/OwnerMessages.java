@@ -60,9 +60,15 @@ public final class OwnerMessages {
 
   /** Returns one message for each distinct text, after the collections that it concerns. */
   public static List<String> grouped(Map<Namespace, String> texts) {
+    return byText(texts).entrySet().stream()
+        .map(it -> names(it.getValue()) + ": " + it.getKey())
+        .toList();
+  }
+
+  static Map<String, List<Namespace>> byText(Map<Namespace, String> texts) {
     Map<String, List<Namespace>> byText = new LinkedHashMap<>();
     texts.forEach((name, text) -> byText.computeIfAbsent(text, any -> new ArrayList<>()).add(name));
-    return byText.entrySet().stream().map(it -> names(it.getValue()) + ": " + it.getKey()).toList();
+    return byText;
   }
 
   /** Explains a shared table without naming it. */
@@ -75,7 +81,7 @@ public final class OwnerMessages {
     return writers.stream().map(Writer::description).collect(Collectors.joining(" and "));
   }
 
-  private static String names(List<Namespace> all) {
+  static String names(List<Namespace> all) {
     return all.stream()
             .sorted()
             .limit(MOST_NAMES)

@@ -1,5 +1,6 @@
 package dev.millrace.internal.owner;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -19,8 +20,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The claims of one pipeline, from a start to the next. A claim is stored before the first write to
@@ -28,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * so its own claims need not be read for each batch.
  */
 public final class Ownership {
-  private static final Logger LOG = LoggerFactory.getLogger(Ownership.class);
-
   private final OwnerStore store;
   private Writer self;
   private final Predicate<Namespace> follows;
@@ -196,7 +193,7 @@ public final class Ownership {
                   : "--overwrite will replace or DELETE the rows of ")
               + OwnerMessages.described(owners().othersOf(name)));
     }
-    OwnerMessages.grouped(warnings).forEach(it -> LOG.warn("pipeline {}: {}", self.pipeline(), it));
+    warn("MR-TABLE-SEIZED", warnings);
     claims.change(() -> {
       Map<String, Optional<Claim>> next = new HashMap<>();
       collections.forEach((name, uuid) -> {
@@ -355,8 +352,13 @@ public final class Ownership {
   }
 
   void warn(String code, Map<Namespace, String> texts) {
-    OwnerMessages.grouped(texts)
-        .forEach(it -> LOG.warn("{}: pipeline {}: {}", code, self.pipeline(), it));
+    OwnerMessages.byText(texts)
+        .forEach((text, names) ->
+            Warning.of(
+                    code, "pipeline {}: {}: {}", self.pipeline(), OwnerMessages.names(names), text)
+                .about(names)
+                .risk(Warning.Risk.DELETES)
+                .log(Ownership.class));
   }
 
   /** Why the pipeline does not write a foreign table. */

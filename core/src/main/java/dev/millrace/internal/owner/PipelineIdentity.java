@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.internal.DeploymentIds;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.ResumeTokens;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -21,8 +22,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether a resume position in an {@link ExclusiveSink} is this pipeline's. It compares the
@@ -34,8 +33,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class PipelineIdentity {
   private static final String CODE = "MR-POSITION-SHARED";
-
-  private static final Logger LOG = LoggerFactory.getLogger(PipelineIdentity.class);
 
   private final SourceOpener opener;
   private final Origin origin;
@@ -104,11 +101,14 @@ public final class PipelineIdentity {
    */
   public void warnIfOfOtherCollections(Checkpoint stored) {
     if (!sharesCollectionWith(stored)) {
-      LOG.warn(
-          "{}: this pipeline takes over a resume position that was stored for {}. If those collections belong to a second pipeline with the same name, it will skip changes: give it its own name, and run `millrace position set --token {}` for it",
-          CODE,
-          followedBy(stored).description(),
-          stored.position().data());
+      Warning.of(
+              CODE,
+              "this pipeline takes over a resume position that was stored for {}",
+              followedBy(stored).description())
+          .advice(
+              "If those collections belong to a second pipeline with the same name, it will skip changes: give it its own name, and run `millrace position set --token {}` for it",
+              stored.position().data())
+          .log(PipelineIdentity.class);
     }
   }
 

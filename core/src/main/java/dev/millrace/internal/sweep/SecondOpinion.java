@@ -1,6 +1,7 @@
 package dev.millrace.internal.sweep;
 
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -16,8 +17,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Checks a {@linkplain dev.millrace.model.Change.Swept sweep} before it deletes anything. The
@@ -32,8 +31,6 @@ import org.slf4j.LoggerFactory;
  * stale row is then looked up, and only those without a document are deleted.
  */
 public final class SecondOpinion implements SweepCheck, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SecondOpinion.class);
-
   /**
    * How many stale rows are looked up. If 1 % of all stale rows still have documents, the chance
    * that the sample contains none of those rows is about 1 in 20,000.
@@ -128,11 +125,15 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
       return refuse(collection, rows, stillHas(example));
     }
     if (rows > check.absent.size()) {
-      LOG.warn(
-          "MR-SWEEP-PARTIAL: some rows of {} ({} in all) stay and can be outdated, because MongoDB has documents that the snapshot lacked, such as _id {}. They were probably inserted meanwhile, and arrive with their changes or the next scan. If the same ids are reported again, run `millrace verify`",
-          collection,
-          rows - check.absent.size(),
-          example);
+      Warning.of(
+              "MR-SWEEP-PARTIAL",
+              "some rows of {collection} ({count} in all) stay and can be outdated, because MongoDB has documents that the snapshot lacked, such as _id {id}",
+              collection,
+              rows - check.absent.size(),
+              example)
+          .advice(
+              "They were probably inserted meanwhile, and arrive with their changes or the next scan. If the same ids are reported again, run `millrace verify`")
+          .log(SecondOpinion.class);
     }
     return new Verdict.Only(check.absent);
   }
@@ -187,14 +188,18 @@ public final class SecondOpinion implements SweepCheck, AutoCloseable {
   }
 
   private static Verdict refuse(Namespace collection, long rows, String why) {
-    String reason =
-        Reason.Kind.SWEEP_REFUSED
-            .with(
-                "Millrace deletes no rows of %s. Its snapshot would have deleted %d, but %s. Millrace takes another snapshot; if that is refused too, run `millrace explain SWEEP-REFUSED`"
-                    .formatted(collection, rows, why))
-            .encoded();
-    LOG.warn("{}", reason);
-    return new Verdict.Refused(reason);
+    Warning warning =
+        Warning.of(
+                "MR-SWEEP-REFUSED",
+                "Millrace deletes no rows of {collection}. Its snapshot would have deleted {count}, but {}",
+                collection,
+                rows,
+                why)
+            .advice(
+                "Millrace takes another snapshot; if that is refused too, run `millrace explain SWEEP-REFUSED`");
+    warning.log(SecondOpinion.class);
+    return new Verdict.Refused(
+        Reason.Kind.SWEEP_REFUSED.with(warning.message().toString()).encoded());
   }
 
   private synchronized CopySource source(Checkpoint checkpoint) {

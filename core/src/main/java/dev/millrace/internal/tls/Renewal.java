@@ -1,5 +1,7 @@
 package dev.millrace.internal.tls;
 
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import java.util.Objects;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;
@@ -17,6 +19,10 @@ final class Renewal {
 
   private final Trust trust;
   private final Optional<Identity> identity;
+
+  /** A library's own thread can open a connection, and knows no pipeline. */
+  private final Runnable warn = LogContext.inherited(this::logProblem);
+
   private TlsFiles files;
   private SSLContext context;
   private @Nullable String lastLoggedProblem;
@@ -43,9 +49,17 @@ final class Renewal {
     } catch (TlsFileException e) {
       if (!Objects.equals(e.getMessage(), lastLoggedProblem)) {
         lastLoggedProblem = e.getMessage();
-        LOG.warn("Millrace uses the TLS files that it read earlier, because {}", lastLoggedProblem);
+        warn.run();
       }
     }
     return context;
+  }
+
+  private void logProblem() {
+    Warning.of(
+            "MR-TLS-FILE",
+            "Millrace uses the TLS files that it read earlier, because {}",
+            lastLoggedProblem)
+        .log(Renewal.class);
   }
 }

@@ -18,7 +18,7 @@ public final class TlsCodes implements CodeSection {
         new Code(
             "MR-TLS-FILE",
             Reaction.STOPS_AT_FIRST_START,
-            "A file with a certificate or key is missing, unreadable or damaged, or the key's password is wrong.",
+            "A file with a certificate or key is missing, unreadable or damaged, or the key's password is wrong. A running pipeline continues with the files that it read earlier.",
             "Correct the file that the message names, or its password."),
         new Code(
             "MR-TLS-KEY-MISMATCH",

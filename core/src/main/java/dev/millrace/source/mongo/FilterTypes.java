@@ -1,5 +1,7 @@
 package dev.millrace.source.mongo;
 
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import java.util.List;
@@ -46,21 +48,24 @@ final class FilterTypes {
   }
 
   private Finding warning(FilterComparison comparison, ValueType actual) {
-    String effect =
-        comparison.excludes()
-            ? "the target may get documents of %s that the filter is meant to leave out"
-                .formatted(collection)
-            : "the target may lack documents of %s that the filter is meant to select, and Millrace DELETES those that it has"
-                .formatted(collection);
+    Phrase effect =
+        Phrase.of(
+            comparison.excludes()
+                ? "the target may get documents of {collection} that the filter is meant to leave out"
+                : "the target may lack documents of {collection} that the filter is meant to select, and Millrace DELETES those that it has",
+            collection);
     ValueType written = comparison.type();
-    return Finding.warning(
-        "MR-FILTER-TYPE",
-        "%s, because the filter compares %s with %s. In a sample, that field has %s and never %3$s, and different types do not match: %s"
-            .formatted(
-                effect,
-                comparison.path(),
-                written.noun,
-                actual.noun,
-                (written == ValueType.ARRAY ? written : actual).howToWrite));
+    return Warning.of(
+            "MR-FILTER-TYPE",
+            "{}, because the filter compares {field} with {}. In a sample, that field has {} and never {}, and different types do not match: {}",
+            effect,
+            comparison.path(),
+            written.noun,
+            actual.noun,
+            written.noun,
+            (written == ValueType.ARRAY ? written : actual).howToWrite)
+        .about(collection)
+        .risk(comparison.excludes() ? Warning.Risk.EXPOSES : Warning.Risk.DELETES)
+        .finding();
   }
 }

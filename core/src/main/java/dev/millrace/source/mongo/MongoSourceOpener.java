@@ -7,6 +7,8 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
@@ -50,7 +52,7 @@ public final class MongoSourceOpener implements SourceOpener {
   private static final Logger LOG = LoggerFactory.getLogger(MongoSourceOpener.class);
   private static final Executor OWN_THREAD =
       Executors.newThreadPerTaskExecutor(
-          Thread.ofPlatform().daemon().name("millrace-connect").factory());
+          LogContext.inheriting(Thread.ofPlatform().daemon().name("millrace-connect")));
 
   private final MongoSourceOptions options;
   private final MajorityWatch majority = new MajorityWatch(System::nanoTime);
@@ -138,10 +140,10 @@ public final class MongoSourceOpener implements SourceOpener {
       watch.opening(client);
       UnusedRules rules = new UnusedRules(client, edited);
       Stream.concat(rules.ofPrivateCollections().stream(), rules.ofAmbiguousNames().stream())
-          .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
+          .forEach(unused -> Warning.from(unused).log(MongoSourceOpener.class));
       if (!checkpoint.map(Checkpoint::scope).equals(Optional.of(edited.fingerprint()))) {
         Stream.concat(rules.ofExclusions().stream(), rules.ofSubsetRules().stream())
-            .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
+            .forEach(unused -> Warning.from(unused).log(MongoSourceOpener.class));
       }
       new FilterCollations(client, edited).checkAll();
       if (edited.requiresImages()) {

@@ -10,6 +10,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -39,9 +40,6 @@ import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Implements {@link Tables} for MongoDB, over one connection. */
 @Unlisted
@@ -49,7 +47,6 @@ public final class MongoTables implements Tables {
   private static final BsonDocument BY_ID_DOWN = new BsonDocument("_id", new BsonInt32(-1));
   private static final BsonDocument ID_ALONE = new BsonDocument("_id", new BsonInt32(1));
 
-  private static final Logger LOG = LoggerFactory.getLogger(MongoTables.class);
   private static final int MAX_UNSAMPLED = 100_000;
 
   /** Less than 5% of a sampled collection, so MongoDB neither scans nor sorts it. */
@@ -167,9 +164,12 @@ public final class MongoTables implements Tables {
                   from.listCollectionNames()
                       .filter(Filters.ne("type", "view"))
                       .into(new ArrayList<>());
-          for (String name : ifAllowed("database " + database, names).orElse(List.of())) {
+          for (String name :
+              ifAllowed(database.equals("admin"), "database " + database, names)
+                  .orElse(List.of())) {
             if (!name.startsWith("system.")) {
-              ifAllowed("collection " + new Namespace(database, name), () -> found(from, name))
+              ifAllowed(
+                      false, "collection " + new Namespace(database, name), () -> found(from, name))
                   .ifPresent(found::add);
             }
           }
@@ -179,7 +179,7 @@ public final class MongoTables implements Tables {
   }
 
   /** A user sees each database in which it has any role, also one that may read no documents. */
-  private static <T> Optional<T> ifAllowed(String what, Supplier<T> request) {
+  private static <T> Optional<T> ifAllowed(boolean listsAdmin, String what, Supplier<T> request) {
     try {
       return Optional.of(request.get());
     } catch (MongoException e) {
@@ -187,11 +187,15 @@ public final class MongoTables implements Tables {
         throw e;
       }
       // Few users may read admin, and few need to.
-      LOG.atLevel(what.equals("database admin") ? Level.DEBUG : Level.WARN)
-          .log(
-              "MR-SOURCE-PRIVILEGE: the catalog lacks {}, because the MongoDB user has no privilege{}. To read it, grant the role `read`",
-              what,
-              MongoRefusals.forbiddenCommand(e));
+      if (!listsAdmin) {
+        Warning.of(
+                "MR-SOURCE-PRIVILEGE",
+                "the catalog lacks {name}, because the MongoDB user has no privilege{}",
+                what,
+                MongoRefusals.forbiddenCommand(e))
+            .advice("To read it, grant the role `read`")
+            .log(MongoTables.class);
+      }
       return Optional.empty();
     }
   }

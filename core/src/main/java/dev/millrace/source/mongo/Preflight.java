@@ -10,6 +10,7 @@ import com.mongodb.connection.ClusterConnectionMode;
 import dev.millrace.internal.Mongosh;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -291,8 +292,7 @@ public final class Preflight {
   private void checkViewsAndTimeSeries(MongoClient client) {
     List<String> views = unnamedOfType(client, "view");
     if (!views.isEmpty()) {
-      findings.add(
-          Finding.warning("MR-SOURCE-NO-STREAM", "the pipeline " + SkippedViews.withCure(views)));
+      findings.add(SkippedViews.leftOut("the pipeline", views).finding());
     }
     List<String> series = unnamedOfType(client, "timeseries");
     if (!series.isEmpty()) {
@@ -340,22 +340,27 @@ public final class Preflight {
   private void checkNamedCollection(Namespace name, @Nullable BsonDocument info) {
     if (info == null) {
       findings.add(
-          Finding.warning(
-              "MR-SOURCE-ABSENT",
-              "collection %s does not exist yet: Millrace replicates it as soon as it is created"
-                  .formatted(name)));
+          Warning.of(
+                  "MR-SOURCE-ABSENT",
+                  "collection {collection} does not exist yet: Millrace replicates it as soon as it is created",
+                  name)
+              .finding());
       return;
     }
     String type = info.getString("type").getValue();
-    if (!type.equals("collection")) {
+    if (type.equals("view")) {
       findings.add(
-          Finding.fault(
-              "MR-SOURCE-NO-STREAM",
-              type.equals("view")
-                  ? name + " is " + SkippedViews.MISTAKEN
-                  : "%s is a %s, and MongoDB has no change stream for it"
-                      .formatted(
-                          name, type.equals("timeseries") ? "time-series collection" : type)));
+          Warning.of("MR-SOURCE-NO-STREAM", "{view} is a view and no collection", name)
+              .advice("Instead, {}", SkippedViews.CURE)
+              .finding(Finding.Level.FAULT));
+    } else if (!type.equals("collection")) {
+      findings.add(
+          Warning.of(
+                  "MR-SOURCE-NO-STREAM",
+                  "{collection} is a {}, and MongoDB has no change stream for it",
+                  name,
+                  type.equals("timeseries") ? "time-series collection" : type)
+              .finding(Finding.Level.FAULT));
     }
   }
 

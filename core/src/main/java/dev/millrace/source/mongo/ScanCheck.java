@@ -3,6 +3,7 @@ package dev.millrace.source.mongo;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
@@ -67,12 +68,12 @@ public final class ScanCheck {
   }
 
   private static Finding withAdviceToScan(Finding it) {
-    return it.code().equals(LEFT_OUT) && !it.message().endsWith(SkippedViews.CURE)
-        ? new Finding(
-            it.level(),
-            it.code(),
-            it.message()
-                + ". To scan all documents instead, add --scan, or set `source.scan: always`")
+    // A view comes with its own advice, which is better than a scan.
+    Warning warning = Warning.from(it);
+    return it.code().equals(LEFT_OUT) && warning.advice().isEmpty()
+        ? warning
+            .advice("To scan all documents instead, add --scan, or set `source.scan: always`")
+            .finding(it.level())
         : it;
   }
 
@@ -101,20 +102,24 @@ public final class ScanCheck {
           .forEach((name, entry) -> {
             if (entry.equals(Entry.NotCopyable.ABSENT)) {
               findings.add(
-                  Finding.warning(
-                      "MR-SOURCE-ABSENT", name + " " + Entry.NotCopyable.ABSENT.reason()));
+                  Warning.of(
+                          "MR-SOURCE-ABSENT",
+                          "{collection} {}",
+                          name,
+                          Entry.NotCopyable.ABSENT.reason())
+                      .finding());
             } else if (entry instanceof Entry.NotCopyable(String reason)
                 && Reason.decode(reason).is(Reason.Kind.VIEW)) {
               views.add(name);
             } else if (entry instanceof Entry.NotCopyable(String reason)) {
               Finding.Level level =
                   named.contains(name) ? Finding.Level.FAULT : Finding.Level.WARNING;
-              findings.add(new Finding(level, LEFT_OUT, name + " is " + reason));
+              findings.add(Warning.of(LEFT_OUT, "{collection} is {}", name, reason).finding(level));
             }
           });
     }
     if (!views.isEmpty()) {
-      findings.add(Finding.warning(LEFT_OUT, "the pipeline " + SkippedViews.withCure(views)));
+      findings.add(SkippedViews.leftOut("the pipeline", views).finding());
     }
     return findings;
   }

@@ -6,6 +6,7 @@ import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.fields.NamedField;
 import dev.millrace.internal.fields.UnknownFields;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -145,7 +146,7 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
     }
     try {
       withClient(client -> new UnusedRules(client, options.edited(edits)).ofFilterTypes())
-          .forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
+          .forEach(it -> Warning.from(it).log(ScanningOpener.class));
       hasCheckedFilterTypes = true;
     } catch (MillraceException e) {
       LOG.debug("cannot compare the types in the filter with the documents: {}", e.getMessage());
@@ -282,7 +283,7 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
           // Warn of entries in the setting private.collections that match no collection.
           new UnusedRules(client, edited, scanning.when() == When.ALWAYS)
               .ofPrivateCollections()
-              .forEach(unused -> LOG.warn("{}: {}", unused.code(), unused.message()));
+              .forEach(unused -> Warning.from(unused).log(ScanningOpener.class));
           return found;
         });
     if (firstScan == ClusterTime.NONE) {

@@ -6,6 +6,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
 import dev.millrace.internal.fields.FieldSample;
 import dev.millrace.internal.fields.NamedField;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
@@ -71,24 +72,24 @@ final class UnusedRules {
     return ifAllowed(() ->
         withoutMatch(fields.stream().map(Field::collections).toList(), this::matches)
             .map(pattern ->
-                Finding.warning(
-                    "MR-PRIVATE-UNUSED",
-                    "%s, because %s in `private.collections` matches no collection. %s Otherwise, %s"
-                        .formatted(
-                            NamedField.Use.PRIVATE.risk(),
-                            pattern,
-                            PrivateFieldRewriter.ADVICE_AFTER_RENAME,
-                            advice(pattern)))));
+                Warning.of(
+                        "MR-PRIVATE-UNUSED",
+                        "{}, because {name} in `private.collections` matches no collection. {} Otherwise, {}",
+                        NamedField.Use.PRIVATE.risk(),
+                        pattern,
+                        PrivateFieldRewriter.ADVICE_AFTER_RENAME,
+                        advice(pattern))
+                    .risk(Warning.Risk.EXPOSES)
+                    .finding()));
   }
 
   /** Reports source patterns that match nothing. {@link Preflight} checks the plain names. */
   List<Finding> ofSourcePatterns() {
     return ifAllowed(() ->
         unmatched(
-                "source.collections",
-                scope.patterns().stream().filter(NamePattern::isPattern).toList(),
-                this::matches)
-            .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
+            "source.collections",
+            scope.patterns().stream().filter(NamePattern::isPattern).toList(),
+            this::matches));
   }
 
   List<Finding> ofExclusions() {
@@ -148,10 +149,13 @@ final class UnusedRules {
             ? "`source.filter` applies to all collections; to filter only some, move it to `source.per_collection`"
             : "correct its paths and the types of its values, unless matches are rare";
     return Stream.of(
-        Finding.warning(
-            "MR-FILTER-EMPTY",
-            "the target may get no document of %s, and Millrace DELETES those that it has, because no document in a sample matches the filter: %s"
-                .formatted(name, advice)));
+        Warning.of(
+                "MR-FILTER-EMPTY",
+                "the target may get no document of {collection}, and Millrace DELETES those that it has, because no document in a sample matches the filter: {}",
+                name,
+                advice)
+            .risk(Warning.Risk.DELETES)
+            .finding());
   }
 
   /** Reports patterns that match neither a collection nor a view or a time series. */
@@ -166,8 +170,7 @@ final class UnusedRules {
               .filter(pattern -> !scope.isSecondSpelling(pattern, patterns))
               .filter(pattern -> all.stream().noneMatch(name -> matches(pattern, name)))
               .toList();
-      return unmatched(setting, unused, this::matches)
-          .map(why -> Finding.warning("MR-SOURCE-ABSENT", why));
+      return unmatched(setting, unused, this::matches);
     });
   }
 
@@ -198,12 +201,11 @@ final class UnusedRules {
   List<Finding> ofTarget(String setting, Collection<String> patterns) {
     return ifAllowed(() ->
         unmatched(
-                setting,
-                patterns,
-                (pattern, name) ->
-                    NamePattern.matches(pattern, name.collection())
-                        || NamePattern.matches(pattern, name.toString()))
-            .map(why -> Finding.warning("MR-SOURCE-ABSENT", why)));
+            setting,
+            patterns,
+            (pattern, name) ->
+                NamePattern.matches(pattern, name.collection())
+                    || NamePattern.matches(pattern, name.toString())));
   }
 
   /** The samples of the pipeline's collections, which read nothing until they are used. */
@@ -220,11 +222,18 @@ final class UnusedRules {
         .orElse(List.of());
   }
 
-  /** A sentence for each pattern that matches no collection. */
-  private Stream<String> unmatched(
+  /** A warning for each pattern that matches no collection. */
+  private Stream<Finding> unmatched(
       String setting, Collection<String> patterns, BiPredicate<String, Namespace> matches) {
     return withoutMatch(patterns, matches)
-        .map(it -> "%s in `%s` matches no collection: %s".formatted(it, setting, advice(it)));
+        .map(it ->
+            Warning.of(
+                    "MR-SOURCE-ABSENT",
+                    "{name} in `{}` matches no collection: {}",
+                    it,
+                    setting,
+                    advice(it))
+                .finding());
   }
 
   private Stream<String> withoutMatch(

@@ -8,6 +8,7 @@ import dev.millrace.internal.fields.FieldSample;
 import dev.millrace.internal.fields.NamedField;
 import dev.millrace.internal.fields.RowSample;
 import dev.millrace.internal.fields.UnknownFields;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Checkpoint;
@@ -47,8 +48,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Opens the source of a pipeline that follows views. Each start reads their definitions, and its
@@ -56,8 +55,6 @@ import org.slf4j.LoggerFactory;
  */
 @Unlisted
 public final class ViewOpener implements SourceOpener, Origin.Known {
-  private static final Logger LOG = LoggerFactory.getLogger(ViewOpener.class);
-
   private final MongoSourceOptions options;
   private final Views configured;
   private final boolean compares;
@@ -179,7 +176,7 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
         throw new MillraceException(failure, null);
       }
       if (it.level() != Finding.Level.OK) {
-        LOG.warn("{}: {}", it.code(), it.message());
+        Warning.from(it).log(ViewOpener.class);
       }
     }
   }
@@ -234,8 +231,7 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
 
   /** Whether a finding of {@link #check} says how a view is kept current. */
   public static boolean describesWay(Finding finding) {
-    return finding.level() == Finding.Level.OK
-        && finding.message().startsWith(ViewCheck.WAY_PREFIX);
+    return finding.level() == Finding.Level.OK;
   }
 
   public Checked check() {

@@ -5,7 +5,7 @@ import dev.millrace.internal.advice.Message;
 import dev.millrace.internal.advice.MessageTemplate;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.internal.advice.Shell;
-import java.util.Comparator;
+import dev.millrace.internal.log.LogContext;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -178,18 +178,15 @@ public final class Advice {
   }
 
   /**
-   * Returns the pipeline that the message names. Falls back on the pipeline that the output is
-   * about, and then on the one in the current thread's name.
+   * Returns the pipeline that the message names. Falls back on the pipeline that the current thread
+   * works for, and then on the one that the output is about.
    */
   private Optional<String> pipelineOf(Message message) {
     List<String> all = pipelines;
     List<String> named = message.pipelines().stream().filter(all::contains).distinct().toList();
-    String thread = Thread.currentThread().getName() + "-";
-    return Optional.ofNullable(named.size() == 1 ? named.getFirst() : currentPipeline)
-        .filter(all::contains)
-        .or(() ->
-            all.stream()
-                .filter(name -> thread.startsWith("millrace-" + name + "-"))
-                .max(Comparator.comparingInt(String::length)));
+    return Optional.ofNullable(named.size() == 1 ? named.getFirst() : null)
+        .or(LogContext::pipeline)
+        .or(() -> Optional.ofNullable(currentPipeline))
+        .filter(all::contains);
   }
 }

@@ -1,6 +1,9 @@
 package dev.millrace.cli.common;
 
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.TableRemarks;
+import dev.millrace.model.Namespace;
 import dev.millrace.table.TableView;
 import java.io.PrintStream;
 import java.util.List;
@@ -8,12 +11,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** Prints the tables and columns of a pipeline that have unexpected names. */
+/** Prints the tables and columns of a pipeline that have unexpected names or definitions. */
 public final class NameList {
   /** Limits the wait: this machine may not reach the target, although the instance does. */
   private static final int WAIT_SECONDS = 15;
+
+  private record Found(List<String> names, List<Remark> remarks) {}
 
   private NameList() {}
 
@@ -23,30 +29,28 @@ public final class NameList {
     if (!pipeline.target().canBeAudited()) {
       return;
     }
-    List<String> lines =
+    Found found =
         CompletableFuture.supplyAsync(() -> read(pipeline), Thread::startVirtualThread)
             .orTimeout(WAIT_SECONDS, TimeUnit.SECONDS)
-            .exceptionally(error -> List.of("unknown, because this command cannot read the target"))
+            .exceptionally(error ->
+                new Found(
+                    List.of("unknown, because this command cannot read the target"), List.of()))
             .join();
-    // A line with a code warns of a table's definition, and does not fit the heading.
-    new NoticePrinter(out).print(lines.stream().filter(NameList::hasCode).toList());
-    List<String> names = lines.stream().filter(it -> !hasCode(it)).toList();
+    new NoticePrinter(out).print(found.remarks());
+    List<String> names = found.names();
     if (!names.isEmpty()) {
       out.printf("Names that differ from MongoDB's, in pipeline %s:%n", pipeline.name());
       shorten.apply(names).forEach(line -> out.println("  " + line));
     }
   }
 
-  private static boolean hasCode(String line) {
-    return line.startsWith("MR-");
-  }
-
-  private static List<String> read(PipelineConfig pipeline) {
+  private static Found read(PipelineConfig pipeline) {
     Optional<TableView> opened = pipeline.target().tables(pipeline.name());
     try (TableView tables = opened.orElse(null)) {
-      return tables == null
-          ? List.of()
-          : tables.unexpectedNames(pipeline.source().scope(Set.of())::includes);
+      Predicate<Namespace> followed = pipeline.source().scope(Set.of())::includes;
+      return new Found(
+          tables == null ? List.of() : tables.unexpectedNames(followed),
+          tables instanceof TableRemarks it ? it.remarksOn(followed) : List.of());
     }
   }
 }

@@ -1,19 +1,18 @@
 package dev.millrace.cli.common;
 
-import dev.millrace.internal.advice.Notice;
-import dev.millrace.internal.advice.NoticeGroup;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.RemarkGroup;
 import dev.millrace.progress.Terminal;
 import dev.millrace.progress.TerminalText;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * Prints warnings and errors as {@link NoticeGroup groups}. In a terminal it breaks lines between
+ * Prints warnings and errors as {@link RemarkGroup groups}. In a terminal it breaks lines between
  * words. Elsewhere each text stays on one line, for programs such as grep.
  */
 public final class NoticePrinter {
@@ -38,23 +37,26 @@ public final class NoticePrinter {
     this.width = width;
   }
 
-  public void print(List<String> notices) {
-    print("", notices);
+  public void print(List<Remark> remarks) {
+    print("", remarks);
   }
 
   /** Prints the label before each group, and outside a terminal also before each row, for grep. */
-  public void print(String label, List<String> notices) {
-    groupsOf(notices).forEach(it -> printGroup(label, it, NO_LIMIT));
+  public void print(String label, List<Remark> remarks) {
+    RemarkGroup.of(remarks).forEach(it -> printGroup(label, it, NO_LIMIT));
+  }
+
+  public void printAll(List<RemarkGroup> groups) {
+    groups.forEach(it -> printGroup("", it, NO_LIMIT));
   }
 
   /** In a terminal, shortens long lists and tables, and names the command that lists all rows. */
-  public void printBriefly(List<String> notices, String command) {
+  public void printBriefly(List<RemarkGroup> groups, String command) {
     if (width == NO_LIMIT) {
-      print(notices);
+      printAll(groups);
       return;
     }
-    List<NoticeGroup> groups = groupsOf(notices);
-    for (NoticeGroup group : groups.stream().limit(MAX_GROUPS).toList()) {
+    for (RemarkGroup group : groups.stream().limit(MAX_GROUPS).toList()) {
       printGroup("", group, MAX_ROWS);
       printOmitted("    ", group.rows().size() - MAX_ROWS, command);
     }
@@ -64,37 +66,19 @@ public final class NoticePrinter {
         command);
   }
 
-  /**
-   * Two alike notices get no table. In a terminal, the second refers to the advice directly above
-   * it.
-   */
-  private List<NoticeGroup> groupsOf(List<String> notices) {
-    List<NoticeGroup> groups = new ArrayList<>(NoticeGroup.of(notices));
-    if (width == NO_LIMIT) {
-      return groups;
-    }
-    for (int i = 1; i < groups.size(); i++) {
-      Notice above = new Notice(groups.get(i - 1).text());
-      Notice notice = new Notice(groups.get(i).text());
-      if (groups.get(i).rows().isEmpty() && notice.wording().equals(above.wording())) {
-        groups.set(i, new NoticeGroup(notice.after(above), List.of(), List.of()));
-      }
-    }
-    return groups;
-  }
-
   private void printOmitted(String indent, int count, String command) {
     if (count > 0) {
       out.printf("%sand %s more: see %s%n", indent, Wording.number(count), command);
     }
   }
 
-  private void printGroup(String label, NoticeGroup group, int maxRows) {
+  private void printGroup(String label, RemarkGroup group, int maxRows) {
     String indent = " ".repeat(Math.max(2, label.length()));
+    String line = label + (width == NO_LIMIT ? group.text() : group.shortText());
     if (out instanceof AdvisingStream advising) {
-      advising.printLaidOut(label + group.text(), text -> wrapped(text, indent));
+      advising.printLaidOut(line, text -> wrapped(text, indent));
     } else {
-      out.println(wrapped(label + group.text(), indent));
+      out.println(wrapped(line, indent));
     }
     if (!group.rows().isEmpty()) {
       Table.print(

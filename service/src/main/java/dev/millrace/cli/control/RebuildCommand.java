@@ -161,7 +161,7 @@ public final class RebuildCommand implements Callable<Integer> {
                       ? field
                       : MissingValues.ofKeptIndexField(field),
                   count));
-      new NoticePrinter(console.out()).print(new MissingValueReport(left.counts()).lines());
+      new NoticePrinter(console.out()).print(new MissingValueReport(left.counts()).remarks());
     }
   }
 

@@ -1,6 +1,9 @@
 package dev.millrace.cli.copy;
 
 import dev.millrace.cli.common.NoticePrinter;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.RemarkGroup;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.MissingPart;
@@ -57,24 +60,30 @@ record ColumnGaps(
   }
 
   /** Removes the warnings whose advice {@link #print} gives. */
-  void removeCovered(List<String> warnings) {
+  void removeCovered(List<Remark> warnings) {
     missingValues.forEach((name, fields) ->
         fields.keySet().stream()
-            .map(field -> ColumnAdvice.retyping(name, field))
-            .forEach(advice -> warnings.removeIf(it -> it.endsWith(advice))));
+            .map(field -> ColumnAdvice.phrase(name, field))
+            .forEach(advice -> warnings.removeIf(it -> it.advice().includes(advice))));
   }
 
   void print(PrintStream out) {
     if (isEmpty()) {
       return;
     }
-    List<String> dropped = new ArrayList<>();
+    List<Remark> dropped = new ArrayList<>();
     droppedColumns.forEach((name, parts) ->
-        parts.forEach(
-            it -> dropped.add(name + ": " + it.advice().orElse(it.name() + " is missing"))));
+        parts.forEach(it ->
+            dropped.add(
+                Remark.of(
+                    "{collection}: {}",
+                    name,
+                    Phrase.about(name, it.advice().orElse(it.name() + " is missing"))
+                        .naming("column", it.name())))));
     NoticePrinter printer = new NoticePrinter(out);
     out.println();
-    printer.printBriefly(new MissingValueReport(missingValues).lines(), "`millrace verify`");
+    printer.printBriefly(
+        RemarkGroup.of(new MissingValueReport(missingValues).remarks()), "`millrace verify`");
     printer.print(dropped);
     out.println();
   }

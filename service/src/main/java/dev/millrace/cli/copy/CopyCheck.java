@@ -10,6 +10,8 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.Throttling;
 import dev.millrace.internal.advice.Messages;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -85,7 +87,7 @@ final class CopyCheck {
    * @param foreign the collections whose tables have rows of another writer
    * @param scans whether the pipeline reads all documents instead of following a change stream
    */
-  record Passed(CopyState before, Set<Namespace> foreign, List<String> warnings, boolean scans) {}
+  record Passed(CopyState before, Set<Namespace> foreign, List<Remark> warnings, boolean scans) {}
 
   CopyCheck(MillraceConfig config) {
     this.config = config;
@@ -195,12 +197,14 @@ final class CopyCheck {
         foreign.keySet(),
         Stream.of(
                 // These findings explain how each view is kept current.
-                findings.stream().filter(ViewOpener::describesWay).map(Finding::message),
+                source.ofViews().stream()
+                    .filter(ViewOpener::describesWay)
+                    .map(it -> Warning.from(it).line()),
                 findings.stream()
                     .filter(
                         it -> it.level() == Finding.Level.WARNING && !NOT_SHOWN.contains(it.code()))
-                    .map(CopyCheck::line),
-                suggestion(before, collections).stream())
+                    .map(it -> Warning.from(it).line()),
+                suggestion(before, collections).map(Remark::plain).stream())
             .flatMap(lines -> lines)
             .toList(),
         findings.stream().anyMatch(it -> it.code().equals("MR-SCAN")));

@@ -20,6 +20,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.internal.log.Remark;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Values;
 import java.io.PrintStream;
@@ -159,7 +160,7 @@ public final class CopyCommand implements Callable<Integer> {
 
   /** Prints a warning about the servers once, although each pipeline has it. */
   private void printWarnings(List<Part> parts) {
-    Set<String> printed = new HashSet<>();
+    Set<Remark> printed = new HashSet<>();
     for (Part part : parts) {
       console.advice().about(part.pipeline().name());
       new NoticePrinter(console.err())
@@ -254,7 +255,7 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   private void printHeld(HeldWarnings held, List<CopySummary> summaries) {
-    List<String> warnings = new ArrayList<>(held.release());
+    List<Remark> warnings = new ArrayList<>(held.release());
     summaries.forEach(it -> it.columns().removeCovered(warnings));
     // A new printer measures the terminal, which is too costly for each poll of a blocked copy.
     if (!warnings.isEmpty()) {

@@ -9,6 +9,8 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Remark;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -156,28 +158,33 @@ record CopySummary(
   }
 
   /** One line for each collection that has not arrived completely. */
-  List<String> gaps() {
-    List<String> gaps = new ArrayList<>();
+  List<Remark> gaps() {
+    List<Remark> gaps = new ArrayList<>();
     for (CopyView.Collection each : view.collections()) {
-      gapOf(each).ifPresent(gap -> gaps.add(each.namespace().collection() + ": " + gap));
+      gapOf(each)
+          .ifPresent(
+              gap -> gaps.add(Remark.of("{collection}: {}", each.namespace().collection(), gap)));
     }
     view.edits()
         .removed()
-        .forEach(name -> gaps.add(name + ": " + Messages.COLLECTION_REMOVED.text()));
+        .forEach(name ->
+            gaps.add(Remark.of("{collection}: {}", name, Messages.COLLECTION_REMOVED.text())));
     return gaps;
   }
 
-  private Optional<String> gapOf(CopyView.Collection it) {
+  private Optional<Phrase> gapOf(CopyView.Collection it) {
     if (it.status().isPending() || it.suspended()) {
-      return Optional.of(it.paused() ? Messages.SNAPSHOT_PAUSED.text() : it.reason());
+      return Optional.of(
+          Phrase.about(
+              it.namespace(), it.paused() ? Messages.SNAPSHOT_PAUSED.text() : it.reason()));
     }
     return Optional.ofNullable(rejected.get(it.namespace()))
         .map(its ->
-            "the target rejected %s, such as _id %s: %s: %s"
-                .formatted(
-                    Wording.counted(its.count(), "document"),
-                    its.example().id(),
-                    its.example().code(),
-                    its.example().reason()));
+            Phrase.of(
+                "the target rejected {}, such as _id {id}: {}: {}",
+                Phrase.counted(its.count(), "document"),
+                its.example().id(),
+                its.example().code(),
+                Phrase.about(it.namespace(), its.example().reason())));
   }
 }

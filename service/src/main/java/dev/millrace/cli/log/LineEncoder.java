@@ -6,11 +6,15 @@ import ch.qos.logback.classic.spi.IThrowableProxy;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.encoder.EncoderBase;
 import dev.millrace.config.LogConfig.Format;
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -41,11 +45,29 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
     return (line + "\n").getBytes(StandardCharsets.UTF_8);
   }
 
+  /** Empty for any other line, such as the warning of a library or a plugin. */
+  static Optional<Warning> warningOf(ILoggingEvent event) {
+    Object[] arguments = event.getArgumentArray();
+    return event.getLevel().equals(Level.WARN)
+            && arguments != null
+            && arguments.length > 0
+            && arguments[0] instanceof Warning it
+        ? Optional.of(it)
+        : Optional.empty();
+  }
+
+  private static Optional<String> field(ILoggingEvent event, String name) {
+    return Optional.ofNullable(event.getMDCPropertyMap().get(name));
+  }
+
   private String text(ILoggingEvent event) {
     String message =
-        event.getLevel().equals(Level.WARN)
-            ? repeated.shorten(event.getFormattedMessage(), event.getInstant())
-            : event.getFormattedMessage();
+        warningOf(event)
+            .map(it ->
+                repeated
+                    .shorten(field(event, LogContext.PIPELINE).orElse(""), it, event.getInstant())
+                    .toString())
+            .orElseGet(event::getFormattedMessage);
     StringBuilder line = new StringBuilder(160);
     line.append(TIME.format(event.getInstant()))
         .append(' ')
@@ -65,6 +87,9 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
     fields.put("level", event.getLevel().toString());
     fields.put("logger", event.getLoggerName());
     fields.put("thread", event.getThreadName());
+    for (String name : List.of(LogContext.PIPELINE, LogContext.CODE, LogContext.COLLECTION)) {
+      field(event, name).ifPresent(it -> fields.put(name, it));
+    }
     fields.put("message", advice.apply(event.getFormattedMessage()).strip());
     IThrowableProxy thrown = event.getThrowableProxy();
     if (thrown != null) {

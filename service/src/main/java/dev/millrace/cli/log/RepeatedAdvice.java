@@ -1,6 +1,7 @@
 package dev.millrace.cli.log;
 
-import dev.millrace.internal.advice.Notice;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.Warning;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -8,8 +9,9 @@ import java.util.List;
 import java.util.SequencedMap;
 
 /**
- * Leaves out the advice that an alike warning has just given. A log cannot wait for a whole group,
- * and each warning keeps its line, so that a search for a name finds it. Thread-safe.
+ * Leaves out the advice that a warning with the same code has just given in the same pipeline. A
+ * log cannot wait for a whole group, and each warning keeps its line, so that a search for a name
+ * finds it. Thread-safe.
  */
 final class RepeatedAdvice {
   /** A reader of the log's end must not have to search far for the advice. */
@@ -17,20 +19,22 @@ final class RepeatedAdvice {
 
   private static final int MAX_REMEMBERED = 100;
 
-  private record Given(Notice notice, Instant time) {}
+  private record Key(String pipeline, String code, List<String> advice) {}
 
-  private final SequencedMap<List<String>, Given> byWording = new LinkedHashMap<>();
+  private record Given(Remark line, Instant time) {}
 
-  synchronized String shorten(String warning, Instant now) {
-    Notice notice = new Notice(warning);
-    Given earlier = byWording.get(notice.wording());
+  private final SequencedMap<Key, Given> given = new LinkedHashMap<>();
+
+  synchronized Remark shorten(String pipeline, Warning warning, Instant now) {
+    Key key = new Key(pipeline, warning.code(), warning.advice().wording());
+    Given earlier = given.get(key);
     if (earlier != null && now.isBefore(earlier.time().plus(REPEAT_AFTER))) {
-      return notice.after(earlier.notice());
+      return warning.line().after(earlier.line());
     }
-    byWording.putLast(notice.wording(), new Given(notice, now));
-    if (byWording.size() > MAX_REMEMBERED) {
-      byWording.pollFirstEntry();
+    given.putLast(key, new Given(warning.line(), now));
+    if (given.size() > MAX_REMEMBERED) {
+      given.pollFirstEntry();
     }
-    return warning;
+    return warning.line();
   }
 }

@@ -8,10 +8,14 @@ import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Finding.Level;
+import dev.millrace.model.Namespace;
 import dev.millrace.wiring.Checks;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -67,12 +71,31 @@ public final class CheckCommand implements Callable<Integer> {
       Checks.SourceCheck source = checks.source(pipeline);
       hasError |= print("source", source.findings());
       print("config", source.changesOf(pipeline).warnings());
-      hasError |= print("target", checks.sinkAndOwners(pipeline, source));
+      hasError |=
+          print(
+              "target",
+              checks.sinkAndOwners(pipeline, source).stream()
+                  .map(it -> naming(source.sample().collections(), it))
+                  .toList());
     }
     console
         .out()
         .println(hasError ? "not ready: fix the errors above, then check again" : "ready to run");
     return hasError ? ExitCode.FAILED : ExitCode.OK;
+  }
+
+  /**
+   * An error is a plain text, so those of several tables form a group only with their names marked.
+   */
+  private static Finding naming(Set<Namespace> collections, Finding finding) {
+    if (finding.level() != Level.FAULT) {
+      return finding;
+    }
+    Warning error = Warning.from(finding);
+    for (Namespace each : collections) {
+      error = error.naming("name", each.collection());
+    }
+    return error.finding(Level.FAULT);
   }
 
   private boolean print(String part, List<Finding> findings) {
@@ -85,10 +108,10 @@ public final class CheckCommand implements Callable<Integer> {
     return findings.stream().anyMatch(finding -> finding.level() == Level.FAULT);
   }
 
-  private static List<String> texts(List<Finding> findings, Level level) {
+  private static List<Remark> texts(List<Finding> findings, Level level) {
     return findings.stream()
         .filter(it -> it.level() == level)
-        .map(it -> (it.code().isEmpty() ? "" : it.code() + ": ") + it.message())
+        .map(it -> Warning.from(it).line())
         .toList();
   }
 }

@@ -2,18 +2,16 @@ package dev.millrace.cli.run;
 
 import dev.millrace.config.LimitsConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.internal.memory.MemoryDemand;
 import dev.millrace.internal.memory.MemoryDemand.Limit;
 import dev.millrace.model.Finding;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Compares the heap with what the configured pipelines need. */
 final class HeapSize {
-  private static final Logger LOG = LoggerFactory.getLogger(HeapSize.class);
   private static final long MIB = 1 << 20;
 
   private HeapSize() {}
@@ -55,6 +53,6 @@ final class HeapSize {
   }
 
   static void warnIfTooSmall(List<PipelineConfig> pipelines) {
-    problem(pipelines).ifPresent(it -> LOG.warn("{}: {}", it.code(), it.message()));
+    problem(pipelines).ifPresent(it -> Warning.from(it).log(HeapSize.class));
   }
 }

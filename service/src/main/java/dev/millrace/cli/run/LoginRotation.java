@@ -3,6 +3,7 @@ package dev.millrace.cli.run;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.MillraceException;
 import dev.millrace.wiring.RefusedLogins;
 import java.util.ArrayList;
@@ -128,7 +129,10 @@ final class LoginRotation implements AutoCloseable {
     List<ConfigProblem> problems = new ArrayList<>();
     Optional<PipelineConfig> next = old.logins().readAgain(server, problems::add);
     if (!problems.equals(loggedProblems.put(server, problems))) {
-      problems.forEach(it -> LOG.warn("pipeline {}: keeps its login: {}", old.name(), it));
+      problems.forEach(it ->
+          Warning.of("MR-LOGIN-KEPT", "pipeline {}: keeps its login: {}", old.name(), it)
+              .ofPipeline(old.name())
+              .log(LoginRotation.class));
     }
     return next;
   }

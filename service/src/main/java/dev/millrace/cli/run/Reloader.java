@@ -7,6 +7,7 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.http.Reload;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -191,7 +192,7 @@ final class Reloader implements Reload {
   private MillraceConfig read() {
     return switch (configReader.get()) {
       case ConfigResult.Valid valid -> {
-        valid.config().warnings().forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
+        valid.config().warnings().forEach(it -> Warning.from(it).log(Reloader.class));
         yield valid.config();
       }
       case ConfigResult.Faulty faulty ->

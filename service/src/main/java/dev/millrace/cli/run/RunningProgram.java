@@ -20,6 +20,8 @@ import dev.millrace.http.Instance;
 import dev.millrace.http.Listener;
 import dev.millrace.http.PipelineHandle;
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.log.CodedLog;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.model.MillraceException;
 import dev.millrace.wiring.Wiring;
@@ -106,7 +108,7 @@ public final class RunningProgram implements AutoCloseable {
         config.pipelines().size() == 1 ? "one pipeline" : config.pipelines().size() + " pipelines",
         listener.url());
     config.notes().forEach(LOG::info);
-    config.warnings().forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
+    config.warnings().forEach(it -> Warning.from(it).log(RunningProgram.class));
     Owner owner = new Owner(instance.id(), instance.address());
     CompletableFuture<ControlServer> server = new CompletableFuture<>();
     HeapSize.warnIfTooSmall(config.pipelines());
@@ -154,7 +156,8 @@ public final class RunningProgram implements AutoCloseable {
         server.complete(http.get());
       }
     } catch (RuntimeException e) {
-      LOG.error("MR-HTTP: the HTTP server failed to start; the pipelines continue", e);
+      CodedLog.error(
+          LOG, "MR-HTTP", "MR-HTTP: the HTTP server failed to start; the pipelines continue", e);
       server.completeExceptionally(e);
     }
   }

@@ -3,6 +3,7 @@ package dev.millrace.cli.run;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.progress.ProgressDisplay;
 import dev.millrace.progress.ProgressLines;
 import dev.millrace.progress.SnapshotRates;
@@ -55,7 +56,8 @@ final class SnapshotWatch implements AutoCloseable {
       display.show(rates.at(views, now), now);
     } catch (RuntimeException e) {
       // Stop the display. Replication does not need it, and the error would repeat twice a second.
-      LOG.warn("cannot show the progress of snapshots any more", e);
+      Warning.of("MR-INTERNAL", "cannot show the progress of snapshots any more")
+          .log(SnapshotWatch.class, e);
       thread.shutdown();
     }
   }

@@ -8,6 +8,7 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.http.PipelineHandle;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Probe;
@@ -88,9 +89,15 @@ final class WiredPipeline implements LoginRotation.Rotated {
   List<Thread> stop() {
     rotation.close();
     List<Thread> stops = new ArrayList<>();
-    stops.add(Thread.ofPlatform().name("millrace-stop-" + config.name()).start(supervisor::close));
-    audit.ifPresent(
-        it -> stops.add(Thread.ofPlatform().name("millrace-stop-audit").start(it::close)));
+    stops.add(
+        Thread.ofPlatform()
+            .name("millrace-stop-" + config.name())
+            .start(LogContext.ofPipeline(config.name(), supervisor::close)));
+    audit.ifPresent(it ->
+        stops.add(
+            Thread.ofPlatform()
+                .name("millrace-stop-audit")
+                .start(LogContext.ofPipeline(config.name(), it::close))));
     return stops;
   }
 

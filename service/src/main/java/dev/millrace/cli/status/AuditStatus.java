@@ -3,6 +3,9 @@ package dev.millrace.cli.status;
 import dev.millrace.api.AuditInfo;
 import dev.millrace.cli.status.Listing.Attention;
 import dev.millrace.cli.status.Listing.Row;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.RemarkGroup;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,14 +19,20 @@ final class AuditStatus {
     out.println();
     out.println("audit of pipeline %s: %s".formatted(name, audit.summary()));
     List<Row> rows = new ArrayList<>();
-    List<String> notes = new ArrayList<>(List.of(audit.error()));
+    List<Remark> notes = new ArrayList<>(List.of(Remark.plain(audit.error())));
     for (AuditInfo.Collection one : audit.collections().orElse(List.of())) {
       rows.add(new Row(List.of(one.name(), one.summary()), one.verdict(), attention(one)));
-      notes.add(one.detail().isEmpty() ? "" : one.name() + ": " + one.detail());
+      if (!one.detail().isEmpty()) {
+        notes.add(
+            Remark.of(
+                "{collection}: {}",
+                one.name(),
+                Phrase.of("{}", one.detail()).naming("collection", one.name())));
+      }
     }
-    notes.removeIf(String::isEmpty);
+    notes.removeIf(it -> it.fact().isEmpty());
     listing.printCollections(List.of("COLLECTION", "AUDIT"), rows);
-    listing.printNotices(notes);
+    listing.printNotices(RemarkGroup.of(notes));
     if (audit.verdict().equals("different")) {
       out.println(
           "the web page lists the rows that differ; `millrace verify %s --repair -f FILE` repairs %s"

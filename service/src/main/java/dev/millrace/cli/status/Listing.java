@@ -2,6 +2,7 @@ package dev.millrace.cli.status;
 
 import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.cli.common.Table;
+import dev.millrace.internal.log.RemarkGroup;
 import dev.millrace.progress.TerminalText;
 import dev.millrace.progress.Wording;
 import java.io.PrintStream;
@@ -85,11 +86,11 @@ final class Listing {
     }
   }
 
-  void printNotices(List<String> notices) {
+  void printNotices(List<RemarkGroup> notices) {
     if (shortens) {
       new NoticePrinter(out).printBriefly(notices, "`millrace status --all`");
     } else {
-      new NoticePrinter(out).print(notices);
+      new NoticePrinter(out).printAll(notices);
     }
   }
 

@@ -163,14 +163,7 @@ public final class StatusCommand implements Callable<Integer> {
         pipeline.copy().ifPresent(it -> copies.print(pipeline, it));
         pipeline.audit().ifPresent(it -> AuditStatus.print(pipeline.name(), it, listing));
         printDeadLetters(pipeline);
-        printMessages(
-            listing,
-            "queries miss values in the target of pipeline " + pipeline.name(),
-            pipeline.missingValues().stream().map(it -> it.message()).toList());
-        printMessages(
-            listing,
-            "changes of tables are postponed in the target of pipeline " + pipeline.name(),
-            pipeline.postponedChanges().stream().map(it -> it.message()).toList());
+        NoticeStatus.print(pipeline, instance, listing);
         if (pipeline.state().equals("running") && !pipeline.targetSilent()) {
           selected.stream()
               .filter(it -> it.name().equals(pipeline.name()))
@@ -281,13 +274,6 @@ public final class StatusCommand implements Callable<Integer> {
           .printf(
               "%nthe target of pipeline %s has rejected %s: see `millrace deadletters list`%n",
               pipeline.name(), count == 1 ? "1 document" : "%,d documents".formatted(count));
-    }
-  }
-
-  private void printMessages(Listing listing, String heading, List<String> messages) {
-    if (!messages.isEmpty()) {
-      console.out().printf("%n%s:%n", heading);
-      listing.printNotices(messages);
     }
   }
 }

@@ -6,6 +6,7 @@ import dev.millrace.api.VerificationInfo;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.http.Verifications;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.Failure;
@@ -68,10 +69,13 @@ public final class BackgroundVerifications implements Verifications {
     Thread.ofPlatform()
         .daemon()
         .name("millrace-verify-" + pipeline.name())
-        .start(() -> {
-          last.put(pipeline.name(), run(pipeline));
-          running.remove(pipeline.name());
-        });
+        .start(
+            LogContext.ofPipeline(
+                pipeline.name(),
+                () -> {
+                  last.put(pipeline.name(), run(pipeline));
+                  running.remove(pipeline.name());
+                }));
   }
 
   private VerificationInfo run(PipelineConfig pipeline) {
@@ -117,7 +121,7 @@ public final class BackgroundVerifications implements Verifications {
                   Differing.repair(
                       "`millrace verify --repair`", found.repairable(), found.differing().size())));
     }
-    results.addAll(VerifyReport.reservations(found, noun));
+    VerifyReport.reservations(found, noun).forEach(it -> results.add(it.toString()));
     return new VerificationInfo(
         "done",
         "Compared %,d documents at %s: %s."

@@ -14,6 +14,7 @@ import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -117,7 +118,8 @@ public final class VerifyCommand implements Callable<Integer> {
     selected.forEach(it -> scopes.put(it.name(), it.source().scope(Set.of())::includes));
     for (PipelineConfig one : selected) {
       console.advice().about(one.name());
-      exitCodes.add(verify(config, one, recheckTime));
+      LogContext.ofPipeline(one.name(), () -> exitCodes.add(verify(config, one, recheckTime)))
+          .run();
     }
     // As within one pipeline, a difference outweighs an incomplete comparison.
     return exitCodes.contains(ExitCode.FAILED) ? ExitCode.FAILED : Collections.max(exitCodes);

@@ -5,6 +5,7 @@ import static dev.millrace.progress.Wording.counted;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.NoticePrinter;
+import dev.millrace.internal.log.Remark;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Differing;
@@ -16,6 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Stream;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Presents the findings of a verification as text, JSON and exit code. */
@@ -65,7 +67,7 @@ public final class VerifyReport {
   }
 
   /** Lists the reasons why the target may differ from the source, other than repairable rows. */
-  static List<String> reservations(Findings found, String noun) {
+  static List<Remark> reservations(Findings found, String noun) {
     List<String> lines = new ArrayList<>(Differing.advice(found.differing().values()));
     if (found.undelivered() > 0) {
       lines.add(
@@ -89,8 +91,10 @@ public final class VerifyReport {
       lines.add(
           "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot --keep-rows`");
     }
-    lines.addAll(new MissingValueReport(found.missingValues()).lines());
-    return lines;
+    return Stream.concat(
+            lines.stream().map(Remark::plain),
+            new MissingValueReport(found.missingValues()).remarks().stream())
+        .toList();
   }
 
   private static String abbreviated(String key) {
@@ -107,7 +111,7 @@ public final class VerifyReport {
   void printResult(Console console, boolean terminal) {
     if (terminal) {
       console.printJson(json());
-      new NoticePrinter(console.err()).print(List.of(sentence()));
+      new NoticePrinter(console.err()).print(List.of(Remark.plain(sentence())));
     } else {
       console.err().println(sentence());
       console.printJson(json());

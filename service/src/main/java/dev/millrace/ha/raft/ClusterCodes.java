@@ -29,6 +29,11 @@ public final class ClusterCodes implements CodeSection {
             "MR-STOPPING",
             Reaction.RETRIES,
             "Millrace is stopping while it asks which instance is the leader.",
-            "Nothing."));
+            "Nothing."),
+        new Code(
+            "MR-CLUSTER-STORE",
+            Reaction.RETRIES,
+            "This instance cannot read or change the list of the cluster's members.",
+            "If it lasts, check that the instance reaches the checkpoint store and the other members."));
   }
 }

@@ -8,6 +8,8 @@ import dev.millrace.ha.ClusterView.Role;
 import dev.millrace.ha.Leadership;
 import dev.millrace.ha.Roster;
 import dev.millrace.ha.RosterStore;
+import dev.millrace.internal.log.CodedLog;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.io.IOException;
@@ -97,7 +99,7 @@ public final class RaftLeadership implements Leadership {
         fail(e.failure());
       }
     } catch (RuntimeException | Error e) {
-      LOG.error("internal error in Millrace", e);
+      CodedLog.error(LOG, "MR-INTERNAL", "internal error in Millrace", e);
       fail(Failure.fault(e).failure());
     }
   }
@@ -109,7 +111,7 @@ public final class RaftLeadership implements Leadership {
   }
 
   private void fail(Failure why) {
-    LOG.error("cluster {}: {}: {}", config.name(), why.code(), why.message());
+    CodedLog.error(LOG, why.code(), "cluster {}: {}: {}", config.name(), why.code(), why.message());
     synchronized (monitor) {
       failure = why;
       monitor.notifyAll();
@@ -183,7 +185,8 @@ public final class RaftLeadership implements Leadership {
   private void noteStoreUnavailable(Exception e) {
     steadySince = null;
     if (!isStoreUnavailable) {
-      LOG.warn("cluster {}: {}", config.name(), e.getMessage());
+      Warning.of("MR-CLUSTER-STORE", "cluster {}: {}", config.name(), e.getMessage())
+          .log(RaftLeadership.class);
       isStoreUnavailable = true;
     }
   }

@@ -8,9 +8,10 @@ export const noticesInBrief = ({ postponed_changes: postponed, missing_values: m
   missing.length && "Columns lack " + counted(missing.reduce((sum, it) => sum + it.count, 0), "value")].filter(Boolean).join(". ");
 
 const showGroup = (node, { text, headings, rows }) => {
+  const hasNumbers = headings.map((_, column) => rows.every(row => /^[\d,]+$/.test(row[column])));
   const show = (value, column) => cell => {
     setText(cell, value);
-    cell.classList.toggle("number", headings[column].startsWith("COUNT"));
+    cell.classList.toggle("number", hasNumbers[column]);
     return cell;
   };
   const head = $("thead tr", node);

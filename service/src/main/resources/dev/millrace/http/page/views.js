@@ -7,7 +7,7 @@ export const withoutIndex = ({ views }) => {
   return lacking ? counted(lacking, "view") + " with a missing index" : "";
 };
 
-const withCommandAsCode = advice => advice.replace(/(?<=Run )db\.[^`]*$/, "`$&`");
+const withCommandAsCode = advice => advice.replace(/db\.getCollection\([^`]*\)/, "`$&`");
 
 const cells = view => [
   plain(view.name),

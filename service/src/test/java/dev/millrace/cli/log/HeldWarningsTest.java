@@ -1,55 +1,56 @@
 package dev.millrace.cli.log;
 
+import static dev.millrace.cli.log.WarningEvents.isOld;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.spi.LoggingEvent;
 import ch.qos.logback.core.spi.FilterReply;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.Warning;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class HeldWarningsTest {
-  private static final String MISMATCH = "MR-SQLITE-MISMATCH: column a is NULL";
-
   private final HeldWarnings held = new HeldWarnings();
 
-  private boolean passes(String warning) {
-    LoggingEvent event = new LoggingEvent();
-    event.setLevel(Level.WARN);
-    event.setMessage(warning);
-    return held.decide(event) == FilterReply.NEUTRAL;
+  private boolean passes(Object warning) {
+    return held.decide(WarningEvents.event(warning, "shop")) == FilterReply.NEUTRAL;
   }
 
   @Test
   void holdsRepetitionsAndMismatchesUntilTheRelease() {
-    assertThat(passes("MR-ROWS-KEPT: table a is old. Drop it")).isTrue();
-    assertThat(passes("MR-ROWS-KEPT: table b is old. Drop it")).isFalse();
-    assertThat(passes(MISMATCH)).isFalse();
+    Warning mismatch =
+        Warning.of("MR-SQLITE-MISMATCH", "column a is NULL").risk(Warning.Risk.MISSES_VALUES);
+    assertThat(passes(isOld("a"))).isTrue();
+    assertThat(passes(isOld("DELETE"))).isFalse();
+    assertThat(passes(mismatch)).isFalse();
+
     assertThat(held.release())
-        .containsExactly("MR-ROWS-KEPT: table b is old (advice as above)", MISMATCH);
-    assertThat(passes(MISMATCH)).isTrue();
+        .extracting(Remark::toString)
+        .containsExactly(
+            "MR-ROWS-KEPT: table DELETE is old (advice as above)", mismatch.toString());
+    assertThat(passes(mismatch)).isTrue();
     assertThat(held.release()).isEmpty();
   }
 
   @Test
   void dropsAWarningThatTheCommandHasPrinted() {
-    held.omit(List.of("MR-VIEW-INDEX: view a needs an index"));
+    held.omit(List.of(isOld("a").line()));
 
-    assertThat(passes("MR-VIEW-INDEX: view a needs an index")).isFalse();
-    assertThat(passes("MR-VIEW-INDEX: view b needs an index")).isTrue();
+    assertThat(passes(isOld("a"))).isFalse();
+    assertThat(passes(isOld("b"))).isTrue();
     assertThat(held.release()).isEmpty();
   }
 
-  @Test
-  void neverDelaysAWarningThatPrivateValuesMayBeDelivered() {
-    assertThat(List.of("a", "b"))
-        .allMatch(it -> passes("MR-FIELD-UNKNOWN: no document has field " + it))
-        .allMatch(it -> passes("MR-PRIVATE-UNUSED: no document has field " + it));
+  @ParameterizedTest
+  @EnumSource(names = {"DELETES", "EXPOSES"})
+  void neverDelaysAnUrgentWarning(Warning.Risk risk) {
+    assertThat(List.of("a", "b")).allMatch(it -> passes(isOld(it).risk(risk)));
   }
 
   @Test
-  void neverDelaysTheAnnouncementOfADeletion() {
-    assertThat(List.of("a", "b"))
-        .allMatch(it -> passes("MR-SINK-LEFTOVER: Millrace DELETES table " + it));
+  void neverDelaysThePlainTextOfAPlugin() {
+    assertThat(List.of("a", "b")).allMatch(it -> passes(isOld(it).toString()));
   }
 }

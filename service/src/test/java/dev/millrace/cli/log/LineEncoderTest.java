@@ -3,7 +3,6 @@ package dev.millrace.cli.log;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.LoggingEvent;
 import dev.millrace.config.LogConfig.Format;
 import java.time.Instant;
@@ -11,10 +10,13 @@ import org.junit.jupiter.api.Test;
 
 class LineEncoderTest {
   private static String warn(LineEncoder encoder, String table, int second) {
-    LoggingEvent event = new LoggingEvent();
-    event.setLevel(Level.WARN);
+    return warn(encoder, "shop", table, second);
+  }
+
+  private static String warn(LineEncoder encoder, String pipeline, String table, int second) {
+    LoggingEvent event = WarningEvents.event(WarningEvents.isOld(table), pipeline);
     event.setInstant(Instant.ofEpochSecond(second));
-    event.setMessage("table " + table + " is old. Drop it");
+
     return new String(encoder.encode(event), UTF_8);
   }
 
@@ -31,5 +33,13 @@ class LineEncoderTest {
     LineEncoder json = new LineEncoder(Format.JSON);
     warn(json, "a", 0);
     assertThat(warn(json, "b", 0)).contains("table b is old. Drop it");
+  }
+
+  @Test
+  void eachPipelineGetsItsOwnAdvice() {
+    LineEncoder text = new LineEncoder(Format.TEXT);
+    warn(text, "one", "a", 0);
+
+    assertThat(warn(text, "two", "b", 0)).endsWith("Drop it\n");
   }
 }

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
@@ -14,7 +15,6 @@ import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
-import dev.millrace.sink.WrittenBeside;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchWrite;
@@ -150,7 +150,7 @@ public final class SqlSink extends TableWriter {
     // WrittenBeside supplies an executor with one background thread.
     this.writer =
         new WritingThread(
-            WrittenBeside.thread("millrace-" + pipeline + "-sql"),
+            LogContext.singleThread("millrace-" + pipeline + "-sql"),
             database.name(),
             database::closed);
   }

@@ -1,6 +1,7 @@
 package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Checkpoint;
@@ -60,16 +61,12 @@ import java.util.stream.Stream;
 import org.bson.BsonInvalidOperationException;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@code millrace tables upgrade}. It adds columns for fields to the tables of an older
  * pipeline, and fills them from the stored documents. It also applies changed types and names.
  */
 public final class SqlTableUpgrade implements TableUpgrade {
-  private static final Logger LOG = LoggerFactory.getLogger(SqlTableUpgrade.class);
-
   private static final int ROWS_AT_ONCE = 1_000;
 
   private static final long BYTES_AT_ONCE = 8L << 20;
@@ -391,10 +388,12 @@ public final class SqlTableUpgrade implements TableUpgrade {
           throw e;
         }
         if (attempt == 1) {
-          LOG.warn(
-              "{}: another session uses a table that must change. Millrace tries {} times",
-              database.name(),
-              ATTEMPTS);
+          Warning.of(
+                  "MR-UPGRADE-WAITS",
+                  "{}: another session uses a table that must change",
+                  database.name())
+              .advice("Millrace tries {} times", ATTEMPTS)
+              .log(SqlTableUpgrade.class);
         }
         LockSupport.parkNanos(PAUSE.toNanos());
       }

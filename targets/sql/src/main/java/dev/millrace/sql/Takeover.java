@@ -2,6 +2,7 @@ package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -38,8 +39,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The first transaction of a sink. It stores the new leader's term, so that the writes of former
@@ -52,8 +51,6 @@ import org.slf4j.LoggerFactory;
  * column {@code changed_at}.
  */
 final class Takeover {
-  private static final Logger LOG = LoggerFactory.getLogger(Takeover.class);
-
   /**
    * @param checkpoint where the pipeline resumes; empty for a new pipeline
    */
@@ -210,25 +207,35 @@ final class Takeover {
 
   private void warnOfLayout(Layout layout) {
     if (layout == Layout.DOCUMENTS && config.columns().rules().hasRelatedTables()) {
-      LOG.warn(
-          "{}: `child_tables` and `history` have no effect, because the pipeline's tables have documents alone. To add columns, stop the pipeline and run `millrace tables upgrade`",
-          database.name());
+      Warning.of(
+              "MR-SETTING-IGNORED",
+              "{}: `child_tables` and `history` have no effect, because the pipeline's tables have documents alone",
+              database.name())
+          .advice("To add columns, stop the pipeline and run `millrace tables upgrade`")
+          .log(Takeover.class);
     }
     if (layout == Layout.PARTLY_UPGRADED) {
-      LOG.warn(
-          "{}: some rows have no values in the columns for fields, because `millrace tables upgrade` was interrupted. To complete them, stop the pipeline and run that command again",
-          database.name());
+      Warning.of(
+              "MR-TABLE-INCOMPLETE",
+              "{}: some rows have no values in the columns for fields, because `millrace tables upgrade` was interrupted",
+              database.name())
+          .advice("To complete them, stop the pipeline and run that command again")
+          .log(Takeover.class);
     }
   }
 
   private void warnOfUnversioned(List<Namespace> unversioned) {
     if (!unversioned.isEmpty() && !config.keepsRows()) {
-      LOG.warn(
-          "{}: a snapshot of {} will first DELETE all rows of their tables, because these tables have"
-              + " no version column. To prevent this, stop the pipeline and run for each table:"
-              + " ALTER TABLE … ADD COLUMN version TEXT",
-          database.name(),
-          unversioned);
+      Warning.of(
+              "MR-SNAPSHOT-DELETES",
+              "{}: a snapshot of {} will first DELETE all rows of their tables, because these tables have no version column",
+              database.name(),
+              unversioned)
+          .advice(
+              "To prevent this, stop the pipeline and run for each table: ALTER TABLE … ADD COLUMN version TEXT")
+          .about(unversioned)
+          .risk(Warning.Risk.DELETES)
+          .log(Takeover.class);
     }
   }
 
@@ -246,11 +253,13 @@ final class Takeover {
             catalog.inventory().filled(replicated.values()),
             "stop the pipeline now and choose")
         .ifPresent(rows ->
-            LOG.warn(
-                "{}: {}: {}",
-                database.dialect().code(AdoptedTables.OVERWRITE_CODE),
-                database.name(),
-                rows));
+            Warning.of(
+                    database.dialect().code(AdoptedTables.OVERWRITE_CODE),
+                    "{}: {}",
+                    database.name(),
+                    rows)
+                .risk(Warning.Risk.DELETES)
+                .log(Takeover.class));
   }
 
   /**

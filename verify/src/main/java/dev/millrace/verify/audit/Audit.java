@@ -2,6 +2,7 @@ package dev.millrace.verify.audit;
 
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.table.TableView;
@@ -57,7 +58,10 @@ public final class Audit implements AutoCloseable {
     this.schedule = new Schedule(settings.interval());
     this.counts = new RowCountCheck(settings.rate());
     this.thread =
-        Thread.ofPlatform().daemon().name("millrace-audit-" + pipeline.name()).unstarted(this::run);
+        Thread.ofPlatform()
+            .daemon()
+            .name("millrace-audit-" + pipeline.name())
+            .unstarted(LogContext.ofPipeline(pipeline.name(), this::run));
   }
 
   /** Reads what an audit of any instance has stored beside the checkpoint. */

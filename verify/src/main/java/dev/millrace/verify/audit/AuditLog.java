@@ -1,5 +1,6 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -53,24 +54,28 @@ final class AuditLog {
       return;
     }
     found.addAndGet(rows.size());
-    LOG.warn(
-        "MR-AUDIT-DIFFERENCE: pipeline {}: rows of {} differ from the source: {} missing, {} different, {} extra (_id {}). {}{}{}",
-        pipeline,
-        collection,
-        count(rows, Difference.MISSING),
-        count(rows, Difference.DIFFERENT),
-        count(rows, Difference.EXTRA),
-        examples(rows),
-        Differing.repair(
-            repair ? "Millrace" : "`millrace verify %s --repair -f FILE`".formatted(pipeline),
-            rows.stream().filter(it -> it.obstacle().isEmpty()).count(),
-            rows.size()),
-        repair && count(rows, Difference.EXTRA) > 0
-            ? "; it deletes extra rows at the end of the pass"
-            : "",
-        advice.stream()
-            .map(it -> "; " + it.replaceAll("\\p{Cntrl}", "?"))
-            .collect(Collectors.joining()));
+    Warning.of(
+            "MR-AUDIT-DIFFERENCE",
+            "pipeline {}: rows of {collection} differ from the source: {count} missing, {count} different, {count} extra (_id {id}). {}{}{}",
+            pipeline,
+            collection,
+            count(rows, Difference.MISSING),
+            count(rows, Difference.DIFFERENT),
+            count(rows, Difference.EXTRA),
+            examples(rows),
+            Differing.repair(
+                repair ? "Millrace" : "`millrace verify %s --repair -f FILE`".formatted(pipeline),
+                rows.stream().filter(it -> it.obstacle().isEmpty()).count(),
+                rows.size()),
+            repair && count(rows, Difference.EXTRA) > 0
+                ? "; it deletes extra rows at the end of the pass"
+                : "",
+            advice.stream()
+                .map(it -> "; " + it.replaceAll("\\p{Cntrl}", "?"))
+                .collect(Collectors.joining()))
+        .risk(
+            repair && count(rows, Difference.EXTRA) > 0 ? Warning.Risk.DELETES : Warning.Risk.NONE)
+        .log(AuditLog.class);
   }
 
   private static long count(List<ConfirmedDifference> rows, Difference how) {
@@ -98,7 +103,11 @@ final class AuditLog {
   }
 
   void tooManyExtra(Namespace collection, long rows) {
-    LOG.warn("MR-AUDIT-DELETES: pipeline {}: {}", pipeline, decision(pipeline, collection, rows));
+    Warning.of(
+            "MR-AUDIT-DELETES", "pipeline {}: {}", pipeline, decision(pipeline, collection, rows))
+        .about(collection)
+        .risk(Warning.Risk.DELETES)
+        .log(AuditLog.class);
   }
 
   static String decision(String pipeline, Namespace collection, long rows) {
@@ -114,11 +123,13 @@ final class AuditLog {
    * @param what continues "the audit …"
    */
   void failed(String what, String error) {
-    LOG.warn(
-        "MR-AUDIT-FAILED: pipeline {}: the audit {}, and tries again; delivery continues. {}",
-        pipeline,
-        what,
-        error);
+    Warning.of(
+            "MR-AUDIT-FAILED",
+            "pipeline {}: the audit {}, and tries again; delivery continues. {}",
+            pipeline,
+            what,
+            error)
+        .log(AuditLog.class);
   }
 
   void debug(Throwable error) {

@@ -1,5 +1,6 @@
 package dev.millrace.verify.audit;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -215,7 +216,7 @@ final class Session {
     String error = AuditLog.describe(e);
     if ((!mayPass || times >= ERRORS_BEFORE_WARNING) && !error.equals(results.error(name))) {
       results.error(name, Optional.of(error));
-      context.log().failed("cannot compare " + name, error);
+      LogContext.runFor(name, () -> context.log().failed("cannot compare " + name, error));
     }
   }
 

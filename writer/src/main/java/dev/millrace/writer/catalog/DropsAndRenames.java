@@ -1,6 +1,7 @@
 package dev.millrace.writer.catalog;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -17,8 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drops and renames tables without a transaction. Each drop or rename, called a <em>step</em>, is
@@ -35,8 +34,6 @@ import org.slf4j.LoggerFactory;
  */
 @Unlisted
 public final class DropsAndRenames {
-  private static final Logger LOG = LoggerFactory.getLogger(DropsAndRenames.class);
-
   private final StorageCalls calls;
   private final TableOptions options;
   private final TableEntries entries;
@@ -278,9 +275,11 @@ public final class DropsAndRenames {
       aside = storage.tableName("_" + aside);
     }
     calls.renameTable(moving.table(), aside);
-    LOG.warn(
-        "MR-ROWS-KEPT: {}: another collection has this name now. The rows of the former collection are kept in table {}",
-        collection,
-        aside);
+    Warning.of(
+            "MR-ROWS-KEPT",
+            "{collection}: another collection has this name now. The rows of the former collection are kept in table {table}",
+            collection,
+            aside)
+        .log(DropsAndRenames.class);
   }
 }

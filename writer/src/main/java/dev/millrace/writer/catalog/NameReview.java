@@ -1,32 +1,28 @@
 package dev.millrace.writer.catalog;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.NameWarnings;
 import dev.millrace.table.TableName;
 import dev.millrace.writer.storage.TableEntry;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Warns if the names of existing tables differ from those that {@code sink.table} would give them.
  */
 @Unlisted
 public final class NameReview {
-  private static final Logger LOG = LoggerFactory.getLogger(NameReview.class);
-
   /** The setting {@code sink.table}, which may have placeholders such as {@code {collection}}. */
   private final TableName template;
 
   private final TableEntries entries;
-  private final Set<Finding> logged = new HashSet<>();
+  private final WarnOnce once = new WarnOnce(NameReview.class);
 
   public NameReview(TableName template, TableEntries entries) {
     this.template = template;
@@ -73,11 +69,7 @@ public final class NameReview {
 
   /** Logs the warnings that have not been logged before. */
   void log(List<Finding> warnings) {
-    for (Finding warning : warnings) {
-      if (logged.add(warning)) {
-        LOG.warn("{}: {}", warning.code(), warning.message());
-      }
-    }
+    warnings.forEach(once::warn);
   }
 
   private String configured(Namespace collection) {

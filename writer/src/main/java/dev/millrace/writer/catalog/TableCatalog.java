@@ -1,6 +1,7 @@
 package dev.millrace.writer.catalog;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -15,14 +16,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Chooses a table name for each collection, creates the tables, and detects missing tables. */
 @Unlisted
 public final class TableCatalog {
-  private static final Logger LOG = LoggerFactory.getLogger(TableCatalog.class);
-
   private final StorageCalls calls;
 
   /** The setting {@code sink.table}, which may have placeholders such as {@code {collection}}. */
@@ -157,12 +154,13 @@ public final class TableCatalog {
     String table = entries.claim(collection);
     review.warnIfNameWasTaken(collection, table);
     if (template.isConstant() && !table.equals(entries.configuredName(collection))) {
-      LOG.warn(
-          "{}: collection {} is written to table {}, because the name {} is already in use",
-          calls.errorCode("TABLE-NAME"),
-          collection,
-          table,
-          template.template());
+      Warning.of(
+              calls.errorCode("TABLE-NAME"),
+              "collection {collection} is written to table {table}, because the name {} is already in use",
+              collection,
+              table,
+              template.template())
+          .log(TableCatalog.class);
     }
     return table;
   }

@@ -1,6 +1,8 @@
 package dev.millrace.writer.columns;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.views.NumberedId;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
@@ -84,11 +86,20 @@ public final class TextIds {
   }
 
   public static String warning(TableColumns table) {
-    return "a join with column id of table %s misses some rows, because id has their `_id` in quotes or as JSON. Run `millrace snapshot` for %s: it adds column %s to join by"
-        .formatted(
-            table.name(),
+    return warning("JOIN", table).message().toString();
+  }
+
+  @Internal
+  public static Warning warning(String code, TableColumns table) {
+    return Warning.of(
+            code,
+            "a join with column id of table {table} misses some rows, because id has their `_id` in quotes or as JSON",
+            table.name())
+        .advice(
+            "Run `millrace snapshot` for {collection}: it adds column {} to join by",
             table.namespace(),
-            table.column(FieldRules.ID).isPresent() ? "_id_text" : "_id");
+            table.column(FieldRules.ID).isPresent() ? "_id_text" : "_id")
+        .about(table.namespace());
   }
 
   /**

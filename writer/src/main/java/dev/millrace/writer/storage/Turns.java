@@ -1,5 +1,6 @@
 package dev.millrace.writer.storage;
 
+import dev.millrace.internal.log.LogContext;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -44,7 +45,8 @@ public final class Turns {
       worker.run();
       return;
     }
-    try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+    try (ExecutorService threads =
+        Executors.newThreadPerTaskExecutor(LogContext.inheriting(Thread.ofVirtual()))) {
       Stream.generate(() -> CompletableFuture.runAsync(worker, threads))
           .limit(Math.min(tasks.size(), MAX_TASKS_IN_FLIGHT))
           .toList()

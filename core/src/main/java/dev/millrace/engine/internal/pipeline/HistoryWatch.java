@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.internal.OplogForecast;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
@@ -78,13 +79,17 @@ public final class HistoryWatch {
         left >= 0 && left < OplogForecast.SHORT_SECONDS && lag > Math.min(left, USUAL_LAG_SECONDS);
     if (isInDanger && checksSinceWarning >= CHECKS_BETWEEN_WARNINGS) {
       checksSinceWarning = 0;
-      LOG.warn(
-          "MR-HISTORY-SHORT: {} changes from its oplog that pipeline {} has not delivered yet; its lag is {} s. Make the target available or faster, or enlarge the oplog with replSetResizeOplog (on Atlas: the cluster's setting Minimum Oplog Window)",
-          left == 0
-              ? "MongoDB has removed or is about to remove"
-              : "in about %d min MongoDB will remove".formatted(Math.ceilDiv(left, 60)),
-          pipeline,
-          lag);
+      Warning.of(
+              "MR-HISTORY-SHORT",
+              "{} changes from its oplog that pipeline {} has not delivered yet; its lag is {} s",
+              left == 0
+                  ? "MongoDB has removed or is about to remove"
+                  : "in about %d min MongoDB will remove".formatted(Math.ceilDiv(left, 60)),
+              pipeline,
+              lag)
+          .advice(
+              "Make the target available or faster, or enlarge the oplog with replSetResizeOplog (on Atlas: the cluster's setting Minimum Oplog Window)")
+          .log(HistoryWatch.class);
     }
   }
 

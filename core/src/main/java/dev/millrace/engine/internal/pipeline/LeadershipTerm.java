@@ -5,6 +5,7 @@ import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.OwningSink;
 import dev.millrace.internal.owner.Run;
@@ -222,10 +223,12 @@ public final class LeadershipTerm {
   }
 
   private Begun raiseTerm(CheckpointStore store, Begun begun, Term above) {
-    LOG.warn(
-        "MR-STATE-BEHIND: the target was written in term {}, but the newest term in the checkpoint store is {}: the checkpoint store was lost or restored from a backup. Millrace resumes from the state that the target stores",
-        above,
-        begun.term());
+    Warning.of(
+            "MR-STATE-BEHIND",
+            "the target was written in term {}, but the newest term in the checkpoint store is {}: the checkpoint store was lost or restored from a backup. Millrace resumes from the state that the target stores",
+            above,
+            begun.term())
+        .log(LeadershipTerm.class);
     Begun raised = begun;
     while (raised.term().compareTo(above) <= 0) {
       raised = store.begin(owner);

@@ -4,6 +4,9 @@ import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
+import dev.millrace.internal.log.CodedLog;
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Ownership;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -121,7 +124,8 @@ public final class Pipeline implements AutoCloseable {
   }
 
   private Thread thread(String role, Stage stage) {
-    Thread thread = new Thread(() -> run(stage), "millrace-" + name + "-" + role);
+    Thread thread =
+        new Thread(LogContext.ofPipeline(name, () -> run(stage)), "millrace-" + name + "-" + role);
     thread.setDaemon(true);
     return thread;
   }
@@ -148,7 +152,7 @@ public final class Pipeline implements AutoCloseable {
       ended.complete(Optional.of(Failure.outOfMemory(e)));
     } catch (RuntimeException | Error e) {
       if (!closing) {
-        LOG.error("pipeline {}: internal error in Millrace", name, e);
+        CodedLog.error(LOG, "MR-INTERNAL", "pipeline {}: internal error in Millrace", name, e);
       }
       ended.complete(Optional.of(Failure.fault(e)));
     }
@@ -182,10 +186,11 @@ public final class Pipeline implements AutoCloseable {
     }
     boolean open = parts.deliverer().hasOpenWork() && !endedOnRequest();
     if (orderly && (!drained || !saved || open)) {
-      LOG.warn(
-          "pipeline {}: stopped before the target confirmed all changes; the next start may deliver"
-              + " the last changes again, unless the target stores the resume position itself",
-          name);
+      Warning.of(
+              "MR-STOP-UNCONFIRMED",
+              "pipeline {}: stopped before the target confirmed all changes; the next start may deliver the last changes again, unless the target stores the resume position itself",
+              name)
+          .log(Pipeline.class);
     }
     if (orderly && saved) {
       // The checkpoint store may be elsewhere, so the target may still not answer.

@@ -5,7 +5,6 @@ import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.SettingChanges;
-import dev.millrace.engine.internal.pipeline.StartDecision.Notice;
 import dev.millrace.engine.internal.pipeline.StartFacts.History;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.DocumentFingerprints;
@@ -13,6 +12,7 @@ import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.internal.exact.TimedSource;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.Ownership;
 import dev.millrace.internal.owner.PipelineIdentity;
@@ -23,6 +23,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Landmark;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.MillraceException;
@@ -217,20 +218,19 @@ public record PipelineStart(
       case StartDecision.Stop(Failure.Fatal reason) -> throw new MillraceException(reason, null);
       case StartDecision.Wait(Failure.Transient reason) ->
           throw new MillraceException(reason, null);
-      case StartDecision.Begin(CopyState snapshots, List<Notice> notices) -> {
+      case StartDecision.Begin(CopyState snapshots, List<Finding> notices) -> {
         notices.forEach(it -> log(plan, it));
-        settings.warnings().forEach(it -> log(plan, new Notice(true, it.code(), it.message())));
+        settings.warnings().forEach(it -> log(plan, it));
         yield snapshots;
       }
     };
   }
 
-  private static void log(PipelinePlan plan, Notice notice) {
-    String code = notice.code().isEmpty() ? "" : notice.code() + ": ";
-    if (notice.isWarning()) {
-      LOG.warn("{}pipeline {}: {}", code, plan.name(), notice.text());
+  private static void log(PipelinePlan plan, Finding notice) {
+    if (notice.level() == Finding.Level.OK) {
+      LOG.info("pipeline {}: {}", plan.name(), notice.message());
     } else {
-      LOG.info("{}pipeline {}: {}", code, plan.name(), notice.text());
+      Warning.from(notice).in("pipeline " + plan.name()).log(PipelineStart.class);
     }
   }
 

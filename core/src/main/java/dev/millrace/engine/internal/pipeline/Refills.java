@@ -1,9 +1,11 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.CopyPlan.Overwrite;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import java.util.Collection;
@@ -72,8 +74,7 @@ final class Refills {
    *
    * @param notices receives what to log
    */
-  static CopyState ofEmptyTables(
-      CopyState copy, StartFacts facts, List<StartDecision.Notice> notices) {
+  static CopyState ofEmptyTables(CopyState copy, StartFacts facts, List<Finding> notices) {
     // A checkpoint of an older Millrace does not record whether events have added rows. In that
     // case, assume that the table has had rows if its collection may have documents.
     Predicate<Namespace> mayHaveHadRows =
@@ -94,11 +95,12 @@ final class Refills {
       return copy.updating(withRows);
     }
     notices.add(
-        new StartDecision.Notice(
-            true,
-            "MR-SINK-EMPTY",
-            "Millrace takes a new snapshot of %s, because the target has an empty table that has had rows"
-                .formatted(names(emptied))));
+        Warning.of(
+                "MR-SINK-EMPTY",
+                "Millrace takes a new snapshot of {collection}, because the target has an empty table that has had rows",
+                names(emptied))
+            .about(emptied)
+            .finding());
     return copy.updating(withRows).again(emptied);
   }
 

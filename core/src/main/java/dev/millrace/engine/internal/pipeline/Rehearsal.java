@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
@@ -61,7 +62,9 @@ public final class Rehearsal {
         // follower, so do not warn.
         return true;
       }
-      LOG.warn(
+      CodedLog.warn(
+          LOG,
+          e.failure(),
           "pipeline {}: this follower could not take over from the leader now: {}",
           plan.name(),
           e.getMessage());

@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
@@ -212,7 +213,9 @@ final class SaveStage implements Stage {
       failedAt = now;
       metrics.retries.increment();
       if (!isStoreFailing && !isDraining()) {
-        LOG.warn(
+        CodedLog.warn(
+            LOG,
+            e.failure(),
             "pipeline {}: cannot save the resume position, but continues to deliver changes: {}",
             pipeline,
             e.getMessage());

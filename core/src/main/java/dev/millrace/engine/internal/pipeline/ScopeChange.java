@@ -1,9 +1,11 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Map;
@@ -22,8 +24,7 @@ final class ScopeChange {
   /**
    * @param notices receives what to log
    */
-  static CopyState adapt(
-      CopyState copy, StartFacts.History history, List<StartDecision.Notice> notices) {
+  static CopyState adapt(CopyState copy, StartFacts.History history, List<Finding> notices) {
     String before = history.stored().orElseThrow().scope();
     String now = history.scope();
     if (DocumentFingerprints.hasViews(before) && !DocumentFingerprints.hasViews(now)) {
@@ -37,9 +38,11 @@ final class ScopeChange {
     RuleChanges rules = new RuleChanges(history);
     if (!copy.active()) {
       notices.add(
-          warning(
-              "Millrace applies the new settings to new changes only, and does not correct what the target already has",
-              rules.settingsOf(Set.of())));
+          Warning.of(
+                  "MR-SETTING-CHANGED",
+                  "Millrace applies the new settings to new changes only, and does not correct what the target already has, because {} has changed",
+                  rules.settingsOf(Set.of()))
+              .finding());
       return copy;
     }
     Set<Namespace> changed = new TreeSet<>();
@@ -52,16 +55,16 @@ final class ScopeChange {
 
     boolean sparesAny = changed.removeIf(name -> !rules.affect(name));
     if (!sparesAny && stored.byPattern().isEmpty() && wanted.byPattern().isEmpty()) {
-      notices.add(newSnapshotWarning("all collections", rules.settingsOf(changed)));
+      notices.add(newSnapshotWarning("all collections", changed, rules));
       return copy.lost();
     }
     if (DocumentFingerprints.describeSameDocuments(before, now)) {
       changed.stream()
           .filter(view -> wanted.byPattern().containsKey(view.toString()))
           .map("view %s needs a snapshot, because its definition has changed"::formatted)
-          .forEach(text -> notices.add(new StartDecision.Notice(false, "", text)));
+          .forEach(text -> notices.add(Finding.ok(text)));
     } else if (!changed.isEmpty()) {
-      notices.add(newSnapshotWarning(Refills.names(changed), rules.settingsOf(changed)));
+      notices.add(newSnapshotWarning(Refills.names(changed), changed, rules));
     }
     return copy.again(changed).unlisted();
   }
@@ -70,7 +73,7 @@ final class ScopeChange {
    * Stops following the views of a pipeline that now follows collections. Their names can still
    * match, and a view would then look like a collection that was dropped.
    */
-  private static CopyState withoutViews(CopyState copy, List<StartDecision.Notice> notices) {
+  private static CopyState withoutViews(CopyState copy, List<Finding> notices) {
     Map<Namespace, CollectionCopy> views = new TreeMap<>();
     copy.collections()
         .forEach((name, it) -> {
@@ -80,23 +83,26 @@ final class ScopeChange {
         });
     if (!views.isEmpty()) {
       notices.add(
-          new StartDecision.Notice(
-              true,
-              "MR-SINK-LEFTOVER",
-              "the rows of %s stay in the target and get no changes, because this pipeline no longer follows views. To keep them current, follow them with --views in another pipeline"
-                  .formatted(Refills.names(views.keySet()))));
+          Warning.of(
+                  "MR-SINK-LEFTOVER",
+                  "the rows of {view} stay in the target and get no changes, because this pipeline no longer follows views",
+                  Refills.names(views.keySet()))
+              .advice("To keep them current, follow them with --views in another pipeline")
+              .about(views.keySet())
+              .finding());
     }
     return copy.updating(views);
   }
 
-  private static StartDecision.Notice newSnapshotWarning(String collections, String settings) {
-    return warning(
-        "Millrace takes a new snapshot of %s and then DELETES documents from the target that the source lacks or a filter excludes (unless it reports MR-ROWS-KEPT)"
-            .formatted(collections),
-        settings);
-  }
-
-  private static StartDecision.Notice warning(String effect, String settings) {
-    return new StartDecision.Notice(true, "", effect + ", because " + settings + " has changed");
+  private static Finding newSnapshotWarning(
+      String names, Set<Namespace> changed, RuleChanges rules) {
+    return Warning.of(
+            "MR-SNAPSHOT-DELETES",
+            "Millrace takes a new snapshot of {} and then DELETES documents from the target that the source lacks or a filter excludes (unless it reports MR-ROWS-KEPT), because {} has changed",
+            names,
+            rules.settingsOf(changed))
+        .about(changed)
+        .risk(Warning.Risk.DELETES)
+        .finding();
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -20,7 +21,7 @@ sealed interface StartDecision {
    * @param snapshots the snapshot progress of all collections, with the new snapshots pending
    * @param notices what to log about the new snapshots
    */
-  record Begin(CopyState snapshots, List<Notice> notices) implements StartDecision {}
+  record Begin(CopyState snapshots, List<Finding> notices) implements StartDecision {}
 
   /** The pipeline must not start yet, and tries again. */
   record Wait(Failure.Transient reason) implements StartDecision {}
@@ -28,16 +29,9 @@ sealed interface StartDecision {
   /** The pipeline must not start until a person has decided. */
   record Stop(Failure.Fatal reason) implements StartDecision {}
 
-  /**
-   * A line for the log.
-   *
-   * @param code the message's code, such as {@code MR-SINK-EMPTY}; empty if it has none
-   */
-  record Notice(boolean isWarning, String code, String text) {}
-
   static StartDecision of(StartFacts facts) {
     StartFacts.History history = facts.history();
-    List<Notice> notices = new ArrayList<>();
+    List<Finding> notices = new ArrayList<>();
     CopyState progress = facts.progress();
     // progress.active() means that the pipeline takes snapshots at all.
     if (history.isLost() && progress.active()) {

@@ -2,6 +2,7 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.OwningSink;
 import dev.millrace.model.Term;
@@ -71,7 +72,11 @@ public final class StopRecord {
             LOG.debug("pipeline {}: could not store that it stopped", plan.name(), e);
           }
         },
-        Thread.ofPlatform().daemon().name("millrace-" + plan.name() + "-stop")::start);
+        work ->
+            Thread.ofPlatform()
+                .daemon()
+                .name("millrace-" + plan.name() + "-stop")
+                .start(LogContext.inherited(work)));
   }
 
   private static void releaseTerm(PipelinePlan plan, Term term) {

@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.BufferingSink;
@@ -157,7 +158,8 @@ public final class TargetWatchdog {
     lastSlowNanos = now;
     if (!hasWarned) {
       hasWarned = true;
-      LOG.warn("pipeline {}: {}: {}", pipeline, CODE, describe(waited).message());
+      Failure silence = describe(waited);
+      CodedLog.warn(LOG, silence, "pipeline {}: {}: {}", pipeline, CODE, silence.message());
     }
     RecoveringSink sink = connections.recoveringSink;
     if (sink == null || Math.min(waited.toNanos(), now - lastProgressNanos) < limit.toNanos()) {

@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
@@ -13,16 +14,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Begins and cancels snapshots when the change stream reports that a collection was created,
  * dropped or renamed. {@link SnapshotCatalog} lists the rules, and applies those for a listing.
  */
 final class CatalogEvents {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotCatalog.class);
-
   private final SnapshotCatalog catalog;
   private final SnapshotContext context;
   private final SnapshotProgress progress;
@@ -84,9 +81,14 @@ final class CatalogEvents {
   private void warnIfRowsAreForeign(Namespace name) {
     CollectionSnapshot it = progress.find(name);
     if (it != null && it.copy().isFound() && !context.sink().keptRows().any()) {
-      LOG.warn(
-          "MR-SINK-LEFTOVER: unless the target is MongoDB, Millrace DELETES the documents of {} that the target had before this pipeline, because the source now has a collection with that name. If you need them, exclude the collection, and restore deleted ones from a backup of the target",
-          name);
+      Warning.of(
+              "MR-SINK-LEFTOVER",
+              "unless the target is MongoDB, Millrace DELETES the documents of {collection} that the target had before this pipeline, because the source now has a collection with that name",
+              name)
+          .advice(
+              "If you need them, exclude the collection, and restore deleted ones from a backup of the target")
+          .risk(Warning.Risk.DELETES)
+          .log(SnapshotCatalog.class);
     }
   }
 

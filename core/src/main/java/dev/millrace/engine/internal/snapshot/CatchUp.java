@@ -2,6 +2,7 @@ package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.engine.internal.snapshot.ReplayStream.Page;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
@@ -19,8 +20,6 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Delivers the changes that collections have missed while they were suspended. A collection with a
@@ -34,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * revision shows how much of that progress the target has stored.
  */
 final class CatchUp {
-  private static final Logger LOG = LoggerFactory.getLogger(CatchUp.class);
   private static final long RETRY_AFTER = TimeUnit.SECONDS.toNanos(5);
   private static final long STREAM_PAUSE_NANOS = TimeUnit.SECONDS.toNanos(1);
   private static final int NEAR_SECONDS = 2;
@@ -164,11 +162,13 @@ final class CatchUp {
   private void recover(Failed failed, long now) {
     Failure failure = failed.failure();
     if (failure instanceof Failure.Transient) {
-      LOG.warn(
-          "{}: reading the missed changes of {} failed, and is retried: {}",
-          failure.code(),
-          resumedGaps().keySet(),
-          failure.message());
+      Warning.of(
+              failure.code(),
+              "reading the missed changes of {} failed, and is retried: {}",
+              resumedGaps().keySet(),
+              failure.message())
+          .about(resumedGaps().keySet())
+          .log(CatchUp.class);
       state = new Idle(now + RETRY_AFTER);
       return;
     }
@@ -186,10 +186,12 @@ final class CatchUp {
   }
 
   private void takeSnapshot(Namespace name, String reason) {
-    LOG.warn(
-        "a new snapshot replaces the remaining changes that {} missed while it was suspended, because {}",
-        name,
-        reason);
+    Warning.of(
+            "MR-SNAPSHOT-AGAIN",
+            "a new snapshot replaces the remaining changes that {collection} missed while it was suspended, because {}",
+            name,
+            reason)
+        .log(CatchUp.class);
     catalog.requestNewSnapshot(Objects.requireNonNull(progress.find(name)));
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.snapshot;
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
@@ -16,8 +17,6 @@ import dev.millrace.source.CopySource.Span;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a changed filter that matches no document from emptying a table. Such a filter is usually
@@ -28,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * into a delete. The snapshot makes up for them.
  */
 final class FilterGuard {
-  private static final Logger LOG = LoggerFactory.getLogger(FilterGuard.class);
-
   /**
    * How long the stream waits for the first results, so that a correct filter skips no change. A
    * search can read a whole collection, and the other collections must not wait for that.
@@ -185,14 +182,18 @@ final class FilterGuard {
 
   private void report(CollectionSnapshot it) {
     if (reported.add(it.namespace) || it.copy().status() != Status.UNREADABLE) {
-      String reason =
-          Reason.Kind.FILTER_HELD
-              .with(
-                  "the changed filter would DELETE every row of %s, because it matches no document. The rows stay, and get no changes, until a document matches. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot %s`"
-                      .formatted(it.namespace, Shell.word(it.namespace.toString())))
-              .encoded();
-      LOG.warn("{}", reason);
-      update(it, it.copy().withStatus(Status.UNREADABLE, reason));
+      Warning warning =
+          Warning.of(
+                  "MR-FILTER-HELD",
+                  "the changed filter would DELETE every row of {collection}, because it matches no document",
+                  it.namespace)
+              .advice(
+                  "The rows stay, and get no changes, until a document matches. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot {collection}`",
+                  Shell.word(it.namespace.toString()))
+              .risk(Warning.Risk.DELETES);
+      warning.log(FilterGuard.class);
+      Reason reason = Reason.Kind.FILTER_HELD.with(warning.message().toString());
+      update(it, it.copy().withStatus(Status.UNREADABLE, reason.encoded()));
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -8,10 +10,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Recovery;
 import dev.millrace.sink.internal.KeptRows;
-import java.util.HashSet;
-import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether rows are removed from the target because MongoDB does not have their documents.
@@ -29,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * resets and sweeps, because it obeys a flag in them that forbids removals.
  */
 final class Removals {
-  private static final Logger LOG = LoggerFactory.getLogger(Removals.class);
-
   private final KeptRows keptRows;
   private final SinkTraits sink;
   private final SnapshotProgress progress;
@@ -40,7 +36,7 @@ final class Removals {
    * The collections for which a warning was logged that a refresh left a row without a document in
    * place. Refreshes are retried, so each collection gets only one warning.
    */
-  private final Set<Namespace> warnedOfRefresh = new HashSet<>();
+  private final WarnOnce refreshWarnings = new WarnOnce(Removals.class);
 
   Removals(SinkTraits sink, SnapshotProgress progress, Announcements announcements) {
     this.keptRows = sink.keptRows();
@@ -73,10 +69,13 @@ final class Removals {
       return;
     }
     if (removes) {
-      LOG.warn(
-          "the requested snapshot of {} will DELETE every row whose document no longer exists, also those that the settings keep ({})",
-          it.namespace,
-          keptRows.settings());
+      Warning.of(
+              "MR-SNAPSHOT-DELETES",
+              "the requested snapshot of {collection} will DELETE every row whose document no longer exists, also those that the settings keep ({})",
+              it.namespace,
+              keptRows.settings())
+          .risk(Warning.Risk.DELETES)
+          .log(Removals.class);
     }
     it.update(it.copy().with(it.copy().recovery().withRemovalRequested(removes)));
     progress.changed();
@@ -111,7 +110,7 @@ final class Removals {
     boolean isRoutine =
         keptRows.ofDeletedDocuments() && ClusterTime.isOfScan(copy.generation().since());
     if (keepsRows(copy) && !isRoutine) {
-      warn(name);
+      rowsKept(name).log(Removals.class);
     }
   }
 
@@ -166,20 +165,22 @@ final class Removals {
     if (change.document() != null || !keptRows.any() || (it != null && hasNoKeptRows(it.copy()))) {
       return true;
     }
-    if (warnedOfRefresh.add(change.namespace())) {
-      warn(change.namespace());
-    }
+    refreshWarnings.warn(change.namespace(), () -> rowsKept(change.namespace()));
     return false;
   }
 
-  private void warn(Namespace name) {
-    LOG.warn(
-        "MR-ROWS-KEPT: rows and dead letters of {} whose documents no longer exist stay in the target, because the settings keep such rows ({}). They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot {}`, or drop the table of a dropped collection. A document that left MongoDB before Millrace could deliver it has no row",
-        name,
-        keptRows.settings(),
-        keptRows.ofDeletedDocuments()
-            ? ""
-            : " Rows whose delete Millrace has missed, or that a new filter excludes, stay too.",
-        name);
+  private Warning rowsKept(Namespace name) {
+    return Warning.of(
+            "MR-ROWS-KEPT",
+            "rows and dead letters of {collection} whose documents no longer exist stay in the target, because the settings keep such rows ({})",
+            name,
+            keptRows.settings())
+        .advice(
+            "They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot {collection}`, or drop the table of a dropped collection. A document that left MongoDB before Millrace could deliver it has no row",
+            keptRows.ofDeletedDocuments()
+                ? ""
+                : " Rows whose delete Millrace has missed, or that a new filter excludes, stay too.",
+            name)
+        .risk(Warning.Risk.DELETES);
   }
 }

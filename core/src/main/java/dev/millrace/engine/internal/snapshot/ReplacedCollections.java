@@ -1,12 +1,11 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notices collections that are replaced, as by {@code $out}, more often than a snapshot can read
@@ -15,8 +14,6 @@ import org.slf4j.LoggerFactory;
  * waiting for it.
  */
 final class ReplacedCollections {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplacedCollections.class);
-
   static final String REASON =
       Reason.Kind.REPLACED
           .with(
@@ -67,10 +64,12 @@ final class ReplacedCollections {
       Attempt next = last.next(uuid, now);
       attempts.put(name, next);
       if (next.lost() == REPORTED_AFTER) {
-        LOG.warn(
-            "MR-SNAPSHOT-REPLACED: collection {} stays incomplete in the target, because {}",
-            name,
-            REASON);
+        Warning.of(
+                "MR-SNAPSHOT-REPLACED",
+                "collection {collection} stays incomplete in the target, because {}",
+                name,
+                REASON)
+            .log(ReplacedCollections.class);
       }
     }
   }

@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.snapshot;
 import dev.millrace.engine.internal.snapshot.CollectionSnapshot.Presence;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
@@ -17,8 +18,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides from listings and events when the snapshot of a collection begins or is cancelled. The
@@ -47,8 +46,6 @@ import org.slf4j.LoggerFactory;
  * again()} returns that state.
  */
 final class SnapshotCatalog {
-  private static final Logger LOG = LoggerFactory.getLogger(SnapshotCatalog.class);
-
   static final String NO_STREAM =
       "a view or a time-series collection; to copy a view, "
           + SkippedViews.CURE
@@ -275,9 +272,14 @@ final class SnapshotCatalog {
       // Only the target has this collection. Keep its rows, which may belong to another pipeline
       // that writes to the same target, and warn at the first listing.
       if (!progress.isListed()) {
-        LOG.warn(
-            "MR-SINK-LEFTOVER: old documents of {} stay in the target, although the source has no such collection, because Millrace has no record of writing them. If the source creates that collection, Millrace can DELETE them, unless the target is MongoDB. To keep them, exclude it from the pipeline. If you do not need them, delete their table or topic",
-            it.namespace);
+        Warning.of(
+                "MR-SINK-LEFTOVER",
+                "old documents of {collection} stay in the target, although the source has no such collection, because Millrace has no record of writing them",
+                it.namespace)
+            .advice(
+                "If the source creates that collection, Millrace can DELETE them, unless the target is MongoDB. To keep them, exclude it from the pipeline. If you do not need them, delete their table or topic")
+            .risk(Warning.Risk.DELETES)
+            .log(SnapshotCatalog.class);
       }
       return;
     }
@@ -296,9 +298,13 @@ final class SnapshotCatalog {
     if (!isMissingWithoutEvent(it, time)) {
       it.markMissing(time);
     } else if (isViewOrTimeSeries && mayHaveRowsOfView(it)) {
-      LOG.warn(
-          "MR-SINK-LEFTOVER: the rows of {} stay in the target and get no changes, because it is a view or a time series, which this pipeline does not follow. To keep them current, use --views or --scan; if you do not need them, delete their table or topic",
-          it.namespace);
+      Warning.of(
+              "MR-SINK-LEFTOVER",
+              "the rows of {collection} stay in the target and get no changes, because it is a view or a time series, which this pipeline does not follow",
+              it.namespace)
+          .advice(
+              "To keep them current, use --views or --scan; if you do not need them, delete their table or topic")
+          .log(SnapshotCatalog.class);
       markUnfollowed(it);
     } else {
       removeRowsOfMissing(it.namespace);

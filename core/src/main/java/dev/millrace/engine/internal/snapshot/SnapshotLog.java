@@ -3,6 +3,8 @@ package dev.millrace.engine.internal.snapshot;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.internal.log.CodedLog;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -82,31 +84,45 @@ public final class SnapshotLog {
     }
     hasListed = true;
     if (listing.collections().isEmpty()) {
-      LOG.warn(
-          "MR-SOURCE-ABSENT: pipeline {} has nothing to deliver{}, because MongoDB has no collection that matches {}. Check the names of the database and the collections: `millrace check` suggests similar ones",
-          pipeline,
-          endsAfterSnapshot() ? "" : " yet",
-          scope);
+      Warning.of(
+              "MR-SOURCE-ABSENT",
+              "pipeline {} has nothing to deliver{}, because MongoDB has no collection that matches {}",
+              pipeline,
+              endsAfterSnapshot() ? "" : " yet",
+              scope)
+          .advice(
+              "Check the names of the database and the collections: `millrace check` suggests similar ones")
+          .log(SnapshotLog.class);
     }
     List<Namespace> views = new ArrayList<>();
     new TreeMap<>(listing.collections())
         .forEach((name, entry) -> {
           if (entry.equals(Entry.NotCopyable.ABSENT)) {
-            LOG.warn(
-                "MR-SOURCE-ABSENT: the snapshot of pipeline {} leaves out {}, because MongoDB has no such collection. Check its name{}",
-                pipeline,
-                name,
-                endsAfterSnapshot() ? "" : ", unless it is created later");
+            Warning.of(
+                    "MR-SOURCE-ABSENT",
+                    "the snapshot of pipeline {} leaves out {collection}, because MongoDB has no such collection",
+                    pipeline,
+                    name)
+                .advice(
+                    "Check its name{}", endsAfterSnapshot() ? "" : ", unless it is created later")
+                .log(SnapshotLog.class);
           } else if (entry instanceof Entry.NotCopyable(String reason)
               && Reason.decode(reason).is(Reason.Kind.VIEW)) {
             views.add(name);
           } else if (entry instanceof Entry.NotCopyable(String reason)) {
-            LOG.warn("MR-SOURCE-NO-STREAM: pipeline {} leaves out {} ({})", pipeline, name, reason);
+            Warning.of(
+                    "MR-SOURCE-NO-STREAM",
+                    "pipeline {} leaves out {collection} ({})",
+                    pipeline,
+                    name,
+                    reason)
+                .log(SnapshotLog.class);
           }
         });
     if (!views.isEmpty()) {
       // This is no warning, because a view has no documents of its own.
-      LOG.info("MR-SOURCE-NO-STREAM: pipeline {} {}", pipeline, SkippedViews.withCure(views));
+      CodedLog.info(
+          LOG, "MR-SOURCE-NO-STREAM", "{}", SkippedViews.leftOut("pipeline " + pipeline, views));
     }
   }
 
@@ -147,11 +163,15 @@ public final class SnapshotLog {
     }
     boolean isEmpty = !withDocuments.remove(it.namespace);
     if (isEmpty && it.copy().estimated() > 0 && isFiltered.test(it.namespace)) {
-      LOG.warn(
-          "MR-FILTER-EMPTY: the target of pipeline {} gets no document of {}, because the filter matches none of about {}. Check its paths and the types of its values. If it is meant for other collections, move it to `source.per_collection`",
-          pipeline,
-          it.namespace,
-          count(it.copy().estimated(), "document"));
+      Warning.of(
+              "MR-FILTER-EMPTY",
+              "the target of pipeline {} gets no document of {collection}, because the filter matches none of about {count}",
+              pipeline,
+              it.namespace,
+              count(it.copy().estimated(), "document"))
+          .advice(
+              "Check its paths and the types of its values. If it is meant for other collections, move it to `source.per_collection`")
+          .log(SnapshotLog.class);
     }
   }
 
@@ -159,9 +179,13 @@ public final class SnapshotLog {
   void finished(CopyState delivered) {
     advance(delivered);
     if (wasComplete) {
-      LOG.warn(
-          "MR-SNAPSHOT-SKIPPED: the target of pipeline {} may be out of date: this run copied nothing, because an earlier run completed the snapshot. To deliver the changes since then, set `snapshot: initial`, or use `millrace copy`",
-          pipeline);
+      Warning.of(
+              "MR-SNAPSHOT-SKIPPED",
+              "the target of pipeline {} may be out of date: this run copied nothing, because an earlier run completed the snapshot",
+              pipeline)
+          .advice(
+              "To deliver the changes since then, set `snapshot: initial`, or use `millrace copy`")
+          .log(SnapshotLog.class);
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
@@ -24,8 +25,6 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Takes snapshots while the stream continues. It requests listings and chunks, records the events
@@ -33,7 +32,6 @@ import org.slf4j.LoggerFactory;
  * a chunk.
  */
 final class Snapshotter {
-  private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
   private static final long FORCE_ADVANCE_EVERY = TimeUnit.MILLISECONDS.toNanos(100);
 
   private final SnapshotRules rules;
@@ -324,24 +322,32 @@ final class Snapshotter {
       dropped
           .renamedTo()
           .ifPresent(to ->
-              LOG.warn(
-                  "MR-SOURCE-UNREPORTED: the target differs from collection {}, because {} was renamed to it and has another filter, projection or private fields. To deliver its documents, set `snapshot: initial`",
-                  to,
-                  dropped.namespace()));
+              Warning.of(
+                      "MR-SOURCE-UNREPORTED",
+                      "the target differs from collection {collection}, because {name} was renamed to it and has another filter, projection or private fields",
+                      to,
+                      dropped.namespace())
+                  .advice("To deliver its documents, set `snapshot: initial`")
+                  .log(Snapshotter.class));
     }
   }
 
   private void reportWhatIsLeftOut(Change.Created created) {
     Change.Created.Contents contents = created.contents();
     if (contents == Change.Created.Contents.NOT_REPLICATED) {
-      LOG.warn(
-          "MR-SOURCE-NO-STREAM: Millrace does not replicate {}, because it is {}",
-          created.namespace(),
-          SnapshotCatalog.NO_STREAM);
+      Warning.of(
+              "MR-SOURCE-NO-STREAM",
+              "Millrace does not replicate {collection}, because it is {}",
+              created.namespace(),
+              SnapshotCatalog.NO_STREAM)
+          .log(Snapshotter.class);
     } else if (contents == Change.Created.Contents.UNREPORTED && !progress.isActive()) {
-      LOG.warn(
-          "MR-SOURCE-UNREPORTED: the target may differ from collection {}: it is a new capped collection, was moved to another shard, or was replaced by $out or by an excluded collection, and no change event has its documents. To deliver them, set `snapshot: initial`",
-          created.namespace());
+      Warning.of(
+              "MR-SOURCE-UNREPORTED",
+              "the target may differ from collection {collection}: it is a new capped collection, was moved to another shard, or was replaced by $out or by an excluded collection, and no change event has its documents",
+              created.namespace())
+          .advice("To deliver them, set `snapshot: initial`")
+          .log(Snapshotter.class);
     }
   }
 

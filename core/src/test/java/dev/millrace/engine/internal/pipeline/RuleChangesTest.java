@@ -7,6 +7,7 @@ import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
@@ -163,11 +164,11 @@ class RuleChangesTest {
   }
 
   private static String warningFor(MongoSourceOptions now) {
-    List<StartDecision.Notice> notices = new ArrayList<>();
+    List<Finding> notices = new ArrayList<>();
     CopyState done =
         CopyState.NEW.with(
             Map.of(new Namespace("shop", "users"), CollectionCopy.empty(null, Generation.NONE)));
     ScopeChange.adapt(done, start(options("MASK:users:a"), now), notices);
-    return notices.getFirst().text();
+    return notices.getFirst().message();
   }
 }

@@ -10,6 +10,7 @@ import dev.millrace.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Finding;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Landmark;
 import dev.millrace.model.Namespace;
@@ -315,7 +316,7 @@ class StartDecisionTest {
     return switch (decision) {
       case StartDecision.Stop it -> "stop " + it.reason().code();
       case StartDecision.Wait it -> "wait " + it.reason().code();
-      case StartDecision.Begin(CopyState snapshots, List<StartDecision.Notice> notices) ->
+      case StartDecision.Begin(CopyState snapshots, List<Finding> notices) ->
           snapshots.collections().entrySet().stream()
               .filter(it -> it.getValue().isPending() && it.getValue().replaces())
               .map(it -> " " + it.getKey().collection())

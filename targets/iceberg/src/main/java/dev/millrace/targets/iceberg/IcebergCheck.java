@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
@@ -21,7 +23,6 @@ import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.targets.iceberg.table.UpgradePlanner;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -162,15 +163,18 @@ final class IcebergCheck {
         contents.tables().stream()
             .map(Contents.Entry::name)
             .collect(Collectors.toCollection(HashSet::new));
-    SchemaEvolution schemas = new SchemaEvolution(settings, new Warnings());
+    SchemaEvolution schemas = new SchemaEvolution(settings, new WarnOnce(IcebergCheck.class));
     List<Finding> findings = new ArrayList<>();
     contents
         .suspended()
         .forEach(it ->
             findings.add(
-                Finding.warning(
-                    TableException.CODE,
-                    "collection %s is suspended: %s".formatted(it.collection(), it.reason()))));
+                Warning.of(
+                        TableException.CODE,
+                        "collection {collection} is suspended: {}",
+                        it.collection(),
+                        it.reason())
+                    .finding()));
     findings.addAll(contents.nameWarnings(settings));
     contents.tables().stream()
         .filter(it -> !contents.suspendedCollections().contains(it.collection()))
@@ -231,15 +235,15 @@ final class IcebergCheck {
         .map(TableLayout.Partition::column)
         .filter(it -> !known.contains(it))
         .map(it ->
-            Finding.warning(
-                "MR-ICEBERG-PARTITION",
-                "the table of %s will not follow `partition_by` in `sink.layout`, because it has no column %s: %s"
-                    .formatted(
-                        collection,
-                        it,
-                        Nearest.byTypo(it, known)
-                            .map("did you mean %s?"::formatted)
-                            .orElse("correct the name, unless the column comes later"))))
+            Warning.of(
+                    "MR-ICEBERG-PARTITION",
+                    "the table of {collection} will not follow `partition_by` in `sink.layout`, because it has no column {column}: {}",
+                    collection,
+                    it,
+                    Nearest.byTypo(it, known)
+                        .map("did you mean %s?"::formatted)
+                        .orElse("correct the name, unless the column comes later"))
+                .finding())
         .toList();
   }
 

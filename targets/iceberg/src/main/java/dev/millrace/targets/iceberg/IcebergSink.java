@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
@@ -72,7 +73,10 @@ final class IcebergSink extends TableWriter implements BufferingSink, SeizingSin
     this.writer = new LakeWriter(settings, lake, clock);
     this.form = settings.form();
     this.thread =
-        Thread.ofPlatform().daemon().name("millrace-" + pipeline + "-iceberg").start(this::run);
+        Thread.ofPlatform()
+            .daemon()
+            .name("millrace-" + pipeline + "-iceberg")
+            .start(LogContext.inherited(this::run));
   }
 
   private void run() {

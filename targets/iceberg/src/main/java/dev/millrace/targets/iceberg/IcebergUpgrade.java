@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -21,7 +22,6 @@ import dev.millrace.targets.iceberg.table.DeleteFiles;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.UpgradePlanner;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -54,7 +54,9 @@ final class IcebergUpgrade implements TableUpgrade {
     this.settings = settings;
     this.lake = new Lake(settings.catalog(), pipeline);
     this.index = new WriterIndex(settings.indexFolder(pipeline));
-    this.protocol = new CommitProtocol(lake, new TableCommitter(settings, index, new Warnings()));
+    this.protocol =
+        new CommitProtocol(
+            lake, new TableCommitter(settings, index, new WarnOnce(IcebergUpgrade.class)));
   }
 
   @Override

@@ -160,8 +160,7 @@ final class KafkaCheck {
         }
       }
     }
-    found.forEach((topic, all) ->
-        findings.add(Finding.warning(RecordOwners.CODE, RecordOwners.warning(topic, all))));
+    found.forEach((topic, all) -> findings.add(RecordOwners.warning(topic, all).finding()));
   }
 
   private Finding summary(int brokers) {

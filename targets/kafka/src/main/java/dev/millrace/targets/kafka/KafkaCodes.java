@@ -125,6 +125,21 @@ public final class KafkaCodes implements CodeSection {
             "MR-KAFKA-CLOSED",
             Reaction.RETRIES,
             "The connection to Kafka was closed because the pipeline is stopping.",
-            "Nothing."));
+            "Nothing."),
+        new Code(
+            "MR-CONNECT-COLLECTIONS",
+            Reaction.RETRIES,
+            "The connector cannot list the collections, so it may not notice new ones.",
+            "If it lasts, check the connection to MongoDB and the user's role."),
+        new Code(
+            "MR-CONNECT-HEARTBEAT",
+            Reaction.CONTINUES,
+            "The connector cannot test whether its transforms let heartbeats pass. A task stops if they drop or reroute one.",
+            "Give the transforms a predicate that excludes the heartbeat topic."),
+        new Code(
+            "MR-CONNECT-SNAPSHOT",
+            Reaction.RETRIES,
+            "A task cannot complete the snapshot of a collection. The other collections continue.",
+            "Remove the cause that the message names."));
   }
 }

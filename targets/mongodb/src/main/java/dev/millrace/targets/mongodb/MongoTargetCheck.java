@@ -2,6 +2,7 @@ package dev.millrace.targets.mongodb;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
@@ -149,15 +150,21 @@ public final class MongoTargetCheck {
       return Optional.empty();
     } catch (RejectedDocumentException e) {
       return Optional.of(
-          Finding.warning(
-              e.code(),
-              "the target rejects document %s of %s: %s".formatted(e.key(), source, e.reason())));
+          Warning.of(
+                  e.code(),
+                  "the target rejects document {id} of {collection}: {}",
+                  e.key(),
+                  source,
+                  e.reason())
+              .finding());
     } catch (MongoException | MillraceException e) {
       return Optional.of(
-          Finding.fault(
-              "MR-CHECK-WRITE",
-              "documents of %s cannot be written: %s"
-                  .formatted(source, errors.reason(source, e, true))));
+          Warning.of(
+                  "MR-CHECK-WRITE",
+                  "documents of {collection} cannot be written: {}",
+                  source,
+                  errors.reason(source, e, true))
+              .finding(Finding.Level.FAULT));
     }
   }
 

@@ -170,6 +170,11 @@ public final class MongoTargetCodes implements CodeSection {
             "MR-MONGODB-REFUSED",
             Reaction.RETRIES,
             "The target returned an error; the message has it. Millrace retries an unknown error. It stops if the target refuses a command or an option that it requires.",
-            "Correct that cause. If the pipeline has stopped, run `millrace restart`."));
+            "Correct that cause. If the pipeline has stopped, run `millrace restart`."),
+        new Code(
+            "MR-MONGODB-RELAXED",
+            Reaction.CONTINUES,
+            "During a way back, the former source accepts duplicate, invalid and expired documents.",
+            "Run `millrace cutover` before applications return to it."));
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -99,10 +100,15 @@ public final class JetStreamCheck {
     // nats-server removes these headers for sources and mirrors, but not for republish (stream.go).
     if (stream.config().containsKey("republish")) {
       warnings.add(
-          Finding.warning(
-              "MR-NATS-REPUBLISH",
-              "a stream that stores what stream %1$s republishes can LOSE almost all messages, because `republish` keeps the headers Nats-Batch-… and Nats-Expected-…, which that stream rejects. Subscribers are not affected. Let that stream source from this one instead: `nats stream add NAME --source %1$s`"
-                  .formatted(stream.mark().stream())));
+          Warning.of(
+                  "MR-NATS-REPUBLISH",
+                  "a stream that stores what stream {} republishes can LOSE almost all messages, because `republish` keeps the headers Nats-Batch-… and Nats-Expected-…, which that stream rejects. Subscribers are not affected",
+                  stream.mark().stream())
+              .advice(
+                  "Let that stream source from this one instead: `nats stream add NAME --source {}`",
+                  stream.mark().stream())
+              .risk(Warning.Risk.DELETES)
+              .finding());
     }
     return warnings;
   }

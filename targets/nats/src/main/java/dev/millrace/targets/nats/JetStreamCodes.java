@@ -50,6 +50,11 @@ public final class JetStreamCodes implements CodeSection {
             "NATS rejects a message. The message has the server's reason.",
             "Correct that cause. Millrace does not skip the change."),
         new Code(
+            "MR-NATS-DUPLICATES",
+            Reaction.CONTINUES,
+            "The stream ends with messages that are newer than the stored resume position, and have no position themselves. Consumers may receive changes twice.",
+            "If another program publishes into the stream, give it a stream of its own."),
+        new Code(
             "MR-NATS-SEQUENCE",
             Reaction.RETRIES,
             "The stream does not end where expected: another program publishes into it,"

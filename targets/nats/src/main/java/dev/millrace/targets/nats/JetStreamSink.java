@@ -4,6 +4,8 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.log.CodedLog;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.model.Change;
@@ -185,7 +187,7 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
         new OwnMessages(admin, running, stored, identity).find(setup().prepare(config.replicas()));
     StreamView stream = found.stream();
     JetStreamCheck.warnings(config, stream)
-        .forEach(it -> LOG.warn("{}: {}", it.code(), it.message()));
+        .forEach(it -> Warning.from(it).log(JetStreamSink.class));
     StreamTail tail = found.tail();
     Optional<Checkpoint> start = prepareWriters(stream, tail.last(), term, stored);
 
@@ -331,7 +333,11 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
     try (JetStreamDeadLetterStore store = new JetStreamDeadLetterStore(config, pipeline)) {
       return retries.next(store::pageToRetry, Set.of());
     } catch (MillraceException e) {
-      LOG.warn("cannot read the dead letters, so Millrace retries them later: {}", e.getMessage());
+      CodedLog.warn(
+          LOG,
+          e.failure(),
+          "cannot read the dead letters, so Millrace retries them later: {}",
+          e.getMessage());
       return Map.of();
     }
   }

@@ -2,6 +2,7 @@ package dev.millrace.targets.opensearch;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.PositionKeeper;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
@@ -113,7 +114,7 @@ public record SearchTarget(
       indexes.findAll(name + Index.NEXT);
       return found
           .flatMap(it -> DerivedVectors.warning(it, collection))
-          .map(it -> Finding.warning(DerivedVectors.CODE, it))
+          .map(Warning::finding)
           .stream()
           .toList();
     } catch (MillraceException e) {

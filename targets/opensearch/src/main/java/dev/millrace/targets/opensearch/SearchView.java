@@ -2,6 +2,8 @@ package dev.millrace.targets.opensearch;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.TableRemarks;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.internal.owner.Writer;
@@ -34,7 +36,7 @@ import java.util.stream.Stream;
  * Reads indexes for comparisons. If an index changes documents, as an ingest pipeline does, it
  * compares the hashes that Millrace has stored in them.
  */
-final class SearchView extends StorageView {
+final class SearchView extends StorageView implements TableRemarks {
   private final SearchStorage storage;
   private final IndexNames names;
   private final boolean isNative;
@@ -153,24 +155,27 @@ final class SearchView extends StorageView {
   }
 
   @Override
-  public List<String> unexpectedNames(Predicate<Namespace> collections) {
-    List<String> lines = new ArrayList<>(super.unexpectedNames(collections));
+  public List<Remark> remarksOn(Predicate<Namespace> collections) {
+    List<Remark> lines = new ArrayList<>();
     for (Namespace name : collections().stream().filter(collections).toList()) {
       List<Index> found = index(name).toList();
       if (isNative && !found.stream().allMatch(Index::isNative)) {
         lines.add(
-            name
-                + ": its index is older than `sink.native`, and keeps its ids and types until a rebuild with --fresh");
+            Remark.of(
+                "{collection}: its index is older than `sink.native`, and keeps its ids and types until a rebuild with --fresh",
+                name));
       }
       found.stream()
           .flatMap(it -> DerivedVectors.warning(it, name).stream())
-          .forEach(it -> lines.add(DerivedVectors.CODE + ": " + it));
+          .forEach(it -> lines.add(it.line()));
       found.stream()
           .flatMap(it -> it.mapping().maps().stream())
           .forEach(field ->
               lines.add(
-                  "%s: field %s is indexed as a map, so searches find its values as keywords, without sums or numeric ranges"
-                      .formatted(name, MissingValues.shown(field))));
+                  Remark.of(
+                      "{collection}: field {field} is indexed as a map, so searches find its values as keywords, without sums or numeric ranges",
+                      name,
+                      MissingValues.shown(field))));
     }
     return lines;
   }

@@ -2,6 +2,7 @@ package dev.millrace.targets.opensearch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.internal.log.TableRemarks;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Finding;
 import dev.millrace.table.TableView;
@@ -47,7 +48,9 @@ class LateEmbeddingsTest extends SearchFixture {
     String cure = "`millrace rebuild shop.orders`";
     assertThat(check()).singleElement().asString().contains("MR-SEARCH-VECTORS", cure);
     try (TableView view = target.tables("test").orElseThrow()) {
-      assertThat(view.unexpectedNames(ORDERS::equals)).anyMatch(it -> it.contains(cure));
+      assertThat(((TableRemarks) view).remarksOn(ORDERS::equals))
+          .anyMatch(it -> it.toString().contains(cure));
+      assertThat(view.unexpectedNames(ORDERS::equals)).isEmpty();
     }
 
     assertThat(rebuild(false, documents))

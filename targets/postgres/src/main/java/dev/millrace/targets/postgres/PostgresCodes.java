@@ -88,6 +88,16 @@ public final class PostgresCodes implements CodeSection {
             Reaction.RETRIES,
             "PostgreSQL returned an error that Millrace does not know. The message has "
                 + "its SQLSTATE.",
-            "Correct that cause."));
+            "Correct that cause."),
+        new Code(
+            "MR-POSTGRES-SLOW",
+            Reaction.CONTINUES,
+            "A statement takes long, but the server still works on it, so Millrace waits.",
+            "If it happens often, look for the statement in `pg_stat_activity`."),
+        new Code(
+            "MR-POSTGRES-STALLED",
+            Reaction.CONTINUES,
+            "Millrace has ended another session of Millrace that was idle in a transaction, such as that of a frozen instance.",
+            "Nothing."));
   }
 }

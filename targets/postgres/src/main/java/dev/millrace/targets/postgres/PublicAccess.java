@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
@@ -7,9 +9,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds grants that open Millrace's present or future tables to everyone: to {@code PUBLIC}, or to
@@ -18,7 +17,7 @@ import org.slf4j.LoggerFactory;
 final class PublicAccess {
   static final String CODE = "MR-POSTGRES-PUBLIC";
 
-  private static final Set<String> WARNED = ConcurrentHashMap.newKeySet();
+  private static final WarnOnce WARNINGS = new WarnOnce(PublicAccess.class);
 
   private PublicAccess() {}
 
@@ -66,18 +65,22 @@ final class PublicAccess {
       }
     }
     List<String> commands = Queries.texts(connection, commandsSql(names), dialect.schema());
-    String message =
-        "strangers may be able to read or change Millrace's tables in schema %s of %s, because these are granted to all users or to the roles of a web API, without row-level security. To close them, run: %s;"
-            .formatted(dialect.schema(), database, String.join("; ", commands));
-    return commands.isEmpty() ? Optional.empty() : Optional.of(Finding.warning(CODE, message));
+    Warning warning =
+        Warning.of(
+                CODE,
+                "strangers may be able to read or change Millrace's tables in schema {} of {}, because these are granted to all users or to the roles of a web API, without row-level security",
+                dialect.schema(),
+                database)
+            .advice("To close them, run: {};", String.join("; ", commands))
+            .risk(Warning.Risk.EXPOSES);
+    return commands.isEmpty() ? Optional.empty() : Optional.of(warning.finding());
   }
 
-  /** Logs the finding, unless this process has already done so for the schema. */
+  /** Logs the finding, unless this process has already done so for the pipeline and the schema. */
   static void warnOnce(Connection connection, PostgresDialect dialect, String database)
       throws SQLException {
     find(connection, dialect, database)
-        .filter(any -> WARNED.add(database + " " + dialect.schema()))
         .ifPresent(
-            it -> LoggerFactory.getLogger(PublicAccess.class).warn("{}: {}", CODE, it.message()));
+            it -> WARNINGS.warn(List.of(database, dialect.schema()), () -> Warning.from(it)));
   }
 }

@@ -1,6 +1,7 @@
 package dev.millrace.sql.batch;
 
 import dev.millrace.checkpoint.internal.BatchChain;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.MillraceException;
@@ -26,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes one batch in one transaction. The first attempt queues its statements to send them
@@ -38,8 +37,6 @@ import org.slf4j.LoggerFactory;
  * continue.
  */
 public final class BatchWrite {
-  private static final Logger LOG = LoggerFactory.getLogger(BatchWrite.class);
-
   /**
    * The sink's components that all batches share. Their {@code books()} are the records that are
    * stored with the rows, such as dead letters and suspensions.
@@ -238,12 +235,13 @@ public final class BatchWrite {
     Set<Namespace> altered =
         database.read("reading the columns of tables in", connection -> tables.altered());
     if (!altered.isEmpty()) {
-      LOG.warn(
-          "{}: {}: another program changed columns in the tables of these collections: {}."
-              + " Millrace adapts to them and writes again",
-          database.dialect().code("TABLE-ALTERED"),
-          database.name(),
-          altered);
+      Warning.of(
+              database.dialect().code("TABLE-ALTERED"),
+              "{}: another program changed columns in the tables of these collections: {}. Millrace adapts to them and writes again",
+              database.name(),
+              altered)
+          .about(altered)
+          .log(BatchWrite.class);
     }
     return altered;
   }

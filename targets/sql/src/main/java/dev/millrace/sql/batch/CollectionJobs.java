@@ -1,5 +1,8 @@
 package dev.millrace.sql.batch;
 
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -24,8 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs the work of a transaction so that an error in one table does not stop the others. The first
@@ -39,7 +40,6 @@ import org.slf4j.LoggerFactory;
  * job that fails.
  */
 final class CollectionJobs {
-  private static final Logger LOG = LoggerFactory.getLogger(CollectionJobs.class);
   private static final String SAVEPOINT = "millrace_collection";
 
   private final Parts parts;
@@ -141,7 +141,7 @@ final class CollectionJobs {
 
   private static void inOrder(List<Job> some) throws SQLException {
     for (Job job : some) {
-      job.task().run();
+      LogContext.runFor(job.name(), job.task()::run);
     }
   }
 
@@ -324,14 +324,16 @@ final class CollectionJobs {
 
   private void suspend(Set<Namespace> names, String reason) throws SQLException {
     for (Namespace name : blamed(names)) {
-      LOG.warn(
-          "{}: {}: the table of collection {} rejects writes: {}. The other collections continue."
-              + " Millrace tries again by itself and then brings {} up to date",
-          dialect().code("TABLE-SUSPENDED"),
-          parts.database().name(),
-          name,
-          reason,
-          name);
+      Warning.of(
+              dialect().code("TABLE-SUSPENDED"),
+              "{}: the table of collection {collection} rejects writes: {}",
+              parts.database().name(),
+              name,
+              Phrase.about(name, reason))
+          .advice(
+              "The other collections continue. Millrace tries again by itself and then brings {collection} up to date",
+              name)
+          .log(CollectionJobs.class);
     }
     for (Namespace name : names) {
       if (parts.tables().hasOwnColumns(name)) {

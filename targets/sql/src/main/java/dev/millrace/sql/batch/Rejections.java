@@ -2,6 +2,8 @@ package dev.millrace.sql.batch;
 
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.catalog.Catalog;
@@ -18,13 +20,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /** Turns rejected rows into dead letters, or stops the pipeline, as {@code on_misfit} says. */
 record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy policy) {
-  private static final Logger LOG = LoggerFactory.getLogger(Rejections.class);
   private static final int SHOWN_ID = 100;
 
   void store(Connection connection, Catalog tables, Map<RowChange, SQLException> rejected)
@@ -69,15 +67,17 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
                         it -> it.row().version(),
                         Collectors.mapping(RowChange::id, Collectors.toList()))));
     // A retried document was already logged at its first rejection.
-    LOG.atLevel(retried.size() == rejected.size() ? Level.DEBUG : Level.WARN)
-        .log(
-            "{}: Millrace could not write some documents of {} and stored them as dead letters."
-                + " Number: {}. The first is document {}: {}",
-            database.name(),
-            first.namespace(),
-            rejected.size(),
-            abbreviated(first.id()),
-            first.reason());
+    if (retried.size() != rejected.size()) {
+      Warning.of(
+              first.code(),
+              "{}: Millrace could not write some documents of {collection} and stored them as dead letters. Number: {count}. The first is document {id}: {}",
+              database.name(),
+              first.namespace(),
+              rejected.size(),
+              abbreviated(first.id()),
+              Phrase.about(first.namespace(), first.reason()))
+          .log(Rejections.class);
+    }
   }
 
   private Row.Misfit rejection(RowChange change, SQLException why) {

@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.KeyRanges;
@@ -15,13 +16,9 @@ import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Tables that another program filled. Saves their rows before Millrace deletes them. */
 public final class AdoptedTables {
-  private static final Logger LOG = LoggerFactory.getLogger(AdoptedTables.class);
-
   /** The code suffix of the warning that Millrace will delete rows of another writer. */
   public static final String OVERWRITE_CODE = "OVER";
 
@@ -55,23 +52,31 @@ public final class AdoptedTables {
     foreign.add(name);
     privateRows.takenOver(name);
     if (names.kindOf(name).isPresent()) {
-      LOG.warn(
-          "{}: {}: table {} contains rows of an earlier pipeline. A snapshot of collection {} {} every row whose document does not exist in MongoDB. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
-          dialect.code(OVERWRITE_CODE),
-          database,
-          name,
-          namespace,
-          effect(config));
+      Warning.of(
+              dialect.code(OVERWRITE_CODE),
+              "{}: table {table} contains rows of an earlier pipeline. A snapshot of collection {collection} {} every row whose document does not exist in MongoDB",
+              database,
+              name,
+              namespace,
+              effect(config))
+          .advice(
+              "To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`")
+          .risk(Warning.Risk.DELETES)
+          .log(AdoptedTables.class);
       return;
     }
-    LOG.warn(
-        "{}: {}: table {} contains rows that Millrace did not write. A snapshot of collection {} {} every row whose document does not exist in MongoDB, and save it in table {}. To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`",
-        dialect.code(OVERWRITE_CODE),
-        database,
-        name,
-        namespace,
-        effect(config),
-        names.unused(name + BACKUP_SUFFIX));
+    Warning.of(
+            dialect.code(OVERWRITE_CODE),
+            "{}: table {table} contains rows that Millrace did not write. A snapshot of collection {collection} {} every row whose document does not exist in MongoDB, and save it in table {table}",
+            database,
+            name,
+            namespace,
+            effect(config),
+            names.unused(name + BACKUP_SUFFIX))
+        .advice(
+            "To keep the table as it is, stop the pipeline now and choose other table names with `sink.table`")
+        .risk(Warning.Risk.DELETES)
+        .log(AdoptedTables.class);
   }
 
   /** Call it before a table is emptied. Saves the rows only the first time after its adoption. */
@@ -91,12 +96,14 @@ public final class AdoptedTables {
       ranges.execute(
           "INSERT INTO %s SELECT * FROM %s WHERE %s"
               .formatted(dialect.quoted(copy), dialect.quoted(table.name()), condition));
-      LOG.warn(
-          "{}: {}: Millrace deletes rows of table {} whose documents do not exist in MongoDB. Because they have no `version` of Millrace, another program may need them: they are saved in table {}",
-          dialect.code(OVERWRITE_CODE),
-          database,
-          table.name(),
-          copy);
+      Warning.of(
+              dialect.code(OVERWRITE_CODE),
+              "{}: Millrace deletes rows of table {table} whose documents do not exist in MongoDB. Because they have no `version` of Millrace, another program may need them: they are saved in table {table}",
+              database,
+              table.name(),
+              copy)
+          .risk(Warning.Risk.DELETES)
+          .log(AdoptedTables.class);
     }
   }
 

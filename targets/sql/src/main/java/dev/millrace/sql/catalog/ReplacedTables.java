@@ -1,6 +1,7 @@
 package dev.millrace.sql.catalog;
 
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.StatementQueue;
@@ -11,8 +12,6 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the tables that another program has dropped and created again, as the restore of one table
@@ -20,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * {@linkplain Catalog#incomplete incomplete}.
  */
 public final class ReplacedTables {
-  private static final Logger LOG = LoggerFactory.getLogger(ReplacedTables.class);
-
   /** Batches ask once a second, and more rarely if there are more collections than this. */
   private static final int COLLECTIONS_PER_SECOND = 100;
 
@@ -41,10 +38,14 @@ public final class ReplacedTables {
   void create() throws SQLException {
     hasRecords = numbers.create();
     if (!hasRecords) {
-      LOG.warn(
-          "{}: Millrace will not notice a table that is restored from a dump, because it cannot create table {}. Grant CREATE on the schema. If other users write to millrace_state, give them access to new tables with ALTER DEFAULT PRIVILEGES",
-          parts.database(),
-          TableNumbers.NAME);
+      Warning.of(
+              "MR-OPTIONAL-REFUSED",
+              "{}: Millrace will not notice a table that is restored from a dump, because it cannot create table {table}",
+              parts.database(),
+              TableNumbers.NAME)
+          .advice(
+              "Grant CREATE on the schema. If other users write to millrace_state, give them access to new tables with ALTER DEFAULT PRIVILEGES")
+          .log(ReplacedTables.class);
     }
   }
 

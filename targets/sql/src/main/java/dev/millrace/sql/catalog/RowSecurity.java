@@ -1,5 +1,6 @@
 package dev.millrace.sql.catalog;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Database;
@@ -19,8 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps row security from losing changes. An update or a delete skips a hidden row without an
@@ -31,8 +30,6 @@ import org.slf4j.LoggerFactory;
  * policies with one query.
  */
 public final class RowSecurity {
-  private static final Logger LOG = LoggerFactory.getLogger(RowSecurity.class);
-
   private final Dialect dialect;
   private final Connection connection;
   private final TableNames names;
@@ -129,8 +126,11 @@ public final class RowSecurity {
     for (Access access : accesses) {
       for (SQLException error : dialect.constraints().hiddenRows(connection, List.of(access))) {
         if (dialect.constraints().reachesVisibleRows(connection, access)) {
-          LOG.warn(
-              "a snapshot removes only the rows that Millrace can see: {}", error.getMessage());
+          Warning.of(
+                  "MR-ROWS-HIDDEN",
+                  "a snapshot removes only the rows that Millrace can see: {}",
+                  error.getMessage())
+              .log(RowSecurity.class);
         } else {
           unverified.add(access);
         }
@@ -161,7 +161,11 @@ public final class RowSecurity {
       }
       for (SQLException error : takeErrors()) {
         String code = database.failure(error, "checking").failure().code();
-        findings.add(new Finding(level, code, dialect.errors().reason(error)));
+        Warning warning = Warning.of(code, "{}", dialect.errors().reason(error));
+        for (String table : known.values()) {
+          warning = warning.naming("table", table);
+        }
+        findings.add(warning.finding(level));
       }
     }
     return findings;

@@ -1,5 +1,6 @@
 package dev.millrace.sql.state;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.database.Queries;
@@ -17,8 +18,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Records in {@code millrace_columns} which column of which table stores which field. An entry
@@ -26,8 +25,6 @@ import org.slf4j.LoggerFactory;
  * runs {@code millrace tables upgrade}.
  */
 public final class ColumnCatalog {
-  private static final Logger LOG = LoggerFactory.getLogger(ColumnCatalog.class);
-
   static final String NAME = "millrace_columns";
 
   /** The columns that the first format of {@code millrace_columns} lacks. */
@@ -249,11 +246,13 @@ public final class ColumnCatalog {
     add(table, columns, of(table).size());
     for (FieldColumn column : columns) {
       if (dialect.isFixedColumn(column.field())) {
-        LOG.warn(
-            "field {} of table {} is in column {}, because the database uses the field's name for row numbers",
-            column.field(),
-            table,
-            column.name());
+        Warning.of(
+                "MR-NAME-RESERVED",
+                "field {field} of table {table} is in column {column}, because the database uses the field's name for row numbers",
+                column.field(),
+                table,
+                column.name())
+            .log(ColumnCatalog.class);
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.millrace.sql.state;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.sql.database.Dialect;
@@ -12,16 +13,12 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A pipeline's row in {@code millrace_commits}. A query that reads it and the tables in one
  * transaction sees the state that it describes. There is no row before the first commit point.
  */
 public final class CommitTable extends CommitPoints<Connection, SQLException> {
-  private static final Logger LOG = LoggerFactory.getLogger(CommitTable.class);
-
   private static final String NAME = "millrace_commits";
   private static final String EXACT = "exact BOOLEAN NOT NULL DEFAULT FALSE";
 
@@ -65,12 +62,16 @@ public final class CommitTable extends CommitPoints<Connection, SQLException> {
         new ExclusiveStatements(dialect, connection)
             .attempt(NAME, dialect.ddl().addColumnsSql(NAME, List.of(EXACT)));
     refusal.ifPresent(it ->
-        LOG.warn(
-            "table {} lacks the column `exact`, because {}. The next start of the pipeline tries again. To add it yourself before that, run: ALTER TABLE {} ADD COLUMN {}",
-            NAME,
-            it.reason(),
-            dialect.quoted(NAME),
-            EXACT));
+        Warning.of(
+                "MR-OPTIONAL-REFUSED",
+                "table {table} lacks the column `exact`, because {}. The next start of the pipeline tries again",
+                NAME,
+                it.reason())
+            .advice(
+                "To add it yourself before that, run: ALTER TABLE {} ADD COLUMN {}",
+                dialect.quoted(NAME),
+                EXACT)
+            .log(CommitTable.class));
     return refusal.isEmpty();
   }
 

@@ -2,6 +2,8 @@ package dev.millrace.sql.state;
 
 import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.age.TableTime;
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -25,8 +27,6 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes a pipeline's rows in {@code millrace_freshness}. They show users, for each collection, the
@@ -41,7 +41,6 @@ import org.slf4j.LoggerFactory;
  * a time of its own, which does not advance with that position.
  */
 public final class FreshnessTable {
-  private static final Logger LOG = LoggerFactory.getLogger(FreshnessTable.class);
   private static final String NAME = "millrace_freshness";
   private static final String SAVEPOINT = "SAVEPOINT millrace_freshness";
   private static final String DELETE_ROW =
@@ -82,7 +81,7 @@ public final class FreshnessTable {
   private @Nullable Freshness nextTimes;
 
   private Rows nextRows = rows;
-  private boolean hasWarned;
+  private final WarnOnce warnings = new WarnOnce(FreshnessTable.class);
   private Set<Namespace> streamed = Set.of();
 
   /** The progress that stands for {@link #streamed} in a checkpoint without any. */
@@ -325,14 +324,16 @@ public final class FreshnessTable {
   }
 
   private void warnOnce(SQLException cause) {
-    if (!hasWarned) {
-      hasWarned = true;
-      LOG.warn(
-          "{}: freshness checks get no new times of pipeline {}, because Millrace cannot create or write table {} ({}). It continues to deliver changes, and tries again. If a privilege is missing, grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on the table",
-          dialect.code("FRESHNESS"),
-          pipeline,
-          dialect.quoted(NAME),
-          dialect.errors().reason(cause));
-    }
+    warnings.warn(
+        NAME,
+        () ->
+            Warning.of(
+                    dialect.code("FRESHNESS"),
+                    "freshness checks get no new times of pipeline {}, because Millrace cannot create or write table {table} ({})",
+                    pipeline,
+                    dialect.quoted(NAME),
+                    dialect.errors().reason(cause))
+                .advice(
+                    "It continues to deliver changes, and tries again. If a privilege is missing, grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on the table"));
   }
 }

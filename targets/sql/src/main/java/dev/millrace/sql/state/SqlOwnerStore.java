@@ -1,6 +1,7 @@
 package dev.millrace.sql.state;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Claim;
 import dev.millrace.internal.owner.EarlierPipeline;
 import dev.millrace.internal.owner.OwnerMessages;
@@ -27,8 +28,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The owners of the tables in one schema or file.
@@ -37,7 +36,6 @@ import org.slf4j.LoggerFactory;
  * a batch either commits before the takeover, or sees it in {@link #requireNoLoss}.
  */
 public final class SqlOwnerStore implements OwnerStore {
-  private static final Logger LOG = LoggerFactory.getLogger(SqlOwnerStore.class);
   private static final String SAVEPOINT = "SAVEPOINT millrace_owners";
 
   private final Database database;
@@ -68,10 +66,14 @@ public final class SqlOwnerStore implements OwnerStore {
     Optional<String> refusal = refusalOf(connection, in(connection)::create);
     access = refusal.isEmpty() ? Access.GRANTED : Access.DENIED;
     refusal.ifPresent(it ->
-        LOG.warn(
-            "MR-TABLE-UNCLAIMED: pipeline {} can neither record nor notice the takeover of a table, because it may not use the tables millrace_owners and millrace_pipelines ({}). Grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on both tables, and restart the pipeline",
-            pipeline,
-            it));
+        Warning.of(
+                "MR-TABLE-UNCLAIMED",
+                "pipeline {} can neither record nor notice the takeover of a table, because it may not use the tables millrace_owners and millrace_pipelines ({})",
+                pipeline,
+                it)
+            .advice(
+                "Grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on both tables, and restart the pipeline")
+            .log(SqlOwnerStore.class));
   }
 
   private Optional<String> refusalOf(Connection connection, StatementQueue.Task task)

@@ -3,6 +3,7 @@ package dev.millrace.sql.state;
 import static dev.millrace.deadletters.internal.DeadLetterTable.OF_COLLECTION;
 
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -162,10 +163,13 @@ public final class SuspendedTables extends StoredSuspensions<Connection, SQLExce
         LOG.info("Millrace takes a new snapshot of {}: {}", name, reason);
         awaitSnapshot(connection, name, reason, through);
       } else {
-        LOG.warn(
-            "the table of {} is incomplete, because {}, and `snapshot: never` is set. To complete it, set `snapshot: initial` and run `millrace snapshot`",
-            name,
-            reason);
+        Warning.of(
+                "MR-TABLE-INCOMPLETE",
+                "the table of {collection} is incomplete, because {}, and `snapshot: never` is set",
+                name,
+                reason)
+            .advice("To complete it, set `snapshot: initial` and run `millrace snapshot`")
+            .log(SuspendedTables.class);
       }
     }
     incomplete.clear();

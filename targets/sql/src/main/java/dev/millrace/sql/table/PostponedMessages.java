@@ -1,5 +1,7 @@
 package dev.millrace.sql.table;
 
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements.Refusal;
@@ -12,46 +14,71 @@ public record PostponedMessages(Dialect dialect, String table) {
   private static final String CODE = "POSTPONED";
 
   public Finding waiting(List<FieldColumn> columns, Refusal why, List<String> statements) {
-    return warning(
-        "table %s lacks new columns (%s), because %s. Rows keep arriving, and `document` has the values. Millrace tries again by itself, and then fills the columns%s"
-            .formatted(
-                table,
-                names(columns),
-                why.reason(),
-                why.needsPerson()
-                    ? ". Remove the cause, or run as the table's owner: "
-                        + (columns.stream().allMatch(PostponedMessages::mayBeNamed)
-                            ? String.join("; ", statements)
-                            : "ALTER TABLE … ADD COLUMN for each of its rows in millrace_columns that has is_missing")
-                    : ""));
+    return Warning.of(
+            dialect.code(CODE),
+            "table {table} lacks new columns ({column}), because {}",
+            table,
+            names(columns),
+            why.reason())
+        .advice(
+            "Rows keep arriving, and `document` has the values. Millrace tries again by itself, and then fills the columns{}",
+            why.needsPerson()
+                ? Phrase.of(
+                    ". Remove the cause, or run as the table's owner: {statement}",
+                    columns.stream().allMatch(PostponedMessages::mayBeNamed)
+                        ? String.join("; ", statements)
+                        : "ALTER TABLE … ADD COLUMN for each of its rows in millrace_columns that has is_missing")
+                : "")
+        .naming("table", table)
+        .finding();
   }
 
   public Finding filling(List<FieldColumn> columns) {
-    return Finding.ok(
-        "new columns of table %s (%s) are NULL in some rows until Millrace has filled them from `document`"
-            .formatted(table, names(columns)));
+    return Warning.of(
+            dialect.code(CODE),
+            "new columns of table {table} ({column}) are NULL in some rows until Millrace has filled them from `document`",
+            table,
+            names(columns))
+        .finding(Finding.Level.OK);
   }
 
   public Finding unfilled(List<FieldColumn> columns, Refusal why) {
-    return warning(
-        "new columns of table %s (%s) are NULL in some rows, because %s. `document` has the values. Millrace tries again by itself"
-            .formatted(table, names(columns), why.reason()));
+    return Warning.of(
+            dialect.code(CODE),
+            "new columns of table {table} ({column}) are NULL in some rows, because {}",
+            table,
+            names(columns),
+            why.reason())
+        .advice("`document` has the values. Millrace tries again by itself")
+        .naming("table", table)
+        .finding();
   }
 
   public Finding undropped(Refusal why) {
-    return warning(
-        "table %s of a dropped or renamed collection is empty but still exists, because %s. Millrace tries again by itself"
-            .formatted(table, why.reason()));
+    return Warning.of(
+            dialect.code(CODE),
+            "table {table} of a dropped or renamed collection is empty but still exists, because {}",
+            table,
+            why.reason())
+        .advice("Millrace tries again by itself")
+        .naming("table", table)
+        .finding();
   }
 
   public Finding failed(Refusal why) {
-    return warning(
-        "a change of table %s is incomplete, because %s. Millrace tries again by itself"
-            .formatted(table, why.reason()));
+    return Warning.of(
+            dialect.code(CODE),
+            "a change of table {table} is incomplete, because {}",
+            table,
+            why.reason())
+        .advice("Millrace tries again by itself")
+        .naming("table", table)
+        .finding();
   }
 
   public Finding due() {
-    return Finding.ok("Millrace is completing a change of table " + table);
+    return Warning.of(dialect.code(CODE), "Millrace is completing a change of table {table}", table)
+        .finding(Finding.Level.OK);
   }
 
   private static String names(List<FieldColumn> columns) {
@@ -68,9 +95,5 @@ public record PostponedMessages(Dialect dialect, String table) {
    */
   private static boolean mayBeNamed(FieldColumn column) {
     return !MissingValues.shown(column.field()).contains(MissingValues.UNNAMED);
-  }
-
-  private Finding warning(String message) {
-    return Finding.warning(dialect.code(CODE), message);
   }
 }

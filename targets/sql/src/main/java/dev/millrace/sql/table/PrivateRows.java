@@ -193,7 +193,7 @@ public final class PrivateRows {
       // There is no record of which fields were private when these rows were written. Warn only
       // once, because the rows may have no clear values, and only the user can know that.
       if (mayHaveRows(table, TableRows.ALL)) {
-        warnings.privateRowsUnknown(table, paths, unreached);
+        warnings.privateRowsUnknown(namespace, table, paths, unreached);
       }
       notes.set(table, new Note(paths, ""));
     } else if (!note.paths().containsAll(paths)) {
@@ -203,7 +203,7 @@ public final class PrivateRows {
     } else if (!note.clearUntil().isEmpty()) {
       String old = "valid_to <= '%s'".formatted(note.clearUntil().replace("'", "''"));
       if (mayHaveRows(table, old)) {
-        warnings.privateValuesInHistory(table, old);
+        warnings.privateValuesInHistory(namespace, table, old);
       } else {
         notes.set(table, new Note(note.paths(), ""));
       }

@@ -69,6 +69,11 @@ public final class SqliteCodes implements CodeSection {
             "MR-SQLITE",
             Reaction.RETRIES,
             "SQLite returned an error that Millrace does not know. The message has it.",
-            "Correct that cause."));
+            "Correct that cause."),
+        new Code(
+            "MR-SQLITE-NO-WAL",
+            Reaction.CONTINUES,
+            "The file system does not support the write-ahead log, so readers wait while Millrace writes.",
+            "Move the file to a local disk."));
   }
 }

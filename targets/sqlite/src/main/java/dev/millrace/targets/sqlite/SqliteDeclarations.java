@@ -2,6 +2,7 @@ package dev.millrace.targets.sqlite;
 
 import static dev.millrace.targets.sqlite.SqliteDialect.quote;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.table.ColumnType;
 import java.sql.Connection;
@@ -12,8 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes the declared types of a table's columns in place, so that rows, views, indexes and
@@ -23,8 +22,6 @@ import org.slf4j.LoggerFactory;
  * <p>Every method works inside the open transaction.
  */
 final class SqliteDeclarations {
-  private static final Logger LOG = LoggerFactory.getLogger(SqliteDeclarations.class);
-
   /** A comment, a quoted name or text, a word, or any other character except white space. */
   private static final Pattern TOKEN =
       Pattern.compile(
@@ -52,10 +49,15 @@ final class SqliteDeclarations {
             .filter(present -> present.with(need) != present)
             .ifPresent(present -> types.put(column, present.with(need).sql())));
     if (types.containsValue(NumberDeclaration.MIXED.sql())) {
-      LOG.warn(
-          "MR-SQLITE-MISMATCH: a column of table {} has both doubles and integers beyond 2^53, so it loses its declared type: {}. SQLite keeps all values exact, but in DuckDB you must write decode(COLUMN)::DOUBLE",
-          table,
-          types.keySet().stream().filter(it -> "".equals(types.get(it))).toList());
+      Warning.of(
+              "MR-SQLITE-MISMATCH",
+              "a column of table {table} has both doubles and integers beyond 2^53, so it loses its declared type: {column}",
+              table,
+              types.keySet().stream().filter(it -> "".equals(types.get(it))).toList())
+          .advice(
+              "SQLite keeps all values exact, but in DuckDB you must write decode(COLUMN)::DOUBLE")
+          .risk(Warning.Risk.MISSES_VALUES)
+          .log(SqliteDeclarations.class);
     }
     if (!types.isEmpty()) {
       try {

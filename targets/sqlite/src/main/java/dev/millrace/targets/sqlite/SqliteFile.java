@@ -1,6 +1,7 @@
 package dev.millrace.targets.sqlite;
 
 import dev.millrace.internal.NativeLibraries;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.database.Database;
@@ -182,10 +183,11 @@ final class SqliteFile implements Database {
   public void prepare() {
     LOGGED.add(file.toAbsolutePath());
     if (!exclusively("opening", () -> retryWhileBusy(this::useWriteAheadLog))) {
-      LOG.warn(
-          "{}: the file system does not support SQLite's write-ahead log, so readers must wait"
-              + " while Millrace writes",
-          file);
+      Warning.of(
+              "MR-SQLITE-NO-WAL",
+              "{}: the file system does not support SQLite's write-ahead log, so readers must wait while Millrace writes",
+              file)
+          .log(SqliteFile.class);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.targets.stdout;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Checkpoint;
@@ -36,7 +37,7 @@ public final class StdoutSink implements Sink {
 
   private final JsonMode mode;
   private final OutputStream out;
-  private final ExecutorService writer = WrittenBeside.thread("millrace-stdout");
+  private final ExecutorService writer = LogContext.singleThread("millrace-stdout");
   private Future<?> inFlight = CompletableFuture.completedFuture(null);
   private volatile boolean closed;
 

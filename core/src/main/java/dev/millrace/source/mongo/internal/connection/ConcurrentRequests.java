@@ -5,6 +5,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ClusterDescription;
 import com.mongodb.connection.ClusterType;
 import com.mongodb.connection.ServerDescription;
+import dev.millrace.internal.log.LogContext;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Semaphore;
@@ -103,7 +104,7 @@ public final class ConcurrentRequests {
   private static void runOnThreads(int count, Runnable work) {
     List<Thread> threads = new ArrayList<>();
     for (int i = 0; i < count; i++) {
-      threads.add(Thread.ofVirtual().name("millrace-request").start(work));
+      threads.add(Thread.ofVirtual().name("millrace-request").start(LogContext.inherited(work)));
     }
     try {
       for (Thread thread : threads) {

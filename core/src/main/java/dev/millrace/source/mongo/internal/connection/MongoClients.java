@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.connection.ConnectionPoolSettings;
 import com.mongodb.selector.CompositeServerSelector;
 import com.mongodb.selector.ServerSelector;
+import dev.millrace.internal.log.LogContext;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
@@ -156,7 +157,11 @@ public final class MongoClients {
    */
   public static void closePromptly(Runnable closing) {
     try {
-      Thread.ofPlatform().daemon().name("millrace-disconnect").start(closing).join(CLOSE_WITHIN);
+      Thread.ofPlatform()
+          .daemon()
+          .name("millrace-disconnect")
+          .start(LogContext.inherited(closing))
+          .join(CLOSE_WITHIN);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -6,14 +6,13 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Sorts;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Notices that a change stream lacks the oplog of a shard that was removed. MongoDB 8.0.23 refuses
@@ -21,8 +20,6 @@ import org.slf4j.LoggerFactory;
  * changes out without an error.
  */
 public final class RemovedShards {
-  private static final Logger LOG = LoggerFactory.getLogger(RemovedShards.class);
-
   public static final String MISSING_PRIVILEGE_WARNING =
       "the target can become wrong without an error, because the MongoDB user may not read the database config: Millrace then notices neither a URI of another cluster nor, before MongoDB 8.0, changes that are lost with a removed shard. Grant the role `clusterMonitor`";
 
@@ -75,7 +72,8 @@ public final class RemovedShards {
               .contains("removeShard");
     } catch (MongoCommandException notAllowed) {
       MongoFailures.throwIfWorthRetrying(notAllowed);
-      LOG.warn("MR-SOURCE-CLUSTER-UNKNOWN: {}", MISSING_PRIVILEGE_WARNING);
+      Warning.of("MR-SOURCE-CLUSTER-UNKNOWN", "{}", MISSING_PRIVILEGE_WARNING)
+          .log(RemovedShards.class);
       return false;
     }
   }

@@ -3,6 +3,8 @@ package dev.millrace.source.mongo.internal.lookup;
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ClusterTime;
@@ -16,15 +18,11 @@ import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Set;
 import java.util.UUID;
 import java.util.function.DoubleSupplier;
 import org.bson.BsonInt32;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Looks up the documents that change events lack, with one query for all queued events of a
@@ -41,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * close}. The thread that delivers the events calls all other methods.
  */
 public final class DocumentLookup implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(DocumentLookup.class);
-
   private final CollectionReader reader;
   private final LookupRules rules;
 
@@ -54,7 +50,7 @@ public final class DocumentLookup implements AutoCloseable {
   /** Warns if documents on different shards have the same {@code _id}. */
   private final SharedIds sharedIds = new SharedIds();
 
-  private final Set<Namespace> warnedOfLostUpdates = new HashSet<>();
+  private final WarnOnce warnings = new WarnOnce(DocumentLookup.class);
 
   private long newest = ClusterTime.NONE;
 
@@ -238,15 +234,21 @@ public final class DocumentLookup implements AutoCloseable {
     // intermediate states no read can see. Otherwise the document just did not match the filter,
     // which needs no warning.
     Namespace name = lookup.collection.namespace();
-    if ((update.inTransaction || lookup.isUnreadableAt(update)) && warnedOfLostUpdates.add(name)) {
-      LOG.warn(
-          "MR-SOURCE-LAST-STATE: kept rows of {} can lack their last updates, the first at {}: the documents were deleted or dropped before Millrace could read them, and have no post-images. To prevent that, run in mongosh: {}{}",
+    if (update.inTransaction || lookup.isUnreadableAt(update)) {
+      warnings.warn(
           name,
-          ClusterTime.text(update.clusterTime()),
-          Mongosh.enablingImages(name),
-          rules.mode() == FullDocument.LOOKUP
-              ? ", and set `full_document: post_image_when_available`"
-              : "");
+          () ->
+              Warning.of(
+                      "MR-SOURCE-LAST-STATE",
+                      "kept rows of {collection} can lack their last updates, the first at {}: the documents were deleted or dropped before Millrace could read them, and have no post-images",
+                      name,
+                      ClusterTime.text(update.clusterTime()))
+                  .advice(
+                      "To prevent that, run in mongosh: {}{}",
+                      Mongosh.enablingImages(name),
+                      rules.mode() == FullDocument.LOOKUP
+                          ? ", and set `full_document: post_image_when_available`"
+                          : ""));
     }
     return null;
   }

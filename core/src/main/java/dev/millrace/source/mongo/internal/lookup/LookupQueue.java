@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.lookup;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
@@ -103,7 +104,11 @@ final class LookupQueue implements AutoCloseable {
 
   private void awaitWindowFrom(long place) {
     if (thread == null) {
-      thread = Thread.ofPlatform().daemon().name("millrace-lookup").start(this::run);
+      thread =
+          Thread.ofPlatform()
+              .daemon()
+              .name("millrace-lookup")
+              .start(LogContext.inherited(this::run));
     }
     next = place;
     notifyAll();

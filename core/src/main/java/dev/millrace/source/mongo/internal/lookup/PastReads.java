@@ -2,13 +2,12 @@ package dev.millrace.source.mongo.internal.lookup;
 
 import com.mongodb.MongoCommandException;
 import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether the documents of update events are looked up as of a past cluster time, and how
@@ -22,12 +21,10 @@ import org.slf4j.LoggerFactory;
  * source had.
  */
 final class PastReads {
-  private static final Logger LOG = LoggerFactory.getLogger(PastReads.class);
-
   /** The earliest cluster time as of which a lookup may read. */
   private final AtomicLong floor = new AtomicLong(ClusterTime.NONE);
 
-  private final AtomicBoolean hasWarned = new AtomicBoolean();
+  private final WarnOnce warnings = new WarnOnce(PastReads.class);
   private volatile boolean isOn;
 
   /** Whether the server forbids reads of the past, or does not support them. */
@@ -74,13 +71,19 @@ final class PastReads {
     if (MongoRefusals.isRefusal(e)) {
       isRefused = true;
     }
-    if (!hasWarned.getAndSet(true)) {
-      LOG.warn(
-          "MR-SOURCE-NOT-EXACT: readers of the target can see parts of transactions until the pipeline has caught up: updates of {} have no post-images, and MongoDB {} (code {}). To prevent that, run in mongosh for each collection with updates, and then restart the pipeline: {}",
-          name,
-          isRefused ? "refuses to read earlier states" : "does not have their earlier states",
-          e.getErrorCode(),
-          Mongosh.enablingImages(name));
-    }
+    warnings.warn(
+        "post-images",
+        () ->
+            Warning.of(
+                    "MR-SOURCE-NOT-EXACT",
+                    "readers of the target can see parts of transactions until the pipeline has caught up: updates of {collection} have no post-images, and MongoDB {} (code {})",
+                    name,
+                    isRefused
+                        ? "refuses to read earlier states"
+                        : "does not have their earlier states",
+                    e.getErrorCode())
+                .advice(
+                    "To prevent that, run in mongosh for each collection with updates, and then restart the pipeline: {}",
+                    Mongosh.enablingImages(name)));
   }
 }

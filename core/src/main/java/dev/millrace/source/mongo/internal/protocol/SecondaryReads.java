@@ -7,6 +7,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.connection.ClusterType;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
@@ -19,8 +20,6 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Reads documents from secondaries. Each read names a cluster time, and the member waits until it
@@ -28,8 +27,6 @@ import org.slf4j.LoggerFactory;
  * core/DESIGN.md explains why that is correct.
  */
 final class SecondaryReads implements DocumentReads {
-  private static final Logger LOG = LoggerFactory.getLogger(SecondaryReads.class);
-
   /** InvalidOptions, which a member also returns for a time that it has not heard of yet. */
   private static final int AHEAD_OF_CLOCK = 72;
 
@@ -244,10 +241,12 @@ final class SecondaryReads implements DocumentReads {
     long now = System.nanoTime();
     long before = warnedAt.get();
     if (now - before >= WARN_EVERY_NANOS && warnedAt.compareAndSet(before, now)) {
-      LOG.warn(
-          "MR-SOURCE-SECONDARY-BEHIND: Millrace waits to read {}, because the {} is behind its primary: check it with rs.printSecondaryReplicationInfo()",
-          namespace,
-          members.describe());
+      Warning.of(
+              "MR-SOURCE-SECONDARY-BEHIND",
+              "Millrace waits to read {collection}, because the {} is behind its primary: check it with rs.printSecondaryReplicationInfo()",
+              namespace,
+              members.describe())
+          .log(SecondaryReads.class);
     }
   }
 

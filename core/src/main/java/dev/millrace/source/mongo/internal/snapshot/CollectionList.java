@@ -5,6 +5,8 @@ import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.advice.SkippedViews;
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -27,8 +29,6 @@ import java.util.stream.Collectors;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Lists the collections that a pipeline replicates, with their sizes. The result, a listing, has a
@@ -37,10 +37,8 @@ import org.slf4j.LoggerFactory;
  */
 final class CollectionList {
 
-  private static final Logger LOG = LoggerFactory.getLogger(CollectionList.class);
-
-  /** The encrypted collections of which this process has warned. */
-  private static final Set<UUID> ENCRYPTED = ConcurrentHashMap.newKeySet();
+  /** Static, because each start of a pipeline lists the collections again. */
+  private static final WarnOnce WARNINGS = new WarnOnce(CollectionList.class);
 
   private final MongoClient client;
   private final ClientSession session;
@@ -154,11 +152,15 @@ final class CollectionList {
   }
 
   private static void warnIfEncrypted(Listed it) {
-    if (it.info().getDocument("options", new BsonDocument()).containsKey("encryptedFields")
-        && ENCRYPTED.add(uuid(it.info()))) {
-      LOG.warn(
-          "MR-SOURCE-ENCRYPTED: the target gets the encrypted fields of {} as ciphertext, and no query there can search them, because the collection uses Queryable Encryption. To leave them and __safeContent__ out, set a `projection`",
-          it.name());
+    if (it.info().getDocument("options", new BsonDocument()).containsKey("encryptedFields")) {
+      WARNINGS.warn(
+          uuid(it.info()),
+          () ->
+              Warning.of(
+                      "MR-SOURCE-ENCRYPTED",
+                      "the target gets the encrypted fields of {collection} as ciphertext, and no query there can search them, because the collection uses Queryable Encryption",
+                      it.name())
+                  .advice("To leave them and __safeContent__ out, set a `projection`"));
     }
   }
 

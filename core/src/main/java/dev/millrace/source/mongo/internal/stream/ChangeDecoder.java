@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.stream;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Change;
 import dev.millrace.model.Change.Created.Contents;
@@ -30,8 +31,6 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decodes change events into {@link Change}s, usually without copying their bytes. It skips events
@@ -40,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * Each stream has one decoder, which one thread calls with the events in order.
  */
 public final class ChangeDecoder {
-  private static final Logger LOG = LoggerFactory.getLogger(ChangeDecoder.class);
-
   /** Limits the cache, because an application may create new collections endlessly. */
   private static final int MAX_REMEMBERED = 20_000;
 
@@ -223,11 +220,14 @@ public final class ChangeDecoder {
     if (scope.includes(from) && scope.includes(to)) {
       boolean mayMove = privateFields == null || privateFields.mayMove(from, to);
       if (mayMove && privateFields != null && !privateFields.hidesAllOf(to, from)) {
-        LOG.warn(
-            "MR-PRIVATE-RENAMED: further changes and snapshots will deliver the private fields of {} readable, because it was renamed to {}, which does not have them. {}",
-            from,
-            to,
-            PrivateFieldRewriter.ADVICE_AFTER_RENAME);
+        Warning.of(
+                "MR-PRIVATE-RENAMED",
+                "further changes and snapshots will deliver the private fields of {collection} readable, because it was renamed to {name}, which does not have them",
+                from,
+                to)
+            .advice("{}", PrivateFieldRewriter.ADVICE_AFTER_RENAME)
+            .risk(Warning.Risk.EXPOSES)
+            .log(ChangeDecoder.class);
       }
       if (!mayMove || !subset.of(from).fingerprint().equals(subset.of(to).fingerprint())) {
         return new Change.Dropped(f.as(Operation.DROP).event(Operation.DROP, from));

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.stream;
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -60,10 +61,11 @@ public final class FilterCollations {
     return withCollation(scope.database(), Filters.empty()).stream()
         .filter(name -> subset.of(name).filter().toJson().contains("\"$expr\""))
         .map(name ->
-            Finding.warning(
-                CODE,
-                "the target can get the wrong documents of %s if the $expr of its filter compares text, because a change stream ignores the collection's collation: use $regexMatch for text"
-                    .formatted(name)))
+            Warning.of(
+                    CODE,
+                    "the target can get the wrong documents of {collection} if the $expr of its filter compares text, because a change stream ignores the collection's collation: use $regexMatch for text",
+                    name)
+                .finding())
         .toList();
   }
 

@@ -7,6 +7,8 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Filters;
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
@@ -50,7 +52,7 @@ final class OplogScanWait implements CursorSession.Request {
     FutureTask<RawReply> reply = new FutureTask<>(() -> RawReply.run(unlimited, session, getMore));
     // Use a virtual thread, so that cancel(true) below ends a blocked read from the socket. A
     // platform thread would ignore the interrupt during that read.
-    Thread.ofVirtual().name("millrace-get-more").start(reply);
+    Thread.ofVirtual().name("millrace-get-more").start(LogContext.inherited(reply));
     try {
       return await(reply, () -> isRunning(database, getMore.getInt64("getMore")));
     } catch (InterruptedException e) {
@@ -87,8 +89,10 @@ final class OplogScanWait implements CursorSession.Request {
         deadline = System.nanoTime() + longest.toNanos();
         if (!reported) {
           reported = true;
-          LOG.warn(
-              "MR-SOURCE-SILENT: changes are delayed, because MongoDB is still searching its oplog for the next ones. Millrace waits");
+          Warning.of(
+                  "MR-SOURCE-SILENT",
+                  "changes are delayed, because MongoDB is still searching its oplog for the next ones. Millrace waits")
+              .log(OplogScanWait.class);
         }
       }
     }

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.stream;
 
 import com.mongodb.MongoException;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Position;
 import dev.millrace.source.mongo.internal.protocol.RawReply;
 import dev.millrace.source.mongo.internal.protocol.ReplyOffsets;
@@ -24,7 +25,7 @@ final class SecondCursor {
   private static final Logger LOG = LoggerFactory.getLogger(SecondCursor.class);
   private static final Executor OWN_THREAD =
       Executors.newThreadPerTaskExecutor(
-          Thread.ofPlatform().daemon().name("millrace-catch-up").factory());
+          LogContext.inheriting(Thread.ofPlatform().daemon().name("millrace-catch-up")));
 
   /**
    * The longest wait for the reply. This cursor reads less than the first one, so it is rarely

@@ -2,6 +2,8 @@ package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoExecutionTimeoutException;
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
@@ -14,8 +16,6 @@ import org.bson.BsonMaximumSizeExceededException;
 import org.bson.BsonValue;
 import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Moves the {@link Totals} of a view from one cluster time to the next. A change must count exactly
@@ -23,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * thread at a time may use it, apart from {@link #wholeBecause} and {@link #close}.
  */
 final class Differences implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(Differences.class);
-
   /** Limits the memory of a round. */
   private static final int MAX_IDS = 100_000;
 
@@ -56,7 +54,7 @@ final class Differences implements AutoCloseable {
   private int loadsToSkip;
   private boolean isLoadDue;
   private int wholeReadsInARow;
-  private boolean hasWarned;
+  private final WarnOnce warnings = new WarnOnce(Differences.class);
 
   Differences(
       View view,
@@ -154,12 +152,15 @@ final class Differences implements AutoCloseable {
         }
         Totals.Round round = round(changes, loaded.size());
         wholeBecause = loaded.update(round, rows);
-        if (!wholeBecause.isEmpty() && !hasWarned) {
-          hasWarned = true;
-          LOG.warn(
-              "MR-VIEW-WHOLE: MongoDB reads all documents of view {} for some changes, because {}",
+        if (!wholeBecause.isEmpty()) {
+          warnings.warn(
               view.name(),
-              wholeBecause);
+              () ->
+                  Warning.of(
+                      "MR-VIEW-WHOLE",
+                      "MongoDB reads all documents of view {view} for some changes, because {}",
+                      view.name(),
+                      wholeBecause));
         }
         queries = round.present();
         setbacks = 0;

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.internal.Mongosh;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.source.mongo.internal.protocol.Indexes;
 import java.util.ArrayList;
@@ -50,10 +51,15 @@ final class IndexAdvice {
     List<FieldPath> fields = keys.stream().flatMap(it -> it.indexable().stream()).toList();
     if (fields.isEmpty()) {
       return Optional.of(
-          Finding.warning(
-              CODE,
-              "MongoDB reads all of %s for each row of view %s, because no index serves $in, or a computed value, in a join. Compare a stored field of %1$s with localField and foreignField, which also accept arrays"
-                  .formatted(input.collection, view.name())));
+          Warning.of(
+                  CODE,
+                  "MongoDB reads all of {collection} for each row of view {view}, because no index serves $in, or a computed value, in a join",
+                  input.collection,
+                  view.name())
+              .advice(
+                  "Compare a stored field of {collection} with localField and foreignField, which also accept arrays",
+                  input.collection)
+              .finding());
     }
     return missing(view, input, fields, "each row", keys.getFirst().form() != JoinKey.Form.FIELDS);
   }
@@ -92,10 +98,15 @@ final class IndexAdvice {
       key += ", {name: %s}".formatted(Mongosh.quoted(fields.getFirst() + "_plain"));
     }
     return Optional.of(
-        Finding.warning(
-            CODE,
-            "MongoDB reads all of %s for %s, because %s. Run db.getCollection(%s).createIndex(%s)"
-                .formatted(collection, occasion, why, Mongosh.quoted(collection), key)));
+        Warning.of(
+                CODE,
+                "MongoDB reads all of {collection} for {}, because {}",
+                collection,
+                occasion,
+                why)
+            .advice("Run db.getCollection({}).createIndex({})", Mongosh.quoted(collection), key)
+            .about(view.name())
+            .finding());
   }
 
   static boolean serves(BsonDocument index, List<FieldPath> fields, Input input) {

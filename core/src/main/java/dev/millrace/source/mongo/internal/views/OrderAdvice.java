@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.views;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +26,12 @@ final class OrderAdvice {
     }
     return remedy(view.query().pipeline(), topology)
         .map(it ->
-            Finding.warning(
-                "MR-VIEW-ORDER",
-                "the table of view %s can show other documents of a group than the view does, if the view leaves their order open. %s"
-                    .formatted(view.name(), it)));
+            Warning.of(
+                    "MR-VIEW-ORDER",
+                    "the table of view {view} can show other documents of a group than the view does, if the view leaves their order open",
+                    view.name())
+                .advice("{}", it)
+                .finding());
   }
 
   /** Returns how to fix the order for the first {@code $group}; empty if it needs nothing. */

@@ -22,8 +22,6 @@ import java.util.function.Supplier;
 import org.bson.BsonValue;
 import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A local copy of the rows of a MongoDB view, as Millrace has last read them. Every row that
@@ -35,7 +33,6 @@ import org.slf4j.LoggerFactory;
  * one before it.
  */
 final class RememberedView implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(RememberedView.class);
   private static final long PAGE_BYTES = 4 << 20;
 
   enum State {
@@ -181,7 +178,7 @@ final class RememberedView implements AutoCloseable {
       failure = null;
     } catch (UnreadableViewException e) {
       if (failure == null && isFollowed) {
-        LOG.warn("{}", e.getMessage());
+        e.warning.log(RememberedView.class);
       }
       failure = e;
       throw e;

@@ -1,10 +1,15 @@
 package dev.millrace.source.mongo.internal.views;
 
+import dev.millrace.internal.log.Warning;
+
 /** MongoDB cannot compute a view, and an immediate retry cannot help. The message is for people. */
 final class UnreadableViewException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  UnreadableViewException(String message) {
-    super(message);
+  final transient Warning warning;
+
+  UnreadableViewException(Warning warning) {
+    super(warning.toString());
+    this.warning = warning;
   }
 }

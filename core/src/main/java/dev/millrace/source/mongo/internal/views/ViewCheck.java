@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Finding;
 import java.util.HashSet;
@@ -14,9 +15,6 @@ import java.util.stream.Collectors;
 
 /** Tells how each view is kept current, and what keeps it from being right or fast. */
 public final class ViewCheck {
-
-  /** Begins the finding that describes a view's {@link Way}. */
-  public static final String WAY_PREFIX = "view ";
 
   private final ResolvedViews views;
   private final Catalog catalog;
@@ -34,7 +32,7 @@ public final class ViewCheck {
     IndexAdvice indexes = new IndexAdvice(catalog);
     views.refused().values().forEach(it -> findings.add(Finding.fault(it)));
     for (View view : views.usable().values()) {
-      findings.add(Finding.ok(WAY_PREFIX + view.name() + " is read " + way(view)));
+      findings.add(Finding.ok("view " + view.name() + " is read " + way(view)));
       findings.addAll(indexes.of(view));
       findings.addAll(missingPreImages(view));
       OrderAdvice.of(view, views.topology()).ifPresent(findings::add);
@@ -132,14 +130,14 @@ public final class ViewCheck {
         .filter(it -> new ViewRules().leadsToRows(view, it))
         .filter(it -> ViewPlanner.lacksFormerKeys(it, views.topology(), catalog))
         .map(it ->
-            Finding.warning(
-                "MR-VIEW-WHOLE",
-                "MongoDB computes all of view %s after a delete in %s, or a change of its %s, because a sharded cluster cannot tell the former value. Run %s"
-                    .formatted(
-                        view.name(),
-                        it.collection,
-                        it.keys.getFirst(),
-                        KeyReads.enablingImages(it))))
+            Warning.of(
+                    "MR-VIEW-WHOLE",
+                    "MongoDB computes all of view {view} after a delete in {collection}, or a change of its {field}, because a sharded cluster cannot tell the former value",
+                    view.name(),
+                    it.collection,
+                    it.keys.getFirst())
+                .advice("Run {}", KeyReads.enablingImages(it))
+                .finding())
         .toList();
   }
 

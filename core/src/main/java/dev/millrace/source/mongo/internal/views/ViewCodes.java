@@ -63,7 +63,7 @@ public final class ViewCodes implements CodeSection {
         new Code(
             "MR-VIEW-DISK",
             Reaction.RETRIES,
-            "Millrace cannot write the temporary file with its copy of a view's rows or groups.",
+            "Millrace cannot write the temporary file with its copy of a view's rows.",
             "Free space, or choose another folder with `JAVA_OPTS=-Djava.io.tmpdir=FOLDER`."),
         new Code(
             "MR-VIEW-CHANGED",

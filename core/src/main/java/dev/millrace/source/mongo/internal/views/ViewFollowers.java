@@ -1,21 +1,16 @@
 package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.client.MongoClient;
-import dev.millrace.model.Namespace;
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Puts together the {@link ViewFollower} that suits each view, and owns their sessions. */
 final class ViewFollowers implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(ViewFollowers.class);
-
   private final MongoClient client;
   private final ResolvedViews views;
   private final Aggregations aggregations;
@@ -24,7 +19,7 @@ final class ViewFollowers implements AutoCloseable {
   private final List<KeyReads> sessions = new ArrayList<>();
 
   /** A backlog can have the same cause in each reply, which the log need not repeat. */
-  private final Map<Namespace, String> warned = new ConcurrentHashMap<>();
+  private final WarnOnce warnings = new WarnOnce(ViewFollowers.class);
 
   ViewFollowers(MongoClient client, ResolvedViews views, ViewRules rules) {
     this.client = client;
@@ -41,7 +36,7 @@ final class ViewFollowers implements AutoCloseable {
           new DirectWork(
               parts(view, () -> Long.MAX_VALUE),
               answer -> views.requireSingleRows(view, answer),
-              warning(view, "MR-VIEW-SNAPSHOT: view {} needs a new snapshot, because {}"));
+              warning(view, "MR-VIEW-SNAPSHOT", "view {view} needs a new snapshot, because {}"));
       return new ViewFollower(view, work, null, budget, rules);
     }
     RememberedView rows = remembered.of(view);
@@ -53,7 +48,7 @@ final class ViewFollowers implements AutoCloseable {
                 : parts(view, rows::wholeNanos),
             view.isTimed() ? views.interval() : null,
             rules,
-            warning(view, "MR-VIEW-WHOLE: Millrace reads all of view {} again, because {}"));
+            warning(view, "MR-VIEW-WHOLE", "Millrace reads all of view {view} again, because {}"));
     return new ViewFollower(view, work, rows, budget, rules);
   }
 
@@ -85,10 +80,10 @@ final class ViewFollowers implements AutoCloseable {
     return sessions.getLast();
   }
 
-  private Consumer<String> warning(View view, String format) {
+  private Consumer<String> warning(View view, String code, String fact) {
     return reason -> {
-      if (!reason.isEmpty() && !reason.equals(warned.put(view.name(), reason))) {
-        LOG.warn(format, view.name(), reason);
+      if (!reason.isEmpty()) {
+        warnings.warn(Warning.of(code, fact, view.name(), reason));
       }
     };
   }

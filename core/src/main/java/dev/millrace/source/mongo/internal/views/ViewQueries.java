@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoExecutionTimeoutException;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.FailedRow;
 import dev.millrace.model.Namespace;
@@ -23,8 +24,6 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Queries MongoDB for the rows that a view produces from given root documents. Thread-safe.
@@ -33,8 +32,6 @@ import org.slf4j.LoggerFactory;
  * document.
  */
 final class ViewQueries {
-  private static final Logger LOG = LoggerFactory.getLogger(ViewQueries.class);
-
   static final int MAX_IDS = 1_000;
   private static final int INITIAL_IDS_PER_QUERY = 100;
 
@@ -130,11 +127,14 @@ final class ViewQueries {
   private Answer tooSlow(View view, BsonValue id, long at, boolean exact) {
     Answer failed = failed(view, id, at, exact);
     if (slow.add(new RootDocument(view.name(), id))) {
-      LOG.warn(
-          "MR-VIEW-SLOW: the row of view {} for _id {} gets no changes, because MongoDB needs more than {} s for it. Run `millrace check`, and create the indexes that it names",
-          view.name(),
-          CanonicalKey.of(id),
-          aggregations.limit().toSeconds());
+      Warning.of(
+              "MR-VIEW-SLOW",
+              "the row of view {view} for _id {id} gets no changes, because MongoDB needs more than {} s for it",
+              view.name(),
+              CanonicalKey.of(id),
+              aggregations.limit().toSeconds())
+          .advice("Run `millrace check`, and create the indexes that it names")
+          .log(ViewQueries.class);
     }
     return failed;
   }

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.internal.views.ViewState;
@@ -63,7 +64,8 @@ public final class ViewSource extends ViewStream {
   private final KeyReads keys;
   private final HeldPosition position;
   private final ExecutorService threads =
-      Executors.newCachedThreadPool(Thread.ofPlatform().daemon().name("millrace-view").factory());
+      Executors.newCachedThreadPool(
+          LogContext.inheriting(Thread.ofPlatform().daemon().name("millrace-view")));
   private final CompletionService<Step> steps = new ExecutorCompletionService<>(threads);
 
   private @Nullable Landmark lastEvent;

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.views;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -41,7 +42,7 @@ public record ViewTypes(DeclaredTypes settings, Supplier<ViewSnapshots> reader)
             return rows.sample(view);
           }
         });
-    Thread.ofPlatform().daemon().name("millrace-view-sample").start(sample);
+    Thread.ofPlatform().daemon().name("millrace-view-sample").start(LogContext.inherited(sample));
     try {
       return sample.get(SAMPLE_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.views;
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.RawValue;
@@ -75,8 +76,12 @@ final class WholeRead {
         MongoFailures.throwIfWorthRetrying(e);
       }
       throw new UnreadableViewException(
-          "MR-VIEW-FAILS: the rows of view %s stay as they are, because MongoDB cannot compute it: %s. Correct the view or its documents; Millrace tries again"
-              .formatted(view.name(), aggregations.reason(e)));
+          Warning.of(
+                  "MR-VIEW-FAILS",
+                  "the rows of view {view} stay as they are, because MongoDB cannot compute it: {}",
+                  view.name(),
+                  aggregations.reason(e))
+              .advice("Correct the view or its documents; Millrace tries again"));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.tables;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.json.JsonMode;
 import dev.millrace.table.RowBatches;
 import dev.millrace.table.TableView;
@@ -39,7 +40,7 @@ public final class RowReader {
   /** For each row that was read, by key: the fields that its column {@code data} lacks. */
   private final Map<String, List<String>> lacking = new HashMap<>();
 
-  private final Set<String> reportedUpgrades = new HashSet<>();
+  private final WarnOnce warnings = new WarnOnce(UnfinishedUpgrades.class);
 
   public RowReader(CrateClient client, CrateSettings config) {
     this.client = client;
@@ -205,8 +206,8 @@ public final class RowReader {
   }
 
   private Found found(String name, TableColumns columns) {
-    if (columns.has(UnfinishedUpgrades.MARK) && reportedUpgrades.add(name)) {
-      UnfinishedUpgrades.log(name);
+    if (columns.has(UnfinishedUpgrades.MARK)) {
+      warnings.warn(UnfinishedUpgrades.warning(name));
     }
     return new Found(
         name,

@@ -1,10 +1,9 @@
 package dev.millrace.targets.crate.tables;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.targets.crate.client.CrateClient;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the tables in which {@code tables upgrade} has emptied columns, and not yet filled all rows
@@ -13,8 +12,6 @@ import org.slf4j.LoggerFactory;
 public final class UnfinishedUpgrades {
   /** A table has this column, without values, for that time. */
   public static final String MARK = "millrace_upgrading";
-
-  private static final Logger LOG = LoggerFactory.getLogger(UnfinishedUpgrades.class);
 
   private UnfinishedUpgrades() {}
 
@@ -30,14 +27,15 @@ public final class UnfinishedUpgrades {
   }
 
   public static Finding warning(String table) {
-    return Finding.warning(
-        "MR-CRATE-UPGRADE",
-        "queries of table %s miss values, because its upgrade has not finished. Stop the pipeline, and run `millrace tables upgrade` again"
-            .formatted(table));
+    return Warning.of(
+            "MR-CRATE-UPGRADE",
+            "queries of table {table} miss values, because its upgrade has not finished",
+            table)
+        .advice("Stop the pipeline, and run `millrace tables upgrade` again")
+        .finding();
   }
 
   public static void log(String table) {
-    Finding warning = warning(table);
-    LOG.warn("{}: {}", warning.code(), warning.message());
+    Warning.from(warning(table)).log(UnfinishedUpgrades.class);
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.upgrade;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Failure;
 import dev.millrace.table.ColumnType;
@@ -22,8 +23,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Changes the types of the columns of a table that is not native, and fills in the values that the
@@ -40,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * interruption the pipeline can run, and the next upgrade plans again from the rows.
  */
 final class ColumnUpgrade implements RowUpgrade {
-  private static final Logger LOG = LoggerFactory.getLogger(ColumnUpgrade.class);
-
   private final CrateClient client;
   private final CrateTable table;
   private final TableColumns columns;
@@ -84,9 +81,13 @@ final class ColumnUpgrade implements RowUpgrade {
     if (table.isPartitioned()) {
       // Keep the column types of a partitioned table: rewriting a row there deletes it first, so a
       // crash would lose the row.
-      LOG.warn(
-          "MR-CRATE-MISMATCH: table {} keeps its types, because it is partitioned. If it lacks values, change its columns and run `millrace snapshot`",
-          table.name());
+      Warning.of(
+              "MR-CRATE-MISMATCH",
+              "table {table} keeps its types, because it is partitioned",
+              table.name())
+          .advice("If it lacks values, change its columns and run `millrace snapshot`")
+          .risk(Warning.Risk.MISSES_VALUES)
+          .log(ColumnUpgrade.class);
       return !cleanup.isEmpty();
     }
     documents(StoredDocuments.ALL)
@@ -109,10 +110,14 @@ final class ColumnUpgrade implements RowUpgrade {
   private void chooseChanges(Set<List<String>> retypes, String definition) {
     for (ColumnChange change : ColumnChange.neededIn(List.of(), table.data(), survey, retypes)) {
       if (change.isCustomizedIn(definition)) {
-        LOG.warn(
-            "MR-CRATE-MISMATCH: column {} of table {} keeps its type and still lacks values, because you have defined an index, a constraint or a generated column on it. Create the table again with another type",
-            change.column(),
-            table.name());
+        Warning.of(
+                "MR-CRATE-MISMATCH",
+                "column {column} of table {table} keeps its type and still lacks values, because you have defined an index, a constraint or a generated column on it",
+                change.column(),
+                table.name())
+            .advice("Create the table again with another type")
+            .risk(Warning.Risk.MISSES_VALUES)
+            .log(ColumnUpgrade.class);
       } else {
         changes.add(change);
       }

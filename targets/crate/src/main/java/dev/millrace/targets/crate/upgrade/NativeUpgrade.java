@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.upgrade;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Failure;
 import dev.millrace.model.RawValue;
@@ -29,8 +30,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Makes a table native, or changes the columns of a native one. It works in the table itself, so
@@ -47,8 +46,6 @@ import org.slf4j.LoggerFactory;
  * data} lacks values, and the next upgrade plans again from the rows.
  */
 final class NativeUpgrade implements RowUpgrade {
-  private static final Logger LOG = LoggerFactory.getLogger(NativeUpgrade.class);
-
   private final CrateClient client;
   private final CrateTable table;
   private final JsonMode mode;
@@ -88,10 +85,12 @@ final class NativeUpgrade implements RowUpgrade {
     boolean isConversion = !table.columns().isNative();
     if (table.isPartitioned()) {
       // Rewriting a row there deletes it first, so a crash would lose the row.
-      LOG.warn(
-          "{}: table {} keeps its types, because it is partitioned. For other types, rename it, create it again, and run `millrace snapshot`",
-          isConversion ? "MR-CRATE-NOT-NATIVE" : "MR-CRATE-MISMATCH",
-          table.name());
+      Warning.of(
+              isConversion ? "MR-CRATE-NOT-NATIVE" : "MR-CRATE-MISMATCH",
+              "table {table} keeps its types, because it is partitioned",
+              table.name())
+          .advice("For other types, rename it, create it again, and run `millrace snapshot`")
+          .log(NativeUpgrade.class);
       return false;
     }
     documents(StoredDocuments.ALL)
@@ -107,17 +106,23 @@ final class NativeUpgrade implements RowUpgrade {
           && table.data().hasDynamicParentOf(change.path())) {
         replaced.add(change);
       } else if (change.type().contains(Column::isWrapper)) {
-        LOG.warn(
-            "MR-CRATE-NOT-NATIVE: table {} is not converted, because you have defined an index, a constraint, a generated column or a strict object for {}. Drop that, and run the command again",
-            table.name(),
-            change.column());
+        Warning.of(
+                "MR-CRATE-NOT-NATIVE",
+                "table {table} is not converted, because you have defined an index, a constraint, a generated column or a strict object for {column}",
+                table.name(),
+                change.column())
+            .advice("Drop that, and run the command again")
+            .log(NativeUpgrade.class);
         replaced.clear();
         return false;
       } else {
-        LOG.warn(
-            "MR-CRATE-MISMATCH: column {} of table {} keeps its type, because you have defined an index, a constraint or a generated column on it",
-            change.column(),
-            table.name());
+        Warning.of(
+                "MR-CRATE-MISMATCH",
+                "column {column} of table {table} keeps its type, because you have defined an index, a constraint or a generated column on it",
+                change.column(),
+                table.name())
+            .risk(Warning.Risk.MISSES_VALUES)
+            .log(NativeUpgrade.class);
       }
     }
     rewritesAll = isConversion || !replaced.isEmpty();
@@ -306,9 +311,12 @@ final class NativeUpgrade implements RowUpgrade {
     replaced.clear();
     table.reloadColumns();
     if (!newColumns.add(additions())) {
-      LOG.warn(
-          "MR-CRATE-COLUMNS: some fields of table {} are only in data_misfit. Raise its `mapping.total_fields.limit`, and run the command again",
-          table.name());
+      Warning.of(
+              "MR-CRATE-COLUMNS",
+              "some fields of table {table} are only in data_misfit",
+              table.name())
+          .advice("Raise its `mapping.total_fields.limit`, and run the command again")
+          .log(NativeUpgrade.class);
     }
     hasNewColumns = true;
   }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.DeclaredTypes;
@@ -20,16 +21,12 @@ import java.util.WeakHashMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses columns for the new fields of a batch: all of them in a native table, and otherwise only
  * maps.
  */
 final class ColumnPlanner {
-  private static final Logger LOG = LoggerFactory.getLogger(ColumnPlanner.class);
-
   /** This many documents with new fields show which objects are maps. */
   private static final int DOCUMENTS_FOR_MAPS = 1_000;
 
@@ -88,10 +85,13 @@ final class ColumnPlanner {
     additions.stream()
         .filter(it -> it.column().type() == Column.Type.IGNORED)
         .forEach(it ->
-            LOG.warn(
-                "MR-CRATE-MAP: comparisons and sums inside field {} of table {} need a cast, such as ::DOUBLE. Its keys are data, so it gets one column without types",
-                shown(it.path()),
-                table.name()));
+            Warning.of(
+                    "MR-CRATE-MAP",
+                    "comparisons and sums inside field {field} of table {table} need a cast, such as ::DOUBLE",
+                    shown(it.path()),
+                    table.name())
+                .advice("Its keys are data, so it gets one column without types")
+                .log(ColumnPlanner.class));
     return columns.add(additions);
   }
 
@@ -126,10 +126,14 @@ final class ColumnPlanner {
   private void explainText(CrateTable table, List<String> path) {
     if (!hasExplainedText && !config.isNative()) {
       hasExplainedText = true;
-      LOG.warn(
-          "MR-CRATE-NOT-NATIVE: comparisons of dates and decimals give wrong answers without a cast (::TIMESTAMPTZ, ::NUMERIC), because Millrace stores them as text, as in field {} of table {}. For typed columns, set `native: true` (for cdc-relay: CRATEDB_NATIVE=true), and run `millrace tables upgrade`",
-          shown(path),
-          table.name());
+      Warning.of(
+              "MR-CRATE-NOT-NATIVE",
+              "comparisons of dates and decimals give wrong answers without a cast (::TIMESTAMPTZ, ::NUMERIC), because Millrace stores them as text, as in field {field} of table {table}",
+              shown(path),
+              table.name())
+          .advice(
+              "For typed columns, set `native: true` (for cdc-relay: CRATEDB_NATIVE=true), and run `millrace tables upgrade`")
+          .log(ColumnPlanner.class);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.internal.Escalation;
@@ -34,8 +35,6 @@ import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Implements {@link TableStorage} with the tables of one CrateDB schema.
@@ -45,8 +44,6 @@ import org.slf4j.LoggerFactory;
  * queries.
  */
 public final class CrateStorage implements TableStorage, RecoveringSink, SeparableStorage {
-  private static final Logger LOG = LoggerFactory.getLogger(CrateStorage.class);
-
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
@@ -189,9 +186,13 @@ public final class CrateStorage implements TableStorage, RecoveringSink, Separab
     }
     CrateTable table = open(name, config.tables().softDeletes());
     if (config.isNative() && !table.columns().isNative()) {
-      LOG.warn(
-          "MR-CRATE-NOT-NATIVE: table {} keeps its dates and decimals as text, because `native` applies only to new tables. To convert it, stop the pipeline and run `millrace tables upgrade` (for cdc-relay: with CRATEDB_NATIVE=true)",
-          name);
+      Warning.of(
+              "MR-CRATE-NOT-NATIVE",
+              "table {table} keeps its dates and decimals as text, because `native` applies only to new tables",
+              name)
+          .advice(
+              "To convert it, stop the pipeline and run `millrace tables upgrade` (for cdc-relay: with CRATEDB_NATIVE=true)")
+          .log(CrateStorage.class);
     }
     open.put(name, new RowWriter(client.forTable(name), table, config, planner));
   }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.crate.client.CrateClient;
@@ -16,8 +17,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles tables that have the name that a collection needs, but lack the required primary key or
@@ -25,8 +24,6 @@ import org.slf4j.LoggerFactory;
  * created such tables.
  */
 public final class ForeignTables {
-  private static final Logger LOG = LoggerFactory.getLogger(ForeignTables.class);
-
   /** Room for Millrace's own columns and new fields, even if the old table was full. */
   private static final int SPARE_COLUMNS = 200;
 
@@ -57,11 +54,13 @@ public final class ForeignTables {
         .ifPresent(it -> prepareSuccessor(name, it));
     String aside = freeName(name);
     client.run("renaming", name, rename(name, aside));
-    LOG.warn(
-        "MR-CRATE-SET-ASIDE: Millrace renamed table {} to {}, because it does not have the primary key and the columns that Millrace requires, and creates a new table. The old rows are kept. When you no longer need them, run: DROP TABLE {};",
-        quoted(name),
-        quoted(aside),
-        quoted(aside));
+    Warning.of(
+            "MR-CRATE-SET-ASIDE",
+            "Millrace renamed table {table} to {name}, because it does not have the primary key and the columns that Millrace requires, and creates a new table. The old rows are kept",
+            quoted(name),
+            quoted(aside))
+        .advice("When you no longer need them, run: DROP TABLE {};", quoted(aside))
+        .log(ForeignTables.class);
   }
 
   private static boolean hasRelayColumns(TableColumns old) {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Failure;
 import dev.millrace.table.ColumnAdvice;
@@ -27,8 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes the rows of one table: in bulk requests if that is safe, otherwise one by one.
@@ -43,8 +42,6 @@ import org.slf4j.LoggerFactory;
  * ColumnPlanner} declares the columns of a native table instead.
  */
 public final class RowWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(RowWriter.class);
-
   /**
    * A version that sorts after all others, even after arbitrary text that a user has put into the
    * column {@code version}.
@@ -146,11 +143,17 @@ public final class RowWriter {
       List<String> fields =
           row == null ? List.of() : List.copyOf(LackingFields.of(row, table.form(mode)));
       for (String field : batch.reportMissingValues(oid, fields)) {
-        LOG.warn(
-            "MR-CRATE-MISMATCH: queries of table {} miss values of field {}, because `data` cannot hold them exactly. `data_misfit` has these documents. {}",
-            table.name(),
-            MissingValues.inSentence(field),
-            ColumnAdvice.retyping(batch.collection(), field));
+        Warning.of(
+                "MR-CRATE-MISMATCH",
+                "queries of table {table} miss values of field {field}, because `data` cannot hold them exactly",
+                table.name(),
+                MissingValues.inSentence(field))
+            .advice(
+                "`data_misfit` has these documents. {}",
+                ColumnAdvice.phrase(batch.collection(), field))
+            .about(batch.collection())
+            .risk(Warning.Risk.MISSES_VALUES)
+            .log(RowWriter.class);
       }
     }
   }
@@ -280,9 +283,11 @@ public final class RowWriter {
 
   private void reportFull() {
     hasRoom = false;
-    LOG.warn(
-        "MR-CRATE-COLUMNS: table {} has reached its maximum number of columns. Millrace stores further keys only in the column data_misfit",
-        table.name());
+    Warning.of(
+            "MR-CRATE-COLUMNS",
+            "table {table} has reached its maximum number of columns. Millrace stores further keys only in the column data_misfit",
+            table.name())
+        .log(RowWriter.class);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.catalog;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.sink.WrittenBeside;
 import java.time.Duration;
 import java.util.Set;
@@ -39,7 +40,10 @@ public final class BackgroundCalls implements AutoCloseable {
   }
 
   private static Thread start(Runnable work) {
-    return Thread.ofPlatform().daemon().name("millrace-iceberg-call").start(work);
+    return Thread.ofPlatform()
+        .daemon()
+        .name("millrace-iceberg-call")
+        .start(LogContext.inherited(work));
   }
 
   /** Fails all present and future calls. */

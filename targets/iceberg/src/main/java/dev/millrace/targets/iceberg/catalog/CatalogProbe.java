@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.catalog;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Probe;
 import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import java.util.concurrent.CompletableFuture;
@@ -24,7 +25,9 @@ public final class CatalogProbe implements Probe {
   public synchronized boolean answers() {
     if (request.isDone()) {
       request =
-          CompletableFuture.supplyAsync(lake::hasNamespace, Thread.ofPlatform().daemon()::start);
+          CompletableFuture.supplyAsync(
+              lake::hasNamespace,
+              work -> Thread.ofPlatform().daemon().start(LogContext.inherited(work)));
     }
     try {
       request.get(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS);

@@ -1,6 +1,7 @@
 package dev.millrace.targets.iceberg.catalog;
 
 import dev.millrace.internal.NativeLibraries;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
@@ -315,11 +316,13 @@ public final class Lake implements AutoCloseable {
     } catch (ForbiddenException | BadRequestException | CatalogClient.NotOfferedException e) {
       boolean dropped = catalog().dropTable(identifier(name), false);
       if (!Cleanup.hasOwnFolder(table)) {
-        LOG.warn(
-            "MR-ICEBERG-MAINTENANCE: the files of the dropped table {} remain in {}, because the catalog refuses to purge them: {}",
-            name,
-            table.location(),
-            failures.reason(e));
+        Warning.of(
+                "MR-ICEBERG-MAINTENANCE",
+                "the files of the dropped table {table} remain in {}, because the catalog refuses to purge them: {}",
+                name,
+                table.location(),
+                failures.reason(e))
+            .log(Lake.class);
       }
       return dropped;
     }

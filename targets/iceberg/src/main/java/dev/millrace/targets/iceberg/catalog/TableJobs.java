@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.catalog;
 
+import dev.millrace.internal.log.LogContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,7 +84,8 @@ public final class TableJobs<T> {
     // close() interrupts them too, and continues to wait.
     try (ExecutorService pool =
         Executors.newFixedThreadPool(
-            threads, Thread.ofPlatform().daemon().name("millrace-iceberg-", 0).factory())) {
+            threads,
+            LogContext.inheriting(Thread.ofPlatform().daemon().name("millrace-iceberg-", 0)))) {
       lanes.forEach(lane -> results.add(pool.submit(() -> runInOrder(lane))));
     }
     for (Future<?> result : results) {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.commit;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Bookmark;
@@ -18,16 +19,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.iceberg.Table;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Applies a {@link PendingCommit} to the catalog. Each step recognizes its table by id, and does
  * nothing if it is done already. A table that rejects its step suspends only its own collection.
  */
 final class CommitSteps {
-  private static final Logger LOG = LoggerFactory.getLogger(CommitSteps.class);
-
   private final Lake lake;
   private final TableCommitter committer;
   private final PendingCommit commit;
@@ -110,11 +107,13 @@ final class CommitSteps {
     if (TableErrors.concernsAllTables(e)) {
       throw e;
     }
-    LOG.warn(
-        "{}: table {} keeps old rows, because Millrace can neither drop nor empty it: {}. Drop it yourself",
-        TableException.CODE,
-        table,
-        lake.failures().reason(e));
+    Warning.of(
+            TableException.CODE,
+            "table {table} keeps old rows, because Millrace can neither drop nor empty it: {}",
+            table,
+            lake.failures().reason(e))
+        .advice("Drop it yourself")
+        .log(CommitSteps.class);
   }
 
   /**
@@ -139,12 +138,16 @@ final class CommitSteps {
     if (isTemporary(step)) {
       return;
     }
-    LOG.warn(
-        "{}: table {} keeps old rows, because Millrace cannot move them to table {}. If you do not need them, drop it when the snapshot of {} is complete",
-        TableException.CODE,
-        step.from(),
-        step.to(),
-        collection);
+    Warning.of(
+            TableException.CODE,
+            "table {table} keeps old rows, because Millrace cannot move them to table {table}",
+            step.from(),
+            step.to())
+        .advice(
+            "If you do not need them, drop it when the snapshot of {collection} is complete",
+            collection)
+        .about(collection)
+        .log(CommitSteps.class);
   }
 
   /**

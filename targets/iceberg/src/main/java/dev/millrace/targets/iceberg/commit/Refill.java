@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.commit;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
@@ -17,7 +18,6 @@ import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.StoredDocument;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import dev.millrace.targets.iceberg.table.Warnings;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
 import dev.millrace.writer.columns.TextIds;
@@ -48,9 +48,9 @@ import org.apache.iceberg.types.Types;
  */
 final class Refill {
   private final IcebergSettings settings;
-  private final Warnings warnings;
+  private final WarnOnce warnings;
 
-  Refill(IcebergSettings settings, Warnings warnings) {
+  Refill(IcebergSettings settings, WarnOnce warnings) {
     this.settings = settings;
     this.warnings = warnings;
   }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.commit;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
@@ -9,7 +11,6 @@ import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.util.Set;
 import org.apache.iceberg.BaseTable;
 import org.apache.iceberg.DataFile;
@@ -27,11 +28,11 @@ public final class TableCommitter {
 
   private final IcebergSettings settings;
   private final WriterIndex indexes;
-  private final Warnings warnings;
+  private final WarnOnce warnings;
   private final Object rewriting = new Object();
   private volatile SweepCheck sweepCheck = SweepCheck.NONE;
 
-  public TableCommitter(IcebergSettings settings, WriterIndex indexes, Warnings warnings) {
+  public TableCommitter(IcebergSettings settings, WriterIndex indexes, WarnOnce warnings) {
     this.settings = settings;
     this.indexes = indexes;
     this.warnings = warnings;
@@ -145,8 +146,14 @@ public final class TableCommitter {
       throw TableException.changed(name);
     }
     warnings.warn(
-        "MR-ICEBERG-CHANGED",
-        "table %s can differ from %s, because another program rolled it back or changed its rows (Iceberg snapshot %d). Run `millrace verify --repair`. Only the table's older Iceberg snapshots can restore rows that `on_drop: keep` or `operations` kept"
-            .formatted(name, TableLabel.COLLECTION.of(table), Snapshots.currentId(table)));
+        Warning.of(
+                "MR-ICEBERG-CHANGED",
+                "table {table} can differ from {collection}, because another program rolled it back or changed its rows (Iceberg snapshot {id})",
+                name,
+                TableLabel.COLLECTION.of(table),
+                Snapshots.currentId(table))
+            .advice(
+                "Run `millrace verify --repair`. Only the table's older Iceberg snapshots can restore rows that `on_drop: keep` or `operations` kept")
+            .about(TableLabel.collectionOf(table)));
   }
 }

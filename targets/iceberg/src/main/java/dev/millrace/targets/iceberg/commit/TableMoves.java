@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.commit;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.targets.iceberg.catalog.CatalogClient;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.catalog.TableErrors;
@@ -9,7 +10,6 @@ import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -52,7 +52,7 @@ final class TableMoves {
 
   TableMoves(
       IcebergSettings settings,
-      Warnings warnings,
+      WarnOnce warnings,
       Lake lake,
       PendingCommit commit,
       Runnable requireWriter) {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.commit;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.catalog.TableErrors;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
@@ -102,11 +103,13 @@ public final class VacantTables {
       if (TableErrors.concernsAllTables(e)) {
         throw e;
       }
-      LOG.warn(
-          "MR-ICEBERG-MAINTENANCE: the old files of the emptied table {} remain in {}: {}",
-          name,
-          table.location(),
-          lake.failures().reason(e));
+      Warning.of(
+              "MR-ICEBERG-MAINTENANCE",
+              "the old files of the emptied table {table} remain in {}: {}",
+              name,
+              table.location(),
+              lake.failures().reason(e))
+          .log(VacantTables.class);
     }
   }
 

@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.commit;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.targets.iceberg.catalog.CheckedOperations;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
@@ -11,7 +13,6 @@ import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.StoredJson;
 import dev.millrace.targets.iceberg.table.TableException;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -47,7 +48,7 @@ public final class ValueTable<T> {
   private final String name;
   private final Class<T> type;
   private final T empty;
-  private final Warnings warnings = new Warnings();
+  private final WarnOnce warnings = new WarnOnce(ValueTable.class);
   private long cachedSnapshot = Snapshots.NONE;
   private T cached;
 
@@ -146,9 +147,11 @@ public final class ValueTable<T> {
         Cleanup.expire(table, written.timestampMillis(), KEPT_SNAPSHOTS);
       } catch (RuntimeException e) {
         warnings.warn(
-            "MR-ICEBERG-MAINTENANCE",
-            "cannot expire the snapshots of table %s: %s"
-                .formatted(name, lake.failures().reason(e)));
+            Warning.of(
+                "MR-ICEBERG-MAINTENANCE",
+                "cannot expire the snapshots of table {table}: {}",
+                name,
+                lake.failures().reason(e)));
       }
     }
   }

@@ -1,5 +1,8 @@
 package dev.millrace.targets.iceberg.table;
 
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
@@ -37,18 +40,26 @@ import org.apache.iceberg.types.Types;
  */
 public final class SchemaEvolution {
   private final IcebergSettings settings;
-  private final Warnings warnings;
+  private final WarnOnce warnings;
   private final ColumnChooser chooser;
   private final CellReader sampleReader;
 
-  public SchemaEvolution(IcebergSettings settings, Warnings warnings) {
+  /**
+   * The collection of the running {@link #plan}, which the chooser does not pass with its warnings.
+   */
+  private Namespace planned = Namespace.NONE;
+
+  public SchemaEvolution(IcebergSettings settings, WarnOnce warnings) {
     this.settings = settings;
     this.warnings = warnings;
     this.chooser =
         new ColumnChooser(
             settings.names(),
             settings.tables().columns(),
-            (code, message) -> warnings.warn("MR-ICEBERG-" + code, message));
+            (code, message) ->
+                warnings.warn(
+                    Warning.of("MR-ICEBERG-" + code, "{}", Phrase.about(planned, message))
+                        .about(planned)));
     this.sampleReader = CellReader.withExactValues(settings.tables().columns().rules());
   }
 
@@ -67,6 +78,7 @@ public final class SchemaEvolution {
       Set<String> taken,
       Map<String, List<Cell>> rows,
       boolean replacesAll) {
+    planned = collection;
     ColumnChooser.Choice choice =
         chooser.choose(
             collection,
@@ -281,10 +293,12 @@ public final class SchemaEvolution {
       update.commit();
     } catch (ValidationException | IllegalArgumentException e) {
       warnings.warn(
-          "MR-ICEBERG-PARTITION",
-          "the table of %s does not follow `partition_by`: %s. Correct it in `sink.layout`"
-              .formatted(
-                  collection, String.valueOf(e.getMessage()).replaceFirst("(?s) in struct.*", "")));
+          Warning.of(
+                  "MR-ICEBERG-PARTITION",
+                  "the table of {collection} does not follow `partition_by`: {}",
+                  collection,
+                  String.valueOf(e.getMessage()).replaceFirst("(?s) in struct.*", ""))
+              .advice("Correct it in `sink.layout`"));
     }
   }
 

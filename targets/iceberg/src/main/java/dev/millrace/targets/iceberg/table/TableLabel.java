@@ -1,6 +1,8 @@
 package dev.millrace.targets.iceberg.table;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.iceberg.Snapshot;
@@ -74,5 +76,11 @@ public enum TableLabel {
   /** Returns the value; empty if the table has none. */
   public String of(Table table) {
     return table.properties().getOrDefault(key(), "");
+  }
+
+  /** The collection that the table's label names; none for a table of Millrace's own records. */
+  public static List<Namespace> collectionOf(Table table) {
+    String label = COLLECTION.of(table);
+    return label.contains(".") ? List.of(Namespace.parse(label)) : List.of();
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.writer;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Cell;
@@ -18,7 +20,6 @@ import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.targets.iceberg.table.UpgradePlanner;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.lang.ref.SoftReference;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -46,7 +47,7 @@ final class CollectionTable {
       IcebergSettings settings,
       Lake lake,
       SchemaEvolution schemas,
-      Warnings warnings,
+      WarnOnce warnings,
       LongAdder mismatches,
       ChangeClock clock,
       VacantTables vacant,
@@ -268,9 +269,12 @@ final class CollectionTable {
       context
           .warnings()
           .warn(
-              "MR-ICEBERG-PRIVATE",
-              "table %s has clear values of private fields until a snapshot of %s completes and `keep_snapshots` has passed. Rows that a dead letter, `soft_deletes`, `operations` or `on_drop: keep` has kept have them until you delete these rows"
-                  .formatted(name, collection));
+              Warning.of(
+                      "MR-ICEBERG-PRIVATE",
+                      "table {table} has clear values of private fields until a snapshot of {collection} completes and `keep_snapshots` has passed. Rows that a dead letter, `soft_deletes`, `operations` or `on_drop: keep` has kept have them until you delete these rows",
+                      name,
+                      collection)
+                  .risk(Warning.Risk.EXPOSES));
     }
   }
 
@@ -359,9 +363,13 @@ final class CollectionTable {
         context
             .warnings()
             .warn(
-                "MR-ICEBERG-COLUMNS",
-                "field %s is only in `document` of table %s, because another program dropped its column. Run `millrace snapshot` to restore it, or list the field in `exclude`"
-                    .formatted(column.field(), name));
+                Warning.of(
+                        "MR-ICEBERG-COLUMNS",
+                        "field {field} is only in `document` of table {table}, because another program dropped its column",
+                        column.field(),
+                        name)
+                    .advice("Run `millrace snapshot` to restore it, or list the field in `exclude`")
+                    .about(collection));
       }
     }
   }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.writer;
 
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
@@ -79,13 +81,15 @@ final class ColumnGaps {
         context
             .warnings()
             .warn(
-                "MR-ICEBERG-MISMATCH",
-                "the column of field %s in table %s is NULL in the rows that list the field in `_mismatches`, because type %s cannot hold their values. `document` has them. %s"
-                    .formatted(
+                Warning.of(
+                        "MR-ICEBERG-MISMATCH",
+                        "the column of field {field} in table {table} is NULL in the rows that list the field in `_mismatches`, because type {type} cannot hold their values",
                         MissingValues.inSentence(column.field()),
                         TableLabel.NAME.of(table),
-                        table.schema().findType(column.id()),
-                        advice(collection, table, column, field)));
+                        table.schema().findType(column.id()))
+                    .advice("`document` has them. {}", advice(collection, table, column, field))
+                    .about(collection)
+                    .risk(Warning.Risk.MISSES_VALUES));
       }
     }
     counts = found;
@@ -120,22 +124,24 @@ final class ColumnGaps {
     mismatchedNumbers.clear();
   }
 
-  private String advice(
+  private Phrase advice(
       Namespace collection, Table table, RowFormat.Column column, String markedField) {
-    String retyping = ColumnAdvice.retyping(collection, markedField);
+    Phrase retyping = ColumnAdvice.phrase(collection, markedField);
     if (column.type() != ColumnType.NUMBER) {
       return retyping;
     }
     if (!context.settings().widens(collection, column.field(), column.type())) {
-      return "If they are numbers, remove the field from `numbers` in `sink.layout`, stop the pipeline and run `millrace tables upgrade`. "
-          + retyping;
+      return Phrase.of(
+          "If they are numbers, remove the field from `numbers` in `sink.layout`, stop the pipeline and run `millrace tables upgrade`. {}",
+          retyping);
     }
     if (!column.widens() || ColumnRewrite.arrangesFiles(table, column.id())) {
-      return "If they are numbers, stop the pipeline and run `millrace tables upgrade`, which widens the column. "
-          + retyping;
+      return Phrase.of(
+          "If they are numbers, stop the pipeline and run `millrace tables upgrade`, which widens the column. {}",
+          retyping);
     }
     return mismatchedNumbers.containsKey(column.field())
-        ? "No type of Iceberg holds all numbers of this field exactly"
+        ? Phrase.of("No type of Iceberg holds all numbers of this field exactly")
         : retyping;
   }
 }

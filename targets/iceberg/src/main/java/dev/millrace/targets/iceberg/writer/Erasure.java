@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.writer;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.catalog.TableErrors;
@@ -11,7 +13,6 @@ import dev.millrace.targets.iceberg.settings.LakeOptions;
 import dev.millrace.targets.iceberg.table.Cleanup;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ final class Erasure {
 
   private final Lake lake;
   private final WriterIndex index;
-  private final Warnings warnings;
+  private final WarnOnce warnings;
   private final InstantSource clock;
   private final Runnable requireFence;
   private final Duration keepSnapshots;
@@ -74,7 +75,7 @@ final class Erasure {
       LakeOptions options,
       Lake lake,
       WriterIndex index,
-      Warnings warnings,
+      WarnOnce warnings,
       InstantSource clock,
       Runnable requireFence) {
     this.lake = lake;
@@ -217,8 +218,11 @@ final class Erasure {
 
   private void warn(String place, String reason) {
     warnings.warn(
-        CODE,
-        "deleted values can stay in %s for longer than `erase_within`: %s"
-            .formatted(place, reason));
+        Warning.of(
+                CODE,
+                "deleted values can stay in {} for longer than `erase_within`: {}",
+                place,
+                reason)
+            .risk(Warning.Risk.EXPOSES));
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.writer;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
@@ -28,7 +30,6 @@ import dev.millrace.targets.iceberg.commit.WriterIndex;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.table.TableException;
-import dev.millrace.targets.iceberg.table.Warnings;
 import dev.millrace.writer.batch.BatchSteps;
 import dev.millrace.writer.batch.Bookkeeping;
 import dev.millrace.writer.batch.Tables;
@@ -45,16 +46,12 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Collects the steps of batches for the tables, and commits them. Any thread may ask for counts,
  * suspensions and needs; all other methods belong to the sink's writing thread.
  */
 public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(LakeWriter.class);
-
   // A commit lists its deletes and files in the state table, which is written from memory.
   private static final long MAX_DELETE_BYTES = 4L << 20;
   private static final int MAX_FILES = 2_000;
@@ -74,7 +71,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
   private final WriteMemory memory;
   private final Maintenance maintenance;
   private final Optional<Erasure> erasure;
-  private final Warnings warnings = new Warnings();
+  private final WarnOnce warnings = new WarnOnce(LakeWriter.class);
   private final NextContents next = new NextContents();
   private final Suspensions suspensions = next.books().suspensions();
   private final DeadLetters deadLetters = next.letters();
@@ -229,8 +226,12 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
       }
       tables.all().forEach(CollectionTable::reviewSettings);
       if (through.position().isOfScan()) {
-        LOG.warn(
-            "MR-ICEBERG-SCAN: each scan writes every row to Iceberg again, also the unchanged ones. To limit storage and requests, scan rarely: set --scan-every or `source.scan_every` to hours");
+        Warning.of(
+                "MR-ICEBERG-SCAN",
+                "each scan writes every row to Iceberg again, also the unchanged ones")
+            .advice(
+                "To limit storage and requests, scan rarely: set --scan-every or `source.scan_every` to hours")
+            .log(LakeWriter.class);
       }
     }
     if (suspensions.resume()) {
@@ -326,9 +327,11 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
         }
         case Row.Misfit it -> {
           warnings.warn(
-              it.code(),
-              "a document of %s cannot be stored, and becomes a dead letter. To see why, run `millrace deadletters list`"
-                  .formatted(table.collection()));
+              Warning.of(
+                      it.code(),
+                      "a document of {collection} cannot be stored, and becomes a dead letter",
+                      table.collection())
+                  .advice("To see why, run `millrace deadletters list`"));
           deadLetters.rejected(
               deadLetters.open(),
               List.of(
@@ -394,9 +397,13 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
       throw e;
     } catch (RuntimeException e) {
       warnings.warn(
-          "MR-ICEBERG-MAINTENANCE",
-          "cannot count the values that the columns of table %s lack: %s. Millrace tries again"
-              .formatted(table.name(), lake.failures().reason(e)));
+          Warning.of(
+                  "MR-ICEBERG-MAINTENANCE",
+                  "cannot count the values that the columns of table {table} lack: {}",
+                  table.name(),
+                  lake.failures().reason(e))
+              .advice("Millrace tries again")
+              .about(table.collection()));
     }
   }
 
@@ -456,15 +463,20 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
   }
 
   private static void logSuspension(Namespace collection, String reason) {
-    LOG.warn("{}: collection {} is suspended: {}", TableException.CODE, collection, reason);
+    Warning.of(TableException.CODE, "collection {collection} is suspended: {}", collection, reason)
+        .log(LakeWriter.class);
   }
 
   /** The jobs of several tables can call it at once. */
   private synchronized void requestSnapshot(Namespace collection, String reason) {
     warnings.warn(
-        "MR-ICEBERG-COLUMNS",
-        "older rows of the table of %s can lack values until a new snapshot completes, because %s. If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"
-            .formatted(collection, reason));
+        Warning.of(
+                "MR-ICEBERG-COLUMNS",
+                "older rows of the table of {collection} can lack values until a new snapshot completes, because {}",
+                collection,
+                reason)
+            .advice(
+                "If `millrace status` shows no such snapshot, run `millrace snapshot`, which also deletes the rows whose documents no longer exist"));
     if (checkpoint().copy().active()) {
       if (!suspensions.contains(collection)) {
         needsCommit = true;

@@ -1,5 +1,7 @@
 package dev.millrace.targets.iceberg.writer;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.AuditTable;
@@ -7,7 +9,6 @@ import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.settings.LakeOptions;
 import dev.millrace.targets.iceberg.table.Cleanup;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -31,7 +32,7 @@ final class Maintenance {
 
   private final LakeOptions options;
   private final Lake lake;
-  private final Warnings warnings;
+  private final WarnOnce warnings;
   private final InstantSource clock;
 
   /** The last visits, by table id. */
@@ -48,7 +49,7 @@ final class Maintenance {
     static final Visit NEVER = new Visit(Instant.MIN, "", Instant.MIN);
   }
 
-  Maintenance(LakeOptions options, Lake lake, Warnings warnings, InstantSource clock) {
+  Maintenance(LakeOptions options, Lake lake, WarnOnce warnings, InstantSource clock) {
     this.options = options;
     this.lake = lake;
     this.warnings = warnings;
@@ -130,9 +131,14 @@ final class Maintenance {
         throw e;
       }
       warnings.warn(
-          "MR-ICEBERG-MAINTENANCE",
-          "cannot maintain table %s: %s. Millrace tries again. If the catalog maintains its tables, set `sink.maintenance: false`"
-              .formatted(table.name(), lake.failures().reason(e)));
+          Warning.of(
+                  "MR-ICEBERG-MAINTENANCE",
+                  "cannot maintain table {table}: {}",
+                  table.name(),
+                  lake.failures().reason(e))
+              .advice(
+                  "Millrace tries again. If the catalog maintains its tables, set `sink.maintenance: false`")
+              .about(TableLabel.collectionOf(table)));
       return false;
     }
   }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.iceberg.writer;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.MillraceException;
@@ -16,7 +17,6 @@ import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import dev.millrace.targets.iceberg.table.Warnings;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -57,7 +57,7 @@ final class TableSet {
   TableSet(
       IcebergSettings settings,
       Lake lake,
-      Warnings warnings,
+      WarnOnce warnings,
       LongAdder mismatches,
       ChangeClock clock,
       BiConsumer<Namespace, String> needsSnapshot) {

@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka.client;
 
 import static org.apache.kafka.clients.producer.ProducerConfig.MAX_BLOCK_MS_CONFIG;
 
+import dev.millrace.internal.log.LogContext;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -57,7 +58,7 @@ final class FlushingProducer extends KafkaProducer<byte[], byte[]> {
   /** Flushes on another thread, because {@link #flush} ignores {@code max.block.ms}. */
   private void flushInTime() {
     FutureTask<Boolean> flush = new FutureTask<>(this::flush, true);
-    Thread.ofVirtual().name("millrace-kafka-flush").start(flush);
+    Thread.ofVirtual().name("millrace-kafka-flush").start(LogContext.inherited(flush));
     try {
       flush.get(maxBlockMillis, TimeUnit.MILLISECONDS);
     } catch (java.util.concurrent.TimeoutException e) {

@@ -1,5 +1,7 @@
 package dev.millrace.targets.kafka.client;
 
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -15,8 +17,6 @@ import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.SslConfigs;
 import org.apache.kafka.common.security.auth.SslEngineFactory;
 import org.apache.kafka.common.security.ssl.DefaultSslEngineFactory;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Wraps Kafka's TLS factory, and reloads it when the key store or trust store file changes. A Kafka
@@ -24,13 +24,15 @@ import org.slf4j.LoggerFactory;
  * that Kafka can instantiate it.
  */
 public final class RenewingEngineFactory implements SslEngineFactory {
-  private static final Logger LOG = LoggerFactory.getLogger(RenewingEngineFactory.class);
   private static final List<String> STORES =
       List.of(SslConfigs.SSL_KEYSTORE_LOCATION_CONFIG, SslConfigs.SSL_TRUSTSTORE_LOCATION_CONFIG);
 
   private Map<String, ?> properties = Map.of();
   private List<ByteBuffer> contents = List.of();
   private SslEngineFactory factory = new DefaultSslEngineFactory();
+
+  /** The pipeline's thread creates this factory, but Kafka's own thread uses it. */
+  private final Runnable renewal = LogContext.inherited(this::renew);
 
   @Override
   public synchronized void configure(Map<String, ?> given) {
@@ -45,7 +47,7 @@ public final class RenewingEngineFactory implements SslEngineFactory {
     List<ByteBuffer> present = read();
     if (!present.equals(contents)) {
       contents = present;
-      renew();
+      renewal.run();
     }
     return factory.createClientSslEngine(host, port, endpointIdentification);
   }
@@ -56,8 +58,10 @@ public final class RenewingEngineFactory implements SslEngineFactory {
       renewed.configure(properties);
       factory = renewed;
     } catch (KafkaException e) {
-      LOG.warn(
-          "Millrace uses the TLS files for Kafka that it read earlier, because the present ones are missing or damaged");
+      Warning.of(
+              "MR-TLS-FILE",
+              "Millrace uses the TLS files for Kafka that it read earlier, because the present ones are missing or damaged")
+          .log(RenewingEngineFactory.class);
     }
   }
 

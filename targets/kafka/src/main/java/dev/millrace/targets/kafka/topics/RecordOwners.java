@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka.topics;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.EarlierPipeline;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -47,9 +48,15 @@ public final class RecordOwners {
         : "the pipeline with state topic " + writer;
   }
 
-  public static String warning(String topic, Collection<String> owners) {
-    return "topic %s can keep deleted documents, because it has records of %s. No snapshot, drop or repair removes their keys, unless that pipeline has the same source and rules, and has stopped. To keep both, set another `sink.topic`. To DELETE the keys that this source does not have, add --overwrite to `run` or `copy` once"
-        .formatted(topic, String.join(" and ", owners));
+  public static Warning warning(String topic, Collection<String> owners) {
+    return Warning.of(
+            CODE,
+            "topic {topic} can keep deleted documents, because it has records of {}",
+            topic,
+            String.join(" and ", owners))
+        .advice(
+            "No snapshot, drop or repair removes their keys, unless that pipeline has the same source and rules, and has stopped. To keep both, set another `sink.topic`. To DELETE the keys that this source does not have, add --overwrite to `run` or `copy` once")
+        .risk(Warning.Risk.DELETES);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.millrace.targets.kafka.topics;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -11,8 +12,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ExecutionException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * When the pipeline starts, this class compares the topics in Kafka with the {@code TopicCatalog},
@@ -24,8 +23,6 @@ import org.slf4j.LoggerFactory;
  * crashed, the next start would find no difference, and the snapshots would never be taken.
  */
 public final class TopicRecovery {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicRecovery.class);
-
   private final KafkaSettings config;
   private final TopicAdmin admin;
   private final TopicCatalog storedCatalog;
@@ -145,19 +142,27 @@ public final class TopicRecovery {
   private void warnAndPlanSnapshots(String configuredName, TopicChange change, String topic) {
     Set<Namespace> affected = collectionsByTopic.getOrDefault(configuredName, Set.of());
     if (change == TopicChange.GROWN) {
-      LOG.warn(
-          "MR-KAFKA-PARTITIONS: {}, so keys move to other partitions. A consumer that is behind can receive events of a document out of order: the header `version` has their order",
-          change.describe(topic));
+      Warning.of(
+              "MR-KAFKA-PARTITIONS",
+              "{}, so keys move to other partitions. A consumer that is behind can receive events of a document out of order: the header `version` has their order",
+              change.describe(topic))
+          .log(TopicRecovery.class);
     } else if (!affected.isEmpty()) {
       incomplete.addAll(affected);
-      LOG.warn(
-          "MR-KAFKA-TOPIC-LOST: {}. Millrace takes a new snapshot of {}",
-          change.describe(topic),
-          affected);
+      Warning.of(
+              "MR-KAFKA-TOPIC-LOST",
+              "{}. Millrace takes a new snapshot of {}",
+              change.describe(topic),
+              affected)
+          .about(affected)
+          .log(TopicRecovery.class);
     } else if (!takesSnapshots) {
-      LOG.warn(
-          "MR-KAFKA-TOPIC-LOST: {}. With `snapshot: never`, Millrace does not write these records again. To write the existing documents, set `snapshot: initial`",
-          change.describe(topic));
+      Warning.of(
+              "MR-KAFKA-TOPIC-LOST",
+              "{}. With `snapshot: never`, Millrace does not write these records again",
+              change.describe(topic))
+          .advice("To write the existing documents, set `snapshot: initial`")
+          .log(TopicRecovery.class);
     }
   }
 }

@@ -1,21 +1,17 @@
 package dev.millrace.targets.kafka.topics;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Warns about topics that are writable, but may not behave as the user expects. Thread-safe. */
 public final class TopicWarnings {
-  private static final Logger LOG = LoggerFactory.getLogger(TopicWarnings.class);
-
   private final KafkaSettings config;
-  private final Set<Finding> logged = ConcurrentHashMap.newKeySet();
+  private final WarnOnce once = new WarnOnce(TopicWarnings.class);
 
   public TopicWarnings(KafkaSettings config) {
     this.config = config;
@@ -23,11 +19,7 @@ public final class TopicWarnings {
 
   /** Logs each warning once. */
   public void log(String configuredName, TopicCatalog.Topic before, TopicFacts now) {
-    for (Finding warning : of(configuredName, before, now)) {
-      if (logged.add(warning)) {
-        LOG.warn("{}: {}", warning.code(), warning.message());
-      }
-    }
+    of(configuredName, before, now).forEach(once::warn);
   }
 
   /**
@@ -41,16 +33,25 @@ public final class TopicWarnings {
     }
     if (config.isTable(topic) && now.has(TopicSettings::expires)) {
       warnings.add(
-          Finding.warning(
-              "MR-KAFKA-RETENTION",
-              "Kafka will DELETE %s from topic %s, because its `cleanup.policy` contains `delete`. To prevent it: `%s`"
-                  .formatted(describeContents(topic), topic, compactionCommand(topic))));
+          Warning.of(
+                  "MR-KAFKA-RETENTION",
+                  "Kafka will DELETE {} from topic {topic}, because its `cleanup.policy` contains `delete`",
+                  describeContents(topic),
+                  topic)
+              .advice("To prevent it: `{}`", compactionCommand(topic))
+              .risk(Warning.Risk.DELETES)
+              .finding());
     } else if (now.settings().isEmpty() && now.removed() > before.removed()) {
       warnings.add(
-          Finding.warning(
-              "MR-KAFKA-RETENTION",
-              "Kafka has deleted %s from topic %s, and Millrace may not read its settings. Make it compacted: `%s`. Then run `millrace snapshot`"
-                  .formatted(describeContents(topic), topic, compactionCommand(topic))));
+          Warning.of(
+                  "MR-KAFKA-RETENTION",
+                  "Kafka has deleted {} from topic {topic}, and Millrace may not read its settings",
+                  describeContents(topic),
+                  topic)
+              .advice(
+                  "Make it compacted: `{}`. Then run `millrace snapshot`", compactionCommand(topic))
+              .risk(Warning.Risk.DELETES)
+              .finding());
     }
     if (!config.isInternal(topic)
         && now.partitions() > before.partitions()
@@ -60,6 +61,7 @@ public final class TopicWarnings {
     if (!config.isInternal(topic)) {
       warnings.addAll(ignoredSettings(before, now));
     }
+    warnings.replaceAll(it -> Warning.from(it).naming("topic", topic).finding());
     return warnings;
   }
 
@@ -101,10 +103,12 @@ public final class TopicWarnings {
   }
 
   public static Finding otherName(String configuredName, String topic) {
-    return Finding.warning(
-        "MR-KAFKA-TOPIC-NAME",
-        "Millrace writes to topic %s instead of %s, because Kafka allows no two topics whose names differ only in `.` and `_`"
-            .formatted(topic, configuredName));
+    return Warning.of(
+            "MR-KAFKA-TOPIC-NAME",
+            "Millrace writes to topic {topic} instead of {name}, because Kafka allows no two topics whose names differ only in `.` and `_`",
+            topic,
+            configuredName)
+        .finding();
   }
 
   private String describeContents(String topic) {

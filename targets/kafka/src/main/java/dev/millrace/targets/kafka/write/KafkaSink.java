@@ -2,6 +2,7 @@ package dev.millrace.targets.kafka.write;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.RetriedDocuments;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.internal.owner.SeizingSink;
@@ -147,7 +148,7 @@ public final class KafkaSink
     this.others = new OtherPipelines(config, clients, topics, new TopicReaders(clients, admin));
     this.warnings = new TopicWarnings(config);
     // One background thread writes the batches.
-    this.writer = WrittenBeside.thread("millrace-" + pipeline + "-kafka");
+    this.writer = LogContext.singleThread("millrace-" + pipeline + "-kafka");
   }
 
   /**

@@ -3,6 +3,7 @@ package dev.millrace.targets.kafka.write;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.deadletters.internal.LoggedDeadLetters;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.model.Checkpoint;
@@ -38,8 +39,6 @@ import java.util.function.Function;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.header.internals.RecordHeaders;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the documents that need tombstones after a drop, a rename or a new snapshot of their
@@ -47,8 +46,6 @@ import org.slf4j.LoggerFactory;
  * record that it deletes, even if the key now maps to another partition.
  */
 final class StaleKeys {
-  private static final Logger LOG = LoggerFactory.getLogger(StaleKeys.class);
-
   /** The number of key hashes that one pass keeps in memory: 32 MB. */
   private static final long MAX_KEYS_PER_PASS = 4L << 20;
 
@@ -151,8 +148,7 @@ final class StaleKeys {
         }
       }
     }
-    otherOwners.forEach(
-        (topic, all) -> LOG.warn("{}: {}", RecordOwners.CODE, RecordOwners.warning(topic, all)));
+    otherOwners.forEach((topic, all) -> RecordOwners.warning(topic, all).log(StaleKeys.class));
   }
 
   private KeyHashes findForeignKeys(Namespace namespace) {
@@ -302,10 +298,14 @@ final class StaleKeys {
           });
     }
     if (!withOldVersions.isEmpty()) {
-      LOG.warn(
-          "MR-KAFKA-PARTITIONS: partitions {} of topic {} contain old versions of documents whose keys have moved to other partitions. To remove them, delete the topic: Millrace fills it again",
-          withOldVersions,
-          topic.name());
+      Warning.of(
+              "MR-KAFKA-PARTITIONS",
+              "partitions {} of topic {topic} contain old versions of documents whose keys have moved to other partitions",
+              withOldVersions,
+              topic.name())
+          .advice("To remove them, delete the topic: Millrace fills it again")
+          .about(sweep.namespace())
+          .log(StaleKeys.class);
     }
     return stale;
   }

@@ -1,5 +1,7 @@
 package dev.millrace.targets.kafka.write;
 
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.kafka.settings.KafkaSettings;
 import dev.millrace.targets.kafka.topics.TopicAdmin;
@@ -72,7 +74,10 @@ public final class TopicWatch implements AutoCloseable {
   }
 
   void start() {
-    Thread.ofPlatform().daemon().name("millrace-topics-" + config.stateTopic()).start(this::run);
+    Thread.ofPlatform()
+        .daemon()
+        .name("millrace-topics-" + config.stateTopic())
+        .start(LogContext.inherited(this::run));
   }
 
   private void run() {
@@ -140,9 +145,12 @@ public final class TopicWatch implements AutoCloseable {
             && !now.firstOffsets().isEmpty()
             && now.firstOffsets().getFirst() > writer.stateOffset();
     if (isTruncated || now.replaces(stateTopicId)) {
-      LOG.warn(
-          "MR-KAFKA-TOPIC-LOST: {}. Millrace writes the resume position again. Keep this topic, with `cleanup.policy=compact`",
-          (isTruncated ? TopicChange.TRUNCATED : TopicChange.DELETED).describe(now.name()));
+      Warning.of(
+              "MR-KAFKA-TOPIC-LOST",
+              "{}. Millrace writes the resume position again",
+              (isTruncated ? TopicChange.TRUNCATED : TopicChange.DELETED).describe(now.name()))
+          .advice("Keep this topic, with `cleanup.policy=compact`")
+          .log(TopicWatch.class);
       stateTopicId = now.id();
       writer.requestFullState();
       isStateLost = true;

@@ -1,6 +1,7 @@
 package dev.millrace.targets.kafka.write;
 
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -34,8 +35,6 @@ import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.header.Header;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Writes each batch and the pipeline's state in one transaction. A failed batch is not sent again:
@@ -44,8 +43,6 @@ import org.slf4j.LoggerFactory;
  * any thread may call the other methods.
  */
 final class TransactionWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(TransactionWriter.class);
-
   private final KafkaSettings config;
   private final Producer<byte[], byte[]> producer;
   private final OpenTopics topics;
@@ -170,10 +167,12 @@ final class TransactionWriter {
         .forEach((name, it) -> {
           if (!it.equals(before.get(name))
               && !Reason.decode(it.reason()).root().is(Reason.Kind.SWEEP_REFUSED)) {
-            LOG.warn(
-                "MR-KAFKA-SUSPENDED: Millrace writes no changes of {} until it can use its topic, and then brings it up to date. {}",
-                name,
-                it.reason());
+            Warning.of(
+                    "MR-KAFKA-SUSPENDED",
+                    "Millrace writes no changes of {collection} until it can use its topic, and then brings it up to date. {}",
+                    name,
+                    it.reason())
+                .log(TransactionWriter.class);
           }
         });
   }

@@ -14,6 +14,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.connection.ServerType;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
@@ -437,7 +438,11 @@ public final class TargetClient implements AutoCloseable {
     closed = true;
     // Close on another thread, and wait only for a limited time. The driver first ends its sessions
     // on the server, and would wait for a frozen server to confirm that.
-    Thread closing = Thread.ofPlatform().daemon().name("millrace-closing").start(client::close);
+    Thread closing =
+        Thread.ofPlatform()
+            .daemon()
+            .name("millrace-closing")
+            .start(LogContext.inherited(client::close));
     try {
       closing.join(CLOSE_TIMEOUT.toMillis());
     } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package dev.millrace.targets.mongodb.cutover;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
@@ -79,9 +80,12 @@ public final class WayBackStart {
         new SourceDefinitions(config, MongoClients.connect(config.source().reveal()))) {
       Position start = position(source.client(), config, ended);
       new MovedNames(target.client(), config.database()).recordWayBack(start);
-      LOG.warn(
-          "{} accepts duplicate, invalid and expired documents until `millrace cutover` ends this way back, because Millrace turns off its unique indexes, validators and TTL. Run that command before applications return to it",
-          target.name());
+      Warning.of(
+              "MR-MONGODB-RELAXED",
+              "{} accepts duplicate, invalid and expired documents until `millrace cutover` ends this way back, because Millrace turns off its unique indexes, validators and TTL",
+              target.name())
+          .advice("Run that command before applications return to it")
+          .log(WayBackStart.class);
       Generation generation = new Generation(start.data(), start.clusterTime());
       Map<Namespace, CollectionCopy> copies = new HashMap<>();
       Owners owners = Owners.read(ownerStore);

@@ -1,6 +1,9 @@
 package dev.millrace.targets.mongodb.definitions;
 
 import com.mongodb.MongoCommandException;
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Owners;
@@ -102,7 +105,9 @@ public final class DefinitionFollower implements AutoCloseable {
     this.guard = guard;
     // Virtual, so that an interrupt ends its wait for the server.
     this.thread =
-        Thread.ofVirtual().name("millrace-" + pipeline + "-definitions").unstarted(this::run);
+        Thread.ofVirtual()
+            .name("millrace-" + pipeline + "-definitions")
+            .unstarted(LogContext.inherited(this::run));
   }
 
   /**
@@ -236,11 +241,11 @@ public final class DefinitionFollower implements AutoCloseable {
     problems.addAll(align(name, wanted.definition(), listed));
     problems.stream()
         .filter(it -> last == null || !last.problems().contains(it))
-        .forEach(DefinitionFollower::report);
+        .forEach(it -> report(name, it));
     wanted.omitted().stream()
         .filter(
             it -> followsAllDefinitions && (last == null || !last.wanted().omitted().contains(it)))
-        .forEach(it -> report("Millrace leaves out " + it));
+        .forEach(it -> report(name, "Millrace leaves out " + it));
     compared.put(name, new Compared(wanted, listed, problems, System.nanoTime()));
   }
 
@@ -314,8 +319,14 @@ public final class DefinitionFollower implements AutoCloseable {
     return refusals;
   }
 
+  private static void report(Namespace name, String problem) {
+    Warning.of("MR-MONGODB-DEFINITION", "{}", Phrase.about(name, problem))
+        .about(name)
+        .log(DefinitionFollower.class);
+  }
+
   public static void report(String problem) {
-    LOG.warn("MR-MONGODB-DEFINITION: {}", problem);
+    Warning.of("MR-MONGODB-DEFINITION", "{}", problem).log(DefinitionFollower.class);
   }
 
   @Override

@@ -2,6 +2,8 @@ package dev.millrace.targets.mongodb.writing;
 
 import com.mongodb.MongoCredential;
 import com.mongodb.MongoException;
+import dev.millrace.internal.log.Phrase;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -12,13 +14,9 @@ import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.targets.mongodb.client.MongoDiagnoses;
 import dev.millrace.targets.mongodb.client.TargetClient;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Distinguishes errors that block all writes to one collection from errors of the whole target. */
 public final class CollectionErrors {
-  private static final Logger LOG = LoggerFactory.getLogger(CollectionErrors.class);
-
   /** The error code CommandNotSupportedOnView. */
   private static final int ON_VIEW = 166;
 
@@ -114,11 +112,14 @@ public final class CollectionErrors {
 
   /** Logs that the collection is suspended. */
   void warn(Namespace source, String reason) {
-    LOG.warn(
-        "MR-MONGODB-SUSPENDED: the target collection of {} rejects writes: {}. The other collections"
-            + " continue. Millrace tries again by itself and then brings {} up to date",
-        source,
-        reason,
-        source);
+    Warning.of(
+            "MR-MONGODB-SUSPENDED",
+            "the target collection of {collection} rejects writes: {}",
+            source,
+            Phrase.about(source, reason))
+        .advice(
+            "The other collections continue. Millrace tries again by itself and then brings {collection} up to date",
+            source)
+        .log(CollectionErrors.class);
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.targets.mongodb.writing;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.model.Filters;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -124,7 +125,7 @@ final class CollectionFinder {
       Set<Namespace> names, UnaryOperator<Namespace> nameOf) {
     Map<Namespace, CompletableFuture<Boolean>> answers = new HashMap<>();
     try (ExecutorService readers =
-        Executors.newFixedThreadPool(READS_AT_ONCE, Thread.ofVirtual().factory())) {
+        Executors.newFixedThreadPool(READS_AT_ONCE, LogContext.inheriting(Thread.ofVirtual()))) {
       for (Namespace name : names) {
         answers.put(
             name, CompletableFuture.supplyAsync(() -> hasDocuments(nameOf.apply(name)), readers));

@@ -2,6 +2,7 @@ package dev.millrace.targets.mongodb.writing;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.ClientSession;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.model.Checkpoint;
@@ -31,8 +32,6 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Drops, renames and sweeps collections outside the batch's transaction. The preceding transaction
@@ -40,8 +39,6 @@ import org.slf4j.LoggerFactory;
  * names its collection by UUID.
  */
 public final class CollectionSteps {
-  private static final Logger LOG = LoggerFactory.getLogger(CollectionSteps.class);
-
   /** The field with a step's source collections. Older versions of Millrace did not store it. */
   private static final String SOURCES = "sources";
 
@@ -102,7 +99,7 @@ public final class CollectionSteps {
       collections
           .find(source)
           .filter(it -> !collections.isEmpty(it.name()))
-          .ifPresent(this::warnOfSweep);
+          .ifPresent(it -> warnOfSweep(source, it));
     }
     TargetCollection it = collections.of(source);
     plan.steps().add(step(reset.keepsRows() ? "keep" : "reset", it, source));
@@ -116,11 +113,17 @@ public final class CollectionSteps {
             plan.steps().add(step(sweep.keepsRows() ? "keep" : "sweep", it, sweep.namespace())));
   }
 
-  private void warnOfSweep(TargetCollection it) {
-    LOG.warn(
-        "MR-MONGODB-OVER: Target collection `{}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source. To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.",
-        it.name(),
-        target.name());
+  private void warnOfSweep(Namespace source, TargetCollection it) {
+    Warning.of(
+            "MR-MONGODB-OVER",
+            "Target collection `{name}` ({}) already contains documents. When the snapshot completes, Millrace will DELETE every document in it that does not exist in the source",
+            it.name(),
+            target.name())
+        .advice(
+            "To keep them, stop the pipeline now and map the collection to another name with `sink.namespaces`.")
+        .about(source)
+        .risk(Warning.Risk.DELETES)
+        .log(CollectionSteps.class);
   }
 
   /**
@@ -164,12 +167,14 @@ public final class CollectionSteps {
         planDrop(rename.to(), plan);
       }
     } else {
-      LOG.warn(
-          "MR-MONGODB-RENAME: {}: the source renamed collection {} to {}, but the target has no collection to rename. Millrace leaves target collection {} unchanged",
-          target.name(),
-          rename.from(),
-          rename.to(),
-          to);
+      Warning.of(
+              "MR-MONGODB-RENAME",
+              "{}: the source renamed collection {collection} to {name}, but the target has no collection to rename. Millrace leaves target collection {name} unchanged",
+              target.name(),
+              rename.from(),
+              rename.to(),
+              to)
+          .log(CollectionSteps.class);
     }
   }
 
@@ -180,10 +185,12 @@ public final class CollectionSteps {
         new Namespace(
             name.database(),
             "%s_until_%016X".formatted(name.collection(), RowVersion.time(rename.version())));
-    LOG.warn(
-        "MR-ROWS-KEPT: {}: another collection has this name now. The documents of the former collection are kept in collection {}",
-        rename.to(),
-        aside);
+    Warning.of(
+            "MR-ROWS-KEPT",
+            "{collection}: another collection has this name now. The documents of the former collection are kept in collection {name}",
+            rename.to(),
+            aside)
+        .log(CollectionSteps.class);
     plan.steps()
         .add(step("rename", kept, rename.to()).append("to", StateDocument.nameInStep(aside)));
   }

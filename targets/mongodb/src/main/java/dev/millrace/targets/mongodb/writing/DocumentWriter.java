@@ -5,6 +5,7 @@ import com.mongodb.client.ClientSession;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.FailedRow;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -29,12 +30,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Writes the documents of one transaction, and turns rejected ones into dead letters. */
 final class DocumentWriter {
-  private static final Logger LOG = LoggerFactory.getLogger(DocumentWriter.class);
   private static final int MAX_ID_CHARS = 100;
 
   /**
@@ -340,14 +338,15 @@ final class DocumentWriter {
       rejected.entrySet().stream()
           .findFirst()
           .ifPresent(first ->
-              LOG.warn(
-                  "{}: Millrace could not write some documents of {} and stored them as dead letters."
-                      + " Number: {}. The first is document {}: {}",
-                  target.name(),
-                  source,
-                  rejected.size(),
-                  abbreviated(first.getKey()),
-                  first.getValue().reason()));
+              Warning.of(
+                      first.getValue().code(),
+                      "{}: Millrace could not write some documents of {collection} and stored them as dead letters. Number: {count}. The first is document {id}: {}",
+                      target.name(),
+                      source,
+                      rejected.size(),
+                      abbreviated(first.getKey()),
+                      first.getValue().reason())
+                  .log(DocumentWriter.class));
     }
   }
 }

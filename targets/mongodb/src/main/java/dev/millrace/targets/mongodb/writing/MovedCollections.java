@@ -1,5 +1,6 @@
 package dev.millrace.targets.mongodb.writing;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.mongodb.client.TargetNames;
@@ -9,8 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.bson.BsonBinary;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Finds the collections that an entry such as {@code shop.*: mirror.*} moves to another database.
@@ -20,8 +19,6 @@ import org.slf4j.LoggerFactory;
  */
 public record MovedCollections(TargetCollections collections, Map<String, String> namespaces) {
   public static final String CODE = "MR-MONGODB-MOVED";
-
-  private static final Logger LOG = LoggerFactory.getLogger(MovedCollections.class);
 
   /**
    * Warns of the move. Throws instead if it would delete documents.
@@ -53,10 +50,13 @@ public record MovedCollections(TargetCollections collections, Map<String, String
               .formatted(occupied, moved));
     }
     if (!moved.isEmpty()) {
-      LOG.warn(
-          "{}: the target's collections {} get no more changes, because an entry with .* in `sink.namespaces` gives them other names. Earlier versions ignored such an entry, and may have deleted documents that these collections had before. To write to them again, remove the entry",
-          CODE,
-          moved);
+      Warning.of(
+              CODE,
+              "the target's collections {} get no more changes, because an entry with .* in `sink.namespaces` gives them other names. Earlier versions ignored such an entry, and may have deleted documents that these collections had before",
+              moved)
+          .advice("To write to them again, remove the entry")
+          .risk(Warning.Risk.DELETES)
+          .log(MovedCollections.class);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.mongodb.writing;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.sink.Delivery;
 import dev.millrace.targets.mongodb.client.TargetClient;
@@ -18,7 +19,7 @@ public final class SinkCalls implements AutoCloseable {
   private final WritingThread others;
 
   public SinkCalls(TargetClient target, String threadName) {
-    ThreadFactory threads = Thread.ofVirtual().name(threadName).factory();
+    ThreadFactory threads = LogContext.inheriting(Thread.ofVirtual().name(threadName));
     this.target = target;
     this.writer =
         new WritingThread(

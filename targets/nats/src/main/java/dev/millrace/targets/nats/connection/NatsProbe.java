@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats.connection;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.net.TlsHello;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.Secret;
@@ -35,7 +36,8 @@ public final class NatsProbe implements Probe {
         servers.stream()
             .map(it ->
                 CompletableFuture.supplyAsync(
-                    () -> Optional.of(it).filter(NatsProbe::responds), Thread::startVirtualThread))
+                    () -> Optional.of(it).filter(NatsProbe::responds),
+                    work -> Thread.startVirtualThread(LogContext.inherited(work))))
             .toList();
     return answers.stream().flatMap(it -> it.join().stream()).toList();
   }

@@ -2,6 +2,7 @@ package dev.millrace.targets.nats.deadletters;
 
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.internal.LoggedDeadLetters;
+import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.nats.message.OutgoingMessage;
 import java.util.ArrayList;
@@ -153,7 +154,9 @@ public final class DeadLetterSubjects {
       store.purge(subject, through);
     } catch (MillraceException e) {
       canPurge = false;
-      LOG.warn(
+      CodedLog.warn(
+          LOG,
+          e.failure(),
           "cannot delete resolved dead letters from the stream; they stay there, but no longer count: {}",
           e.getMessage());
     }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats.publish;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.internal.Escalation.Attempts;
@@ -15,8 +16,6 @@ import dev.millrace.targets.nats.stream.StreamView;
 import io.nats.client.NUID;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Publishes JetStream atomic batches: the server stores all messages or none. It checks the
@@ -35,8 +34,6 @@ import org.slf4j.LoggerFactory;
  * PartialBatches} repairs it.
  */
 public final class AtomicPublisher implements Publisher {
-  private static final Logger LOG = LoggerFactory.getLogger(AtomicPublisher.class);
-
   private final NatsSession session;
   private final WritePosition writePosition;
   private final ChainPublisher chain;
@@ -292,10 +289,14 @@ public final class AtomicPublisher implements Publisher {
   /** Reduces the batch size to the server's limit, which a client learns only from a rejection. */
   private void lowerLimit(MessageBatch refused, Reply reply) {
     maxMessages = Math.min(reply.limit().orElse(refused.size() / 2), refused.size() - 1);
-    LOG.warn(
-        "MR-NATS-NOT-ATOMIC: transactions of {} or more changes may arrive in parts in stream {}, because the server limits the size of atomic batches. To prevent this, set `jetstream.limits.batch.max_msgs` to {}",
-        maxMessages,
-        writePosition.stream(),
-        StreamAdmin.MAX_BATCH_MESSAGES);
+    Warning.of(
+            "MR-NATS-NOT-ATOMIC",
+            "transactions of {} or more changes may arrive in parts in stream {}, because the server limits the size of atomic batches",
+            maxMessages,
+            writePosition.stream())
+        .advice(
+            "To prevent this, set `jetstream.limits.batch.max_msgs` to {}",
+            StreamAdmin.MAX_BATCH_MESSAGES)
+        .log(AtomicPublisher.class);
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.targets.nats.publish;
 
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.internal.LoggedDeadLetters;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.CopyJson;
 import dev.millrace.json.EventJson;
@@ -156,7 +157,13 @@ public final class MessageMaker {
       checkSize(message, previousIdBytes);
       return Optional.of(message);
     } catch (UnpublishableChangeException e) {
-      LOG.warn("a dead letter of {} keeps the name {}: it {}", to, old.namespace(), e.reason());
+      Warning.of(
+              "MR-NATS-TOO-LARGE",
+              "a dead letter of {collection} keeps the name {name}: it {}",
+              to,
+              old.namespace(),
+              e.reason())
+          .log(MessageMaker.class);
       return Optional.empty();
     }
   }

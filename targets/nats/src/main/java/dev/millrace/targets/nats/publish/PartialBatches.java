@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats.publish;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -23,8 +24,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Completes the batches that the server stored only in part. The pipeline resumes before the first
@@ -52,8 +51,6 @@ public final class PartialBatches {
    * rows in a forgotten range may be published twice.
    */
   private static final int MAX_RANGES = 32;
-
-  private static final Logger LOG = LoggerFactory.getLogger(PartialBatches.class);
 
   private final StreamAdmin admin;
   private final Subjects subjects;
@@ -94,11 +91,13 @@ public final class PartialBatches {
         messages(range, tail).forEach(message -> remember(message, range));
       }
       if (range.mayHoldOutOfOrder(start.position().clusterTime())) {
-        LOG.warn(
-            "MR-NATS-GAP: consumers of stream {} may receive the changes of messages {} to {} twice. NATS ran out of storage and left out an earlier message of their batch, so Millrace delivers them again after it",
-            writePosition.stream(),
-            range.first(),
-            range.last());
+        Warning.of(
+                "MR-NATS-GAP",
+                "consumers of stream {} may receive the changes of messages {} to {} twice. NATS ran out of storage and left out an earlier message of their batch, so Millrace delivers them again after it",
+                writePosition.stream(),
+                range.first(),
+                range.last())
+            .log(PartialBatches.class);
       }
     }
     return forgetPassed(start);
@@ -203,10 +202,12 @@ public final class PartialBatches {
         throw e;
       }
       outOfOrder.clear();
-      LOG.warn(
-          "MR-NATS-GAP: stream {} keeps some changes twice, because Millrace cannot delete their first messages: {}",
-          writePosition.stream(),
-          e.getMessage());
+      Warning.of(
+              "MR-NATS-GAP",
+              "stream {} keeps some changes twice, because Millrace cannot delete their first messages: {}",
+              writePosition.stream(),
+              e.getMessage())
+          .log(PartialBatches.class);
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.millrace.targets.nats.stream;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -7,8 +8,6 @@ import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.targets.nats.message.LastMessage;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Chooses the position in MongoDB's change stream from which the pipeline resumes. There are two
@@ -20,8 +19,6 @@ import org.slf4j.LoggerFactory;
  * lost messages.
  */
 public final class ResumeDecision {
-  private static final Logger LOG = LoggerFactory.getLogger(ResumeDecision.class);
-
   private final StreamMark current;
   private final Optional<Checkpoint> stored;
   private final boolean isWrittenByServer;
@@ -214,12 +211,14 @@ public final class ResumeDecision {
    * power failure or a restore from backup.
    */
   private Checkpoint afterLoss(long sequence, Checkpoint fromStream) {
-    LOG.warn(
-        "stream {} ends at message {}, but the server had acknowledged message {}: it lost messages. Millrace delivers them again, from message {} on",
-        current.stream(),
-        current.sequence(),
-        storedMark.map(StreamMark::sequence).orElse(0L),
-        sequence + 1);
+    Warning.of(
+            "MR-SINK-BEHIND",
+            "stream {} ends at message {}, but the server had acknowledged message {}: it lost messages. Millrace delivers them again, from message {} on",
+            current.stream(),
+            current.sequence(),
+            storedMark.map(StreamMark::sequence).orElse(0L),
+            sequence + 1)
+        .log(ResumeDecision.class);
     return fromStream;
   }
 
@@ -233,11 +232,13 @@ public final class ResumeDecision {
         && storedMark.isPresent()
         && storedMark.get().sequence() < current.sequence()
         && positionSequence < current.sequence()) {
-      LOG.warn(
-          "stream {} contains messages {} to {}, which are newer than the stored resume position, and the last of them contains no position. Consumers may receive changes twice",
-          current.stream(),
-          storedMark.get().sequence() + 1,
-          current.sequence());
+      Warning.of(
+              "MR-NATS-DUPLICATES",
+              "stream {} contains messages {} to {}, which are newer than the stored resume position, and the last of them contains no position. Consumers may receive changes twice",
+              current.stream(),
+              storedMark.get().sequence() + 1,
+              current.sequence())
+          .log(ResumeDecision.class);
     }
   }
 

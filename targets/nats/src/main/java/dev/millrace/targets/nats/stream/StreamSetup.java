@@ -1,6 +1,7 @@
 package dev.millrace.targets.nats.stream;
 
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sink.internal.Escalation.Attempts;
@@ -212,19 +213,23 @@ public final class StreamSetup {
 
   private StreamView allowAtomic(StreamView view) {
     if (!mayChange()) {
-      LOG.warn(
-          "stream {} does not allow atomic batches, and the NATS user of Millrace may not change the stream. Millrace sends single messages instead, so a failure can leave part of a batch in the stream. To allow atomic batches: `nats stream edit {} --allow-batch`",
-          stream,
-          stream);
+      Warning.of(
+              "MR-NATS-NOT-ATOMIC",
+              "stream {} does not allow atomic batches, and the NATS user of Millrace may not change the stream. Millrace sends single messages instead, so a failure can leave part of a batch in the stream",
+              stream)
+          .advice("To allow atomic batches: `nats stream edit {} --allow-batch`", stream)
+          .log(StreamSetup.class);
       return view;
     }
     BsonDocument config = view.config().clone().append("allow_atomic", BsonBoolean.TRUE);
     Reply reply = update(config);
     if (reply.isError()) {
-      LOG.warn(
-          "stream {} does not allow atomic batches, and the server refuses to allow them ({}). Millrace sends single messages instead, so a failure can leave part of a batch in the stream",
-          stream,
-          reply.error());
+      Warning.of(
+              "MR-NATS-NOT-ATOMIC",
+              "stream {} does not allow atomic batches, and the server refuses to allow them ({}). Millrace sends single messages instead, so a failure can leave part of a batch in the stream",
+              stream,
+              reply.error())
+          .log(StreamSetup.class);
       return view;
     }
     LOG.info("stream {}: set allow_atomic to true", stream);

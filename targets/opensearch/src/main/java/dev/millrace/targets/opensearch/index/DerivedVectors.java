@@ -1,6 +1,7 @@
 package dev.millrace.targets.opensearch.index;
 
 import dev.millrace.internal.advice.Shell;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
 import dev.millrace.targets.opensearch.mapping.FieldType;
 import java.util.Optional;
@@ -23,7 +24,7 @@ public final class DerivedVectors {
   }
 
   /** Empty if the index is safe, or if the user has defined both the index and its vectors. */
-  public static Optional<String> warning(Index index, Namespace collection) {
+  public static Optional<Warning> warning(Index index, Namespace collection) {
     if (!areIn(index)
         || !index.isNative()
         || index
@@ -32,7 +33,14 @@ public final class DerivedVectors {
       return Optional.empty();
     }
     return Optional.of(
-        "searches of index %s can fail, or show another document's embedding, because it has the setting %s. Run `millrace rebuild %s`, which turns it off"
-            .formatted(index.name(), SETTING, Shell.name(collection.toString())));
+        Warning.of(
+                CODE,
+                "searches of index {index} can fail, or show another document's embedding, because it has the setting {}",
+                index.name(),
+                SETTING)
+            .advice(
+                "Run `millrace rebuild {collection}`, which turns it off",
+                Shell.name(collection.toString()))
+            .about(collection));
   }
 }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.opensearch.writing;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Failure;
 import dev.millrace.targets.opensearch.client.Reply;
@@ -42,7 +43,8 @@ final class Bulk implements AutoCloseable {
   private final String index;
   private final String path;
   private final long version;
-  private final ExecutorService senders = Executors.newVirtualThreadPerTaskExecutor();
+  private final ExecutorService senders =
+      Executors.newThreadPerTaskExecutor(LogContext.inheriting(Thread.ofVirtual()));
   private final Deque<CompletableFuture<Void>> sent = new ArrayDeque<>();
   private final Map<String, String> rejections = new ConcurrentHashMap<>();
   private final AtomicLong higherVersion = new AtomicLong();

@@ -1,5 +1,6 @@
 package dev.millrace.targets.opensearch.writing;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.DeclaredTypes;
@@ -19,16 +20,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /**
  * Adds new fields to the mapping of one index, and does without the types that its server lacks.
  */
 final class FieldMapper {
-  private static final Logger LOG = LoggerFactory.getLogger(FieldMapper.class);
-
   private final Indexes indexes;
   private final DeclaredTypes source;
   private boolean hasSampled;
@@ -75,15 +72,21 @@ final class FieldMapper {
       return true;
     }
     if (hasMapType && refusal.get().contains("[flat")) {
-      LOG.warn(
-          "MR-SEARCH-MISMATCH: the server has no field type for maps, so each key of a map becomes a field of index {}",
-          index.name());
+      Warning.of(
+              "MR-SEARCH-MISMATCH",
+              "the server has no field type for maps, so each key of a map becomes a field of index {index}",
+              index.name())
+          .risk(Warning.Risk.MISSES_VALUES)
+          .log(FieldMapper.class);
       hasMapType = false;
     } else if (hasVectorType && fields.toString().matches("(?s).*\"(dense|knn)_vector\".*")) {
-      LOG.warn(
-          "MR-SEARCH-MISMATCH: embeddings become lists of numbers in index {}, because the server refuses their vector field ({})",
-          index.name(),
-          refusal.get());
+      Warning.of(
+              "MR-SEARCH-MISMATCH",
+              "embeddings become lists of numbers in index {index}, because the server refuses their vector field ({})",
+              index.name(),
+              refusal.get())
+          .risk(Warning.Risk.MISSES_VALUES)
+          .log(FieldMapper.class);
       hasVectorType = false;
     } else {
       throw Indexes.unsuitable(
@@ -105,9 +108,13 @@ final class FieldMapper {
             .filter(any -> searchesVectors),
         path -> source.geoPaths(collection).contains(path),
         field ->
-            LOG.warn(
-                "MR-SEARCH-POINTS: searches by distance in field {} of index {} find other documents than MongoDB, because its points name the latitude first. The index follows the names, but MongoDB reads the first number as the longitude. Store the longitude first",
-                MissingValues.inSentence(field),
-                index.name()));
+            Warning.of(
+                    "MR-SEARCH-POINTS",
+                    "searches by distance in field {field} of index {index} find other documents than MongoDB, because its points name the latitude first",
+                    MissingValues.inSentence(field),
+                    index.name())
+                .advice(
+                    "The index follows the names, but MongoDB reads the first number as the longitude. Store the longitude first")
+                .log(FieldMapper.class));
   }
 }

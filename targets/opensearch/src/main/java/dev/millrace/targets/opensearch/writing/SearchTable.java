@@ -1,5 +1,7 @@
 package dev.millrace.targets.opensearch.writing;
 
+import dev.millrace.internal.log.WarnOnce;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -57,7 +59,7 @@ final class SearchTable {
   private @Nullable IndexWriter next;
 
   private Namespace collection = Namespace.NONE;
-  private boolean hasWarnedOfVectors;
+  private final WarnOnce warnings = new WarnOnce(SearchTable.class);
   private long loadedNanos = System.nanoTime();
 
   /**
@@ -148,19 +150,21 @@ final class SearchTable {
   }
 
   private void warnOf(String field) {
-    LOG.warn(
-        "MR-SEARCH-MISMATCH: searches of index {} miss values of field {}, because its mapping cannot hold them exactly. {}",
-        name,
-        MissingValues.inSentence(field),
-        ColumnAdvice.retyping(collection, field));
+    Warning.of(
+            "MR-SEARCH-MISMATCH",
+            "searches of index {index} miss values of field {field}, because its mapping cannot hold them exactly",
+            name,
+            MissingValues.inSentence(field))
+        .advice("{}", ColumnAdvice.phrase(collection, field))
+        .about(collection)
+        .risk(Warning.Risk.MISSES_VALUES)
+        .log(SearchTable.class);
   }
 
   private void warnOfVectors() {
     // A running rebuild is the cure.
-    if (!hasWarnedOfVectors && next == null) {
-      Optional<String> warning = DerivedVectors.warning(live.index(), collection);
-      warning.ifPresent(it -> LOG.warn("{}: {}", DerivedVectors.CODE, it));
-      hasWarnedOfVectors = warning.isPresent();
+    if (next == null) {
+      DerivedVectors.warning(live.index(), collection).ifPresent(warnings::warn);
     }
   }
 
@@ -306,10 +310,11 @@ final class SearchTable {
   private void abandon(Index filling, String reason) {
     rebuild.fail(filling, reason);
     next = null;
-    LOG.warn(
-        "{}: searches of {} keep the old index, because the new one has failed: {}",
-        IndexRebuild.FAILED,
-        name,
-        reason);
+    Warning.of(
+            IndexRebuild.FAILED,
+            "searches of {index} keep the old index, because the new one has failed: {}",
+            name,
+            reason)
+        .log(SearchTable.class);
   }
 }

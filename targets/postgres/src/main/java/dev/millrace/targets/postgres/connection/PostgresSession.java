@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.connection;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.database.Queries;
 import java.io.IOException;
@@ -193,7 +194,7 @@ public final class PostgresSession {
 
   private boolean serverIsWorking(Duration recently) {
     FutureTask<Boolean> probe = new FutureTask<>(() -> readActivity(recently));
-    Thread.ofVirtual().name("millrace-postgres-activity").start(probe);
+    Thread.ofVirtual().name("millrace-postgres-activity").start(LogContext.inherited(probe));
     try {
       return probe.get(WHOLE_PROBE_SECONDS, TimeUnit.SECONDS);
     } catch (ExecutionException | TimeoutException e) {

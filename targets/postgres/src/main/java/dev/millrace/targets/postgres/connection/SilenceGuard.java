@@ -1,12 +1,12 @@
 package dev.millrace.targets.postgres.connection;
 
+import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.log.Warning;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Aborts a connection if, during a transaction, the server neither answers nor works on a
@@ -16,8 +16,6 @@ import org.slf4j.LoggerFactory;
  * such as those of command-line commands and of the audit. Thread-safe.
  */
 public final class SilenceGuard implements AutoCloseable {
-  private static final Logger LOG = LoggerFactory.getLogger(SilenceGuard.class);
-
   private final Supplier<PostgresSession> currentSession;
   private final String database;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -34,7 +32,9 @@ public final class SilenceGuard implements AutoCloseable {
 
   /** Starts to watch. A silent transaction is aborted after one to two times {@code timeout}. */
   public void start(Duration timeout) {
-    Thread.ofVirtual().name("millrace-postgres-guard").start(() -> watch(timeout));
+    Thread.ofVirtual()
+        .name("millrace-postgres-guard")
+        .start(LogContext.inherited(() -> watch(timeout)));
   }
 
   /** Runs a transaction. The guard watches the connection only during such a call. */
@@ -62,7 +62,11 @@ public final class SilenceGuard implements AutoCloseable {
           continue;
         }
         if (session.isMakingProgress(timeout)) {
-          LOG.warn("{}: waiting for a slow statement, which pg_stat_activity shows", database);
+          Warning.of(
+                  "MR-POSTGRES-SLOW",
+                  "{}: waiting for a slow statement, which pg_stat_activity shows",
+                  database)
+              .log(SilenceGuard.class);
         } else if (beginsAndEnds.get() == before) {
           hasAborted = true;
           session.abort();

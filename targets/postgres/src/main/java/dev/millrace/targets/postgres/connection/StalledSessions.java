@@ -1,19 +1,16 @@
 package dev.millrace.targets.postgres.connection;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import java.sql.Connection;
 import java.sql.SQLException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Ends sessions of Millrace that keep their locks while they wait for a client that is frozen or
  * lost. In the middle of {@code COPY}, a batch or an answer, no timeout of the server ends them.
  */
 public final class StalledSessions {
-  private static final Logger LOG = LoggerFactory.getLogger(StalledSessions.class);
-
   /**
    * Selects the sessions in {@code pg_stat_activity} with this application name. Ignores the
    * client's address, which PgBouncer can append.
@@ -45,10 +42,12 @@ WHERE usename = current_user AND pid <> pg_backend_pid()
 """
             .formatted(SAME_APPLICATION),
         row ->
-            LOG.warn(
-                "{}: terminated session {}: another session of Millrace that was idle in a transaction and may hold a lock",
-                database,
-                row.getInt(1)),
+            Warning.of(
+                    "MR-POSTGRES-STALLED",
+                    "{}: terminated session {}: another session of Millrace that was idle in a transaction and may hold a lock",
+                    database,
+                    row.getInt(1))
+                .log(StalledSessions.class),
         dialect.quoted("millrace_state"));
   }
 }

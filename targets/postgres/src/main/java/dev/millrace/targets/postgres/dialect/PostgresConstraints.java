@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.dialect;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Queries;
@@ -114,10 +115,20 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
 
   @Override
   public Finding cascadeWarning(ForeignKey key, String action, Namespace collection) {
-    return Finding.warning(
-        "MR-POSTGRES-CASCADE",
-        "table %s can differ from MongoDB, because its foreign key %s has %s: PostgreSQL changes or deletes its rows although their documents stay the same. They stay wrong even if an import restores the rows of table %s. To prevent that, create the key again without %3$s. To repair the rows, run `millrace snapshot %5$s`"
-            .formatted(key.table(), key.name(), action, key.referenced(), collection));
+    return Warning.of(
+            "MR-POSTGRES-CASCADE",
+            "table {table} can differ from MongoDB, because its foreign key {name} has {}: PostgreSQL changes or deletes its rows although their documents stay the same",
+            key.table(),
+            key.name(),
+            action)
+        .advice(
+            "They stay wrong even if an import restores the rows of table {table}. To prevent that, create the key again without {}. To repair the rows, run `millrace snapshot {collection}`",
+            key.referenced(),
+            action,
+            collection)
+        .about(collection)
+        .risk(Warning.Risk.DELETES)
+        .finding();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.rows;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.model.MillraceException;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
@@ -129,7 +130,9 @@ final class ParallelWrite {
     untaken.addAll(rows.divided(sideConnections.size() + 1));
     int sharesOnSides = untaken.size();
     for (SideConnection side : sideConnections) {
-      Thread.ofVirtual().name("millrace-" + pipeline + "-side").start(new SideTransaction(side));
+      Thread.ofVirtual()
+          .name("millrace-" + pipeline + "-side")
+          .start(LogContext.inherited(new SideTransaction(side)));
     }
     try {
       for (RowColumns share = untaken.poll(); share != null; share = untaken.poll()) {

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.transaction;
 
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.sql.database.StatementQueue.Task;
 import java.sql.SQLException;
 import java.util.ArrayDeque;
@@ -62,7 +63,9 @@ final class Lockstep {
 
   private void passTurn() {
     if (failure == null && !unstarted.isEmpty()) {
-      if (attempt(() -> Thread.ofVirtual().name("millrace-table").start(this::work))) {
+      if (attempt(
+          () ->
+              Thread.ofVirtual().name("millrace-table").start(LogContext.inherited(this::work)))) {
         return;
       }
     }

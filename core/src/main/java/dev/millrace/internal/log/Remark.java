@@ -1,0 +1,49 @@
+package dev.millrace.internal.log;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A line for a person: a {@link Warning}, or a part of a command's result.
+ *
+ * @param advice what a reader needs only once for alike remarks; it may be empty
+ */
+public record Remark(Phrase fact, Phrase advice) {
+
+  /** A remark without advice. The arguments are those of {@link Phrase#of}. */
+  public static Remark of(String template, @Nullable Object... arguments) {
+    return new Remark(Phrase.of(template, arguments), Phrase.EMPTY);
+  }
+
+  /** A text whose parts are unknown, and which therefore joins no group. */
+  public static Remark plain(String text) {
+    return of("{}", text);
+  }
+
+  public Phrase whole() {
+    return advice.isEmpty() ? fact : Phrase.of("{}. {}", fact, advice);
+  }
+
+  /**
+   * Leaves out the advice for a reader who has just seen an alike one. It stays if it has a new
+   * name that the fact does not show, because the reader could not adapt the earlier advice.
+   */
+  public Remark after(Remark earlier) {
+    boolean isKnown =
+        !advice.isEmpty()
+            && !equals(earlier)
+            && advice.wording().equals(earlier.advice.wording())
+            && advice.values().stream()
+                .allMatch(it -> earlier.advice.values().contains(it) || followsFromFact(it));
+    return isKnown ? of("{} (advice as above)", fact) : this;
+  }
+
+  /** The collection {@code shop.users} follows from the table {@code users}. */
+  private boolean followsFromFact(String name) {
+    return fact.values().stream().anyMatch(it -> ("." + name).endsWith("." + it));
+  }
+
+  @Override
+  public String toString() {
+    return whole().toString();
+  }
+}

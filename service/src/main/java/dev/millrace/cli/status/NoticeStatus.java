@@ -1,0 +1,47 @@
+package dev.millrace.cli.status;
+
+import dev.millrace.api.NoticeInfo;
+import dev.millrace.api.PipelineInfo;
+import dev.millrace.client.RunningInstance;
+import dev.millrace.internal.log.Remark;
+import dev.millrace.internal.log.RemarkGroup;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** Prints a pipeline's missing values and postponed changes, as its instance has grouped them. */
+record NoticeStatus(String pipeline, List<NoticeInfo> notices, Listing listing) {
+
+  static void print(PipelineInfo pipeline, RunningInstance instance, Listing listing) {
+    if (pipeline.missingValues().isEmpty() && pipeline.postponedChanges().isEmpty()) {
+      return;
+    }
+    NoticeStatus status =
+        new NoticeStatus(pipeline.name(), instance.notices(pipeline.name()), listing);
+    status.printList(
+        NoticeInfo.MISSING_VALUES,
+        "queries miss values",
+        pipeline.missingValues().stream().map(it -> it.message()));
+    status.printList(
+        NoticeInfo.POSTPONED_CHANGES,
+        "changes of tables are postponed",
+        pipeline.postponedChanges().stream().map(it -> it.message()));
+  }
+
+  /**
+   * @param messages printed one by one if the instance is too old to name the list of a group
+   */
+  void printList(String list, String heading, Stream<String> messages) {
+    List<RemarkGroup> groups =
+        notices.stream()
+            .filter(it -> it.list().equals(list))
+            .map(it -> new RemarkGroup(it.text(), it.shortText(), it.headings(), it.rows()))
+            .toList();
+    if (groups.isEmpty()) {
+      groups = RemarkGroup.of(messages.map(Remark::plain).toList());
+    }
+    if (!groups.isEmpty()) {
+      listing.out().printf("%n%s in the target of pipeline %s:%n", heading, pipeline);
+      listing.printNotices(groups);
+    }
+  }
+}
