@@ -2,6 +2,7 @@ package dev.millrace.config;
 
 import dev.millrace.config.ClusterConfig.Registry;
 import dev.millrace.config.ClusterConfig.Tls;
+import dev.millrace.internal.NumberRange;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.IgnoredSetting;
@@ -19,6 +20,8 @@ import java.util.stream.Stream;
 final class ClusterReader {
   private static final String SIZE =
       "the number of instances: 1, or from 3 to 9 (with 2, both stop if one fails)";
+  private static final NumberRange SIZES =
+      new NumberRange(1, 9, text -> Values.integer(text, 1, 9).filter(size -> size != 2));
   private static final String ADDRESS =
       "the address at which the other instances reach this one: host or host:port";
   private static final String NAME = "a name without spaces, dots, slashes, * and >";
@@ -130,7 +133,7 @@ final class ClusterReader {
 
   private Optional<ClusterConfig> read(
       int defaultSize, String defaultName, List<PipelineConfig> pipelines) {
-    int size = value(Key.SIZE, ClusterReader::size, SIZE).orElse(defaultSize);
+    int size = value(Key.SIZE, SIZES, SIZE).orElse(defaultSize);
     String name = value(Key.NAME, Values::simpleName, NAME).orElse(defaultName);
     Optional<Path> log = value(Key.LOG, Values::path, "a directory");
     Optional<String> address = value(Key.ADDRESS, ClusterReader::address, ADDRESS);
@@ -173,10 +176,6 @@ final class ClusterReader {
 
   private <T> Optional<T> value(Key key, Function<String, Optional<T>> parser, String expected) {
     return settings.value(keyName.apply(key), parser, expected);
-  }
-
-  private static Optional<Integer> size(String text) {
-    return Values.integer(text, 1, 9).filter(size -> size != 2);
   }
 
   private static Optional<String> address(String text) {

@@ -37,8 +37,9 @@ public final class ColumnAdvice {
     return switch (MissingField.decode(field).cause()) {
       case OTHER_TYPE ->
           Phrase.of(
-              "If the field has a new type, stop the pipeline and run `{}`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
-              commandWithNames(namespace, field));
+              "If the field has a new type, stop the pipeline and run `{} {name}`. It changes the column only if all documents agree on the type. For mixed types, try =text or =json after the field's name",
+              RETYPE,
+              argument(namespace, field));
       case UNKNOWN_TYPE -> Phrase.of("`millrace verify` shows whether another type would help");
       case RIGHT_TYPE ->
           Phrase.of(
@@ -62,7 +63,7 @@ public final class ColumnAdvice {
 
   /** Returns the command that gives a column the type of its values. */
   public static String command(Namespace namespace, String field) {
-    return commandWithNames(namespace, field).toString();
+    return RETYPE + " " + argument(namespace, field);
   }
 
   /** Returns the command with this argument, quoted for a shell. */
@@ -70,14 +71,9 @@ public final class ColumnAdvice {
     return RETYPE + " " + Shell.name(argument);
   }
 
-  private static Phrase commandWithNames(Namespace namespace, String field) {
+  private static String argument(Namespace namespace, String field) {
     String shown = MissingValues.shown(field);
     String name = FieldRules.steps(shown).contains(MissingValues.UNNAMED) ? "FIELD" : shown;
-    String argument = Shell.name(namespace + "." + name);
-    // A group's table must show a quoted argument whole, or the reader would put it together
-    // wrongly.
-    return argument.equals(namespace + "." + shown)
-        ? Phrase.of("{} {collection}.{field}", RETYPE, namespace, shown)
-        : Phrase.of("{} {name}", RETYPE, argument);
+    return Shell.name(namespace + "." + name);
   }
 }

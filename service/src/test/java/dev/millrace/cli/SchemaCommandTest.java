@@ -148,6 +148,7 @@ class SchemaCommandTest {
         "collections: []",
         "http: {port: 70000}",
         "http: {port: eighty}",
+        "cluster: {size: 10}",
         "http: {tls: {key: k}}",
         "snapshot: sometimes",
         "commit_points: maybe",

@@ -1,5 +1,6 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.MalformedBsonException;
@@ -32,7 +33,7 @@ final class MessageWriter {
   private final Map<TapStream, SingerColumns> columns = new HashMap<>();
   private final Set<TapStream> changed = new HashSet<>();
   private final Set<TapStream> retyped = new HashSet<>();
-  private final Set<TapStream> overfull = new HashSet<>();
+  private final WarnOnce warnings = new WarnOnce(MessageWriter.class);
   private final Map<TapStream, SingerLosses> losses = new HashMap<>();
   private final Map<TapStream, DeclaredNumbers> numbers = new HashMap<>();
   private long records;
@@ -184,12 +185,12 @@ final class MessageWriter {
       out.raw(scratch.array(), 0, scratch.size());
       scratch.clear();
       noteRetyped(stream);
-      if (schema.isFull() && overfull.add(stream)) {
-        Warning.of(
+      if (schema.isFull()) {
+        warnings.warn(
+            Warning.of(
                 "MR-TAP-FIELDS",
                 "{collection}: the schema does not describe all fields, because there are too many; the records are complete",
-                stream.namespace())
-            .log(MessageWriter.class);
+                stream.namespace()));
       }
     }
     write();

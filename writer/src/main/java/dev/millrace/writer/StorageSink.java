@@ -84,7 +84,6 @@ final class StorageSink extends TableWriter {
     this.tables =
         new StorageTables(
             new StorageCalls(storage, new Escalation()), options, pipeline, positions);
-    // WrittenBeside supplies an executor with one background thread.
     this.thread =
         new WritingThread(
             LogContext.singleThread("millrace-" + pipeline + "-tables"),

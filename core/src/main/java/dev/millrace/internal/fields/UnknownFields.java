@@ -212,11 +212,12 @@ public final class UnknownFields {
             field.use().risk(),
             field.setting(),
             dotted(field.path()),
-            misses.getFirst().place(),
+            misses.getFirst().place().toString(),
             misses.size() == 1 ? "" : " (and %d more)".formatted(misses.size() - 1),
             meant
                 .map("did you mean %s?"::formatted)
                 .orElse("correct the path, unless the field is rare or new"))
+        .about(misses.stream().map(Evidence.Missing::place).toList())
         .risk(
             field.use() == Use.COLUMN || field.use() == Use.INCLUDED
                 ? Warning.Risk.NONE

@@ -1,5 +1,9 @@
 package dev.millrace.internal.log;
 
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -8,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param advice what a reader needs only once for alike remarks; it may be empty
  */
 public record Remark(Phrase fact, Phrase advice) {
+  private static final Pattern BETWEEN_NAMES = Pattern.compile("[.'\"]");
 
   /** A remark without advice. The arguments are those of {@link Phrase#of}. */
   public static Remark of(String template, @Nullable Object... arguments) {
@@ -32,14 +37,17 @@ public record Remark(Phrase fact, Phrase advice) {
         !advice.isEmpty()
             && !equals(earlier)
             && advice.wording().equals(earlier.advice.wording())
-            && advice.values().stream()
-                .allMatch(it -> earlier.advice.values().contains(it) || followsFromFact(it));
+            && namesIn(fact, earlier.advice).containsAll(namesIn(advice));
     return isKnown ? of("{} (advice as above)", fact) : this;
   }
 
-  /** The collection {@code shop.users} follows from the table {@code users}. */
-  private boolean followsFromFact(String name) {
-    return fact.values().stream().anyMatch(it -> ("." + name).endsWith("." + it));
+  /** A value such as {@code 'shop.users.birth year'} has three names, without the quotes. */
+  private static Set<String> namesIn(Phrase... phrases) {
+    return Stream.of(phrases)
+        .flatMap(it -> it.values().stream())
+        .flatMap(BETWEEN_NAMES::splitAsStream)
+        .filter(it -> !it.isEmpty())
+        .collect(Collectors.toSet());
   }
 
   @Override

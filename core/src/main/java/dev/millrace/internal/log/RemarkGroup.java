@@ -2,9 +2,11 @@ package dev.millrace.internal.log;
 
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -57,14 +59,11 @@ public record RemarkGroup(
       int place = i;
       Phrase.Part part = alike.getFirst().get(place);
       List<String> column = alike.stream().map(it -> it.get(place).text()).toList();
-      if (column.stream().allMatch(part.text()::equals)) {
-        text.append(part.text());
-      } else if (part.isValue()) {
-        headingsByColumn.putIfAbsent(column, unused(part.general(), headingsByColumn.values()));
-        text.append(headingsByColumn.get(column));
-      } else {
-        text.append(part.general());
+      Optional<String> known = fromHeadings(column, headingsByColumn);
+      if (known.isEmpty() && part.isValue()) {
+        headingsByColumn.put(column, unused(part.general(), headingsByColumn.values()));
       }
+      text.append(known.orElseGet(() -> headingsByColumn.getOrDefault(column, part.general())));
     }
     return new RemarkGroup(
         text.toString(),
@@ -73,6 +72,41 @@ public record RemarkGroup(
         IntStream.range(0, alike.size())
             .mapToObj(row -> headingsByColumn.keySet().stream().map(it -> it.get(row)).toList())
             .toList());
+  }
+
+  /** Returns one text for all values that needs no new column, such as {@code shop.TABLE.FIELD}. */
+  private static Optional<String> fromHeadings(
+      List<String> values, Map<List<String>, String> headingsByColumn) {
+    String first = values.getFirst();
+    if (values.stream().allMatch(first::equals)) {
+      return Optional.of(first);
+    }
+    if (headingsByColumn.containsKey(values)) {
+      return Optional.of(headingsByColumn.get(values));
+    }
+    Map<List<String>, String> endings = new LinkedHashMap<>(headingsByColumn);
+    String lastStep = first.substring(first.lastIndexOf('.') + 1);
+    endings.put(Collections.nCopies(values.size(), lastStep), lastStep);
+    return endings.entrySet().stream()
+        .flatMap(ending ->
+            without(ending.getKey(), values)
+                .flatMap(starts -> fromHeadings(starts, headingsByColumn))
+                .map(start -> start + "." + ending.getValue())
+                .stream())
+        .findFirst();
+  }
+
+  /** Removes a dot and its ending from each value; empty if one ends otherwise. */
+  private static Optional<List<String>> without(List<String> endings, List<String> values) {
+    List<String> starts = new ArrayList<>();
+    for (int row = 0; row < values.size(); row++) {
+      String value = values.get(row);
+      if (!value.endsWith("." + endings.get(row))) {
+        return Optional.empty();
+      }
+      starts.add(value.substring(0, value.length() - endings.get(row).length() - 1));
+    }
+    return Optional.of(starts);
   }
 
   private static String unused(String wanted, Collection<String> taken) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
+import dev.millrace.table.MissingValues;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.Function;
@@ -82,6 +83,37 @@ class RemarkGroupTest {
             "$x");
 
     assertThat(groups.getFirst().rows()).hasSize(3).contains(List.of(Shell.name("shop.a.it's")));
+  }
+
+  private static Remark mismatch(String table, String field) {
+    return new Remark(
+        Phrase.of("field {field} of table {table}", MissingValues.inSentence(field), table),
+        ColumnAdvice.phrase(new Namespace("shop", table), field));
+  }
+
+  @Test
+  void quotedAndPlainNamesShareAGroup() {
+    List<RemarkGroup> groups = groups(it -> mismatch("trips", it), "zip", "birth year", "age");
+
+    assertThat(groups).hasSize(1);
+    assertThat(groups.getFirst().rows())
+        .containsExactly(
+            List.of("zip", "shop.trips.zip"),
+            List.of("\"birth year\"", "'shop.trips.birth year'"),
+            List.of("age", "shop.trips.age"));
+    assertThat(groups(it -> mismatch("trips", it), "zip", "birth year").getLast().shortText())
+        .isEqualTo("field \"birth year\" of table trips (advice as above)");
+  }
+
+  @Test
+  void anArgumentThatFollowsFromOtherColumnsGetsNone() {
+    RemarkGroup ofTables = groups(it -> mismatch(it, "a.pin"), "x", "y.z", "pin").getFirst();
+    RemarkGroup ofFields = groups(it -> mismatch("x", it), "a", "b.c", "x").getFirst();
+
+    assertThat(ofTables.headings()).containsExactly("TABLE");
+    assertThat(ofTables.text()).contains("--retype shop.TABLE.a.pin`");
+    assertThat(ofFields.headings()).containsExactly("FIELD");
+    assertThat(ofFields.text()).contains("--retype shop.x.FIELD`");
   }
 
   @Test

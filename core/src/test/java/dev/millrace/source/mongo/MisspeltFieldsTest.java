@@ -2,7 +2,9 @@ package dev.millrace.source.mongo;
 
 import static dev.millrace.source.mongo.Reading.doc;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.entry;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.CopyState;
 import dev.millrace.source.PrivateFields;
@@ -12,6 +14,7 @@ import dev.millrace.source.Scanning;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
@@ -118,6 +121,18 @@ class MisspeltFieldsTest {
     assertThat(findings(masking("*", "phone"))).hasSize(1);
     assertThat(findings(masking("*", "address.*"))).isEmpty();
     assertThat(findings(masking("empty", "email"))).isEmpty();
+  }
+
+  @Test
+  void aWarningAboutSeveralCollectionsHasNoneAsItsSubject() {
+    assertThat(subjectOfWarning(masking("users", "phone")))
+        .containsExactly(entry("collection", DATABASE + ".users"));
+    assertThat(subjectOfWarning(masking("*", "phone"))).isEmpty();
+  }
+
+  private static Map<String, String> subjectOfWarning(Reading reading) {
+    ScanningOpener opener = new ScanningOpener(reading.options(), Scanning.NEVER, Optional.empty());
+    return Warning.from(opener.checkFields(List.of(), CopyState.Edits.NONE).getFirst()).subject();
   }
 
   @Test

@@ -245,6 +245,7 @@ public final class StatusCommand implements Callable<Integer> {
               .toList(),
           console.out());
       for (int i = 0; i < pipelines.size(); i++) {
+        console.advice().about(pipelines.get(i).name());
         stored.get(i).printCollections(listing);
         printNames(listing, stored.get(i), pipelines.get(i));
       }

@@ -7,7 +7,7 @@ export const withoutIndex = ({ views }) => {
   return lacking ? counted(lacking, "view") + " with a missing index" : "";
 };
 
-const withCommandAsCode = advice => advice.replace(/db\.getCollection\([^`]*\)/, "`$&`");
+const withCommandAsCode = advice => advice.replace(/\bdb\.(?:getCollection\([^`]*\)|\w+)\.createIndex\([^`]*\)/, "`$&`");
 
 const cells = view => [
   plain(view.name),

@@ -8,9 +8,12 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.mongodb.client.MongoDatabase;
+import dev.millrace.cli.Ran;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.config.ConfigReader;
 import dev.millrace.config.ConfigResult;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.Supervisor;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
@@ -19,6 +22,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -73,6 +77,36 @@ class FilterCorrectionTest extends CopyFixture {
         assertThat(warningsOfRun("never", "True", List.of("Ada", "Linus"))).isEmpty();
       }
     }
+  }
+
+  @Test
+  void theStoredStatusAdvisesTheDeletionForTheRightPipeline() throws IOException {
+    runTwoPipelines("{name: Ada}", it -> it.commit().consistent());
+    Path file =
+        runTwoPipelines(
+            "{name: Zoe}",
+            it -> it.collections().stream().anyMatch(one -> one.reason().contains("FILTER-HELD")));
+
+    assertThat(Ran.of(List.of("status", file.toString())).out())
+        .containsSubsequence("pipeline a", "held", " -p a`", "pipeline b", "held", " -p b`");
+  }
+
+  private Path runTwoPipelines(String filter, Predicate<CopyView> isDone) throws IOException {
+    String pipeline =
+        "{name: %s, source: {uri: '%s', collections: [users], filter: %s}, sink: {type: sqlite, file: '%s'}}";
+    Path file =
+        Files.writeString(
+            folder.resolve("millrace.yaml"),
+            "{http: {port: 0}, pipelines: [%s, %s]}"
+                .formatted(
+                    pipeline.formatted("a", uri, filter, folder.resolve("a.db")),
+                    pipeline.formatted("b", uri, filter, folder.resolve("b.db"))));
+    try (RunningProgram running =
+        RunningProgram.start(
+            ((ConfigResult.Valid) new ConfigReader(Map.of()).file(file)).config())) {
+      await().until(() -> running.supervisors().stream().map(Supervisor::copy).allMatch(isDone));
+    }
+    return file;
   }
 
   private List<String> warningsOfRun(String scan, String value, List<String> expected)

@@ -1,5 +1,6 @@
 package dev.millrace.sql;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -56,7 +57,10 @@ public final class ExistingRows {
                   inventory(database, connection, config).filled(unowned),
                   "do not start the pipeline before you choose");
             });
-    return found.map(text -> Finding.warning(dialect.code(AdoptedTables.OVERWRITE_CODE), text));
+    return found.map(text ->
+        Warning.of(dialect.code(AdoptedTables.OVERWRITE_CODE), "{}", text)
+            .risk(Warning.Risk.DELETES)
+            .finding());
   }
 
   /**

@@ -147,7 +147,6 @@ public final class SqlSink extends TableWriter {
         new FreshnessTable(database.dialect(), pipeline, suspended, InstantSource.system());
     this.state = new StateTable(database.dialect(), pipeline);
     this.owners = new SqlOwnerStore(database, config.name(), pipeline);
-    // WrittenBeside supplies an executor with one background thread.
     this.writer =
         new WritingThread(
             LogContext.singleThread("millrace-" + pipeline + "-sql"),

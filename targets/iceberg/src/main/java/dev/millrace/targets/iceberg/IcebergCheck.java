@@ -116,9 +116,11 @@ final class IcebergCheck {
         .eraseWithin()
         .filter(any -> settings.catalog().vendor() == CatalogVendor.S3_TABLES)
         .map(any ->
-            Finding.warning(
-                "MR-ICEBERG-ERASE",
-                "deleted values stay for longer than `erase_within`, because only S3 Tables can delete files. Subtract the table bucket's delay for unreferenced files from `sink.erase_within`"));
+            Warning.of(
+                    "MR-ICEBERG-ERASE",
+                    "deleted values stay for longer than `erase_within`, because only S3 Tables can delete files. Subtract the table bucket's delay for unreferenced files from `sink.erase_within`")
+                .risk(Warning.Risk.EXPOSES)
+                .finding());
   }
 
   private static Optional<Finding> unreadableFormat(IcebergSettings settings) {

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.views;
 import dev.millrace.internal.Mongosh;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.protocol.Indexes;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -105,7 +106,7 @@ final class IndexAdvice {
                 occasion,
                 why)
             .advice("Run db.getCollection({}).createIndex({})", Mongosh.quoted(collection), key)
-            .about(view.name())
+            .about(new Namespace(view.name().database(), collection))
             .finding());
   }
 

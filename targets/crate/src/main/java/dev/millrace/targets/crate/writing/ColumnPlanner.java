@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
@@ -34,8 +35,8 @@ final class ColumnPlanner {
   private final CrateSettings config;
   private final DeclaredTypes source;
   private final Set<CrateTable> sampled = Collections.newSetFromMap(new WeakHashMap<>());
+  private final WarnOnce warnings = new WarnOnce(ColumnPlanner.class);
   private @Nullable ServerVersion version;
-  private boolean hasExplainedText;
 
   ColumnPlanner(CrateClient client, CrateSettings config, DeclaredTypes source) {
     this.client = client;
@@ -124,16 +125,17 @@ final class ColumnPlanner {
   }
 
   private void explainText(CrateTable table, List<String> path) {
-    if (!hasExplainedText && !config.isNative()) {
-      hasExplainedText = true;
-      Warning.of(
-              "MR-CRATE-NOT-NATIVE",
-              "comparisons of dates and decimals give wrong answers without a cast (::TIMESTAMPTZ, ::NUMERIC), because Millrace stores them as text, as in field {field} of table {table}",
-              shown(path),
-              table.name())
-          .advice(
-              "For typed columns, set `native: true` (for cdc-relay: CRATEDB_NATIVE=true), and run `millrace tables upgrade`")
-          .log(ColumnPlanner.class);
+    if (!config.isNative()) {
+      warnings.warn(
+          "text",
+          () ->
+              Warning.of(
+                      "MR-CRATE-NOT-NATIVE",
+                      "comparisons of dates and decimals give wrong answers without a cast (::TIMESTAMPTZ, ::NUMERIC), because Millrace stores them as text, as in field {field} of table {table}",
+                      shown(path),
+                      table.name())
+                  .advice(
+                      "For typed columns, set `native: true` (for cdc-relay: CRATEDB_NATIVE=true), and run `millrace tables upgrade`"));
     }
   }
 
