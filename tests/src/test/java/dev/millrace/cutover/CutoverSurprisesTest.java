@@ -189,7 +189,7 @@ class CutoverSurprisesTest {
 
     Ran repair = Ran.of(List.of("verify", "--repair", file));
     assertThat(documents(move.source, "users")).as(repair.err()).hasSize(2);
-    ended(0, move.cutover(), "after the way back started");
+    ended(0, move.cutover(), "after the rollback started");
   }
 
   @Test

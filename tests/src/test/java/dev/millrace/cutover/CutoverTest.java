@@ -331,7 +331,7 @@ class CutoverTest {
             "index boss",
             "view ",
             "not moved: the original values of private fields",
-            "no way back");
+            "no rollback");
     assertThat(done.out()).isEmpty();
     Map<String, BsonDocument> indexes = indexes(move.target, "users");
     assertThat(indexes).containsOnlyKeys("email", "pin");

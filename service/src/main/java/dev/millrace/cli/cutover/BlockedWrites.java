@@ -88,7 +88,7 @@ final class BlockedWrites implements AutoCloseable {
       print.accept(
           undoUnlessEnded(own)
               ? "The source accepts writes again, because the pipeline has not ended."
-              : "The source still blocks writes, also those of the way back. To undo this, run in the source: "
+              : "The source still blocks writes, also those of the rollback. To undo this, run in the source: "
                   + own.undo());
     }
   }

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
     name = "cutover",
     description = {
       "Completes a move to another MongoDB, and ends the pipeline for good.",
-      "Stop all writers of the source first. The command waits for the last change, copies time series, compares documents and definitions, and turns on unique indexes, TTL and validators. It prints the configuration for the way back on stdout.",
+      "Stop all writers of the source first. The command waits for the last change, copies time series, compares documents and definitions, and turns on unique indexes, TTL and validators. It prints the configuration for a rollback on stdout.",
       "The pipeline may be running or not. After a crash or an error, run the command again."
     },
     exitCodeList = {
@@ -38,7 +38,7 @@ import picocli.CommandLine.Option;
       "",
       "Example:",
       "  ./millrace cutover --dry-run millrace.yaml",
-      "  ./millrace cutover millrace.yaml > way-back.yaml"
+      "  ./millrace cutover millrace.yaml > rollback.yaml"
     })
 public final class CutoverCommand implements Callable<Integer> {
 

@@ -231,7 +231,7 @@ final class CutoverSteps implements AutoCloseable {
         "the target may lack writes that the source got after the cut-over");
     if (done.wayBackSince().isPresent()) {
       print(
-          "not checked: writes to the source after the way back started at %s. %s"
+          "not checked: writes to the source after the rollback started at %s. %s"
               .formatted(
                   ClusterTime.iso(done.wayBackSince().get()), Messages.VERIFY_WAY_BACK.text()));
     }
@@ -391,12 +391,12 @@ final class CutoverSteps implements AutoCloseable {
         .wayBack()
         .ifPresentOrElse(
             text -> {
-              print("The configuration for the way back follows on stdout.");
+              print("The configuration for a rollback follows on stdout.");
               console.data().print(text);
             },
             () ->
                 print(
-                    "There is no way back, because the target does not have the source's documents unchanged."));
+                    "There is no rollback, because the target does not have the source's documents unchanged."));
   }
 
   private static void requireNoProblems(List<String> problems, String code, String summary) {

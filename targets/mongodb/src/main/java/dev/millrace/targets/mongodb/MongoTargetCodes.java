@@ -97,7 +97,7 @@ public final class MongoTargetCodes implements CodeSection {
         new Code(
             WayBackStart.CODE,
             Reaction.STOPS,
-            "The way back cannot begin: the source has no record of the cut-over, or the user may not change definitions in the target.",
+            "The rollback cannot begin: the source has no record of the cut-over, or the user may not change definitions in the target.",
             Messages.USE_FILE_OF_CUTOVER.text()
                 + ", and grant the roles that it names. Then run `millrace restart`."),
         new Code(
@@ -174,7 +174,7 @@ public final class MongoTargetCodes implements CodeSection {
         new Code(
             "MR-MONGODB-RELAXED",
             Reaction.CONTINUES,
-            "During a way back, the former source accepts duplicate, invalid and expired documents.",
+            "During a rollback, the former source accepts duplicate, invalid and expired documents.",
             "Run `millrace cutover` before applications return to it."));
   }
 }

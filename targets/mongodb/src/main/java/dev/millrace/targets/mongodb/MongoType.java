@@ -63,7 +63,7 @@ public final class MongoType implements TargetType {
   private static final Setting<String> WAY_BACK_OF =
       Setting.<String>value(
               "way_back_of",
-              "the pipeline whose cut-over this one [reverses](docs/guides/cutover.md#the-way-back). `millrace cutover` prints it.",
+              "the pipeline whose cut-over this one [reverses](docs/guides/cutover.md#rollback). `millrace cutover` prints it.",
               Optional::of,
               "the name of a pipeline")
           .orElse("", "none");
@@ -128,7 +128,7 @@ public final class MongoType implements TargetType {
     Optional<String> wayBackOf = Optional.of(settings.get(WAY_BACK_OF)).filter(it -> !it.isEmpty());
     if (wayBackOf.isPresent() && !settings.get(DEFINITIONS)) {
       settings.fault(
-          WAY_BACK_OF, "a way back without definitions", "`definitions: true` beside it");
+          WAY_BACK_OF, "a rollback without definitions", "`definitions: true` beside it");
     }
     for (Setting<Boolean> copying : List.of(INDEXES, DEFINITIONS)) {
       if (pipeline.hasViews() && settings.get(copying)) {

@@ -67,11 +67,11 @@ record CompletedCutover(
    */
   private Optional<Long> wayBackSince(Position start) {
     return SourceDefinitions.readSource(
-        "the start of the way back",
+        "the start of the rollback",
         () ->
             MongoRefusals.preferred(
                 "reading the database " + config.database(),
-                "the writes of a way back count as late writes",
+                "the writes of a rollback count as late writes",
                 () ->
                     new MovedNames(source.client(), config.database())
                         .wayBackSince(start)

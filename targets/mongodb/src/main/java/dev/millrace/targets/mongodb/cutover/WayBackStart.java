@@ -82,7 +82,7 @@ public final class WayBackStart {
       new MovedNames(target.client(), config.database()).recordWayBack(start);
       Warning.of(
               "MR-MONGODB-RELAXED",
-              "{} accepts duplicate, invalid and expired documents until `millrace cutover` ends this way back, because Millrace turns off its unique indexes, validators and TTL",
+              "{} accepts duplicate, invalid and expired documents until `millrace cutover` ends this rollback, because Millrace turns off its unique indexes, validators and TTL",
               target.name())
           .advice("Run that command before applications return to it")
           .log(WayBackStart.class);
