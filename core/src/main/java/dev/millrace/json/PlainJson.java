@@ -1,5 +1,7 @@
 package dev.millrace.json;
 
+import dev.millrace.internal.Internal;
+import dev.millrace.internal.JsonSpans;
 import dev.millrace.internal.Unlisted;
 import java.time.Instant;
 import java.util.UUID;
@@ -44,6 +46,28 @@ public final class PlainJson {
    */
   public static int document(byte[] bson, int offset, JsonBuffer out) {
     return BsonJson.document(bson, offset, JsonMode.PLAIN, out);
+  }
+
+  /** As {@link #document}, and notes where its top-level objects and arrays are in the buffer. */
+  @Internal
+  public static void documentWithSpans(byte[] bson, int offset, JsonBuffer out, JsonSpans nested) {
+    int first = offset + 4;
+    int last = BsonBytes.documentEnd(bson, offset, bson.length) - 1;
+    nested.clear();
+    out.ascii('{');
+    for (int at = first; at < last; ) {
+      if (at > first) {
+        out.comma();
+      }
+      byte type = bson[at];
+      int value = out.name(bson, at + 1, last);
+      int start = out.size();
+      at = value(type, bson, value, last, out, 1);
+      if (type == BsonBytes.DOCUMENT || type == BsonBytes.ARRAY) {
+        nested.add(value, start, out.size());
+      }
+    }
+    out.ascii('}');
   }
 
   /**

@@ -1,10 +1,12 @@
 package dev.millrace.table;
 
+import dev.millrace.internal.JsonSpans;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.PlainJson;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.table.internal.ExactValue;
 import dev.millrace.table.internal.FlattenedObject;
 import dev.millrace.table.internal.NullValue;
@@ -19,6 +21,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.bson.types.Decimal128;
+import org.jspecify.annotations.Nullable;
 
 /** Converts the fields of documents to column values. Not thread-safe. */
 @Unlisted
@@ -55,6 +58,7 @@ public final class CellReader {
 
   private final FieldNode[] nodes = new FieldNode[CACHED_FIELDS];
   private final JsonBuffer buffer = new JsonBuffer();
+  private final JsonSpans nestedValues = new JsonSpans();
 
   public CellReader(ColumnRules rules) {
     this(rules, false, false);
@@ -98,19 +102,41 @@ public final class CellReader {
    * @throws dev.millrace.json.MalformedBsonException for bytes that are not BSON
    */
   public RowFields read(Namespace namespace, byte[] bson, int offset) {
-    Reading reading = new Reading(bson);
-    reading.fields(document(namespace), offset);
-    return new RowFields(reading.cells, reading.items);
+    return new Reading(bson, null).all(document(namespace), offset);
+  }
+
+  /**
+   * Returns a row with the cells of {@link #read}, and the document as plain JSON. The cells of
+   * top-level objects and arrays are copied from that JSON, which saves converting them twice.
+   *
+   * @param scratch a buffer whose content is discarded
+   */
+  Row.Put plainRow(Namespace namespace, String version, RawValue document, JsonBuffer scratch) {
+    scratch.clear();
+    PlainJson.documentWithSpans(document.bytes(), document.offset(), scratch, nestedValues);
+    byte[] json = scratch.toByteArray();
+    Reading reading = new Reading(document.bytes(), json);
+    return new Row.Put(version, json, reading.all(document(namespace), document.offset()));
   }
 
   /** Collects the cells of one document, or of one array element. */
   private final class Reading {
     private final byte[] bson;
+
+    /** The JSON that {@code nestedValues} refers to; null if the document was not converted. */
+    private final byte @Nullable [] json;
+
     private final List<Cell> cells = new ArrayList<>(24);
     private List<Item> items = List.of();
 
-    Reading(byte[] bson) {
+    Reading(byte[] bson, byte @Nullable [] json) {
       this.bson = bson;
+      this.json = json;
+    }
+
+    RowFields all(FieldNode root, int offset) {
+      fields(root, offset);
+      return new RowFields(cells, items);
     }
 
     void fields(FieldNode in, int offset) {
@@ -161,7 +187,12 @@ public final class CellReader {
         }
 
       } else {
-        cells.add(cell(node.path, type, bson, value, end));
+        boolean isNested = isObject || type == BsonBytes.ARRAY;
+        byte[] converted = isNested && json != null ? nestedValues.copy(value, json) : null;
+        cells.add(
+            converted == null
+                ? cell(node.path, type, bson, value, end)
+                : new Cell(node.path, ColumnType.JSON, converted));
       }
     }
 
@@ -211,7 +242,7 @@ public final class CellReader {
     }
 
     private Item item(FieldNode array, int position, byte type, int value, int end) {
-      Reading element = new Reading(bson);
+      Reading element = new Reading(bson, null);
       if (type == BsonBytes.DOCUMENT) {
         element.fields(array, value);
       } else if (type != BsonBytes.NULL && type != BsonBytes.UNDEFINED) {

@@ -207,6 +207,9 @@ public final class TableParcel extends CountingParcel {
       if (form.json().isDeferred() && cells != null && !cells.keepsEachState(change.namespace())) {
         return withoutJson(change.namespace(), version, document, cells);
       }
+      if (cells != null && form.json().equals(DocumentJson.PLAIN)) {
+        return cells.plainRow(change.namespace(), version, document, json);
+      }
       byte[] documentJson = json(document);
       if (form.json().keepsBson()) {
         RawValue copy = RawValue.document(document.copy(), 0, document.length());

@@ -187,7 +187,7 @@ public final class RandomBson {
     return buffer.toByteArray();
   }
 
-  BsonDocument document(int depth) {
+  public BsonDocument document(int depth) {
     BsonDocument document = new BsonDocument();
     int fields = random.nextInt(depth > 3 ? 3 : 8);
     for (int i = 0; i < fields; i++) {

@@ -2,11 +2,15 @@ package dev.millrace.table;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.json.PlainJson;
+import dev.millrace.json.RandomBson;
 import dev.millrace.lab.EdgeValues;
 import dev.millrace.lab.PlainValue;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
@@ -65,6 +69,32 @@ class CellReaderTest {
     assertThat(cell(new BsonArray()).type()).isEqualTo(ColumnType.JSON);
     assertThat(cell(new BsonDocument()).type()).isEqualTo(ColumnType.JSON);
     assertThat(cell(new BsonBinary(new byte[1])).type()).isEqualTo(ColumnType.BINARY);
+  }
+
+  @Test
+  void aPlainRowHasTheJsonAndTheCellsOfSeparateConversions() {
+    Namespace orders = new Namespace("shop", "orders");
+    RandomBson random = new RandomBson(20270103);
+    BsonDocument wide = new BsonDocument();
+    IntStream.range(0, 600).forEach(n -> wide.append("f" + n, BsonArray.parse("[" + n + "]")));
+    JsonBuffer scratch = new JsonBuffer();
+    for (int i = 0; i < 2_000; i++) {
+      RawValue raw = RawValue.of(i == 1 ? wide : random.document(0));
+      JsonBuffer json = new JsonBuffer();
+      PlainJson.document(raw.bytes(), raw.offset(), json);
+
+      Row.Put row = reader.plainRow(orders, "version", raw, scratch);
+
+      assertThat(row.json()).isEqualTo(json.toByteArray());
+      assertThat(shown(row.fields()))
+          .isEqualTo(shown(reader.read(orders, raw.bytes(), raw.offset())));
+    }
+  }
+
+  private static List<String> shown(RowFields fields) {
+    return fields.cells().stream()
+        .map(it -> Arrays.deepToString(new Object[] {it.field(), it.type(), it.value()}))
+        .toList();
   }
 
   @Test
