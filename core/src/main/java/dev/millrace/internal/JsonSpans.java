@@ -9,7 +9,10 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class JsonSpans {
-  /** Further values are converted again, so a very wide document costs no memory here. */
+  /**
+   * Limits the memory for a document with very many objects and arrays. The values beyond this
+   * number are not noted, so the caller converts them a second time.
+   */
   private static final int MAX_SPANS = 512;
 
   private final int[] bsonOffsets = new int[MAX_SPANS];
@@ -21,7 +24,10 @@ public final class JsonSpans {
     count = 0;
   }
 
-  /** Values must be added in the order of their offsets. The end is exclusive. */
+  /**
+   * Notes that a value's JSON reaches from {@code start} to just before {@code end}. Add values in
+   * the order of the document, because {@link #copy} finds them by a binary search.
+   */
   public void add(int bsonOffset, int start, int end) {
     if (count < MAX_SPANS) {
       bsonOffsets[count] = bsonOffset;
@@ -30,7 +36,10 @@ public final class JsonSpans {
     }
   }
 
-  /** Returns the value's part of the document's JSON; null if it was not noted. */
+  /**
+   * Copies the JSON of one value out of the JSON of its whole document. Returns null if that value
+   * was not added, or exceeded the limit.
+   */
   public byte @Nullable [] copy(int bsonOffset, byte[] json) {
     int index = Arrays.binarySearch(bsonOffsets, 0, count, bsonOffset);
     return index < 0 ? null : Arrays.copyOfRange(json, starts[index], ends[index]);

@@ -123,7 +123,10 @@ public final class CellReader {
   private final class Reading {
     private final byte[] bson;
 
-    /** The JSON that {@code nestedValues} refers to; null if the document was not converted. */
+    /**
+     * The whole document as plain JSON, from which the cells of objects and arrays are copied. If
+     * it is null, each of these cells is converted from the BSON.
+     */
     private final byte @Nullable [] json;
 
     private final List<Cell> cells = new ArrayList<>(24);

@@ -41,7 +41,11 @@ public record Remark(Phrase fact, Phrase advice) {
     return isKnown ? of("{} (advice as above)", fact) : this;
   }
 
-  /** A value such as {@code 'shop.users.birth year'} has three names, without the quotes. */
+  /**
+   * Splits the phrases' values at dots and quotes. A command's argument {@code 'shop.users.zip
+   * code'} thus has the same names as the collection {@code shop.users} and its field {@code "zip
+   * code"}.
+   */
   private static Set<String> namesIn(Phrase... phrases) {
     return Stream.of(phrases)
         .flatMap(it -> it.values().stream())

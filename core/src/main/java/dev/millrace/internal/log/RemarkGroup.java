@@ -74,7 +74,11 @@ public record RemarkGroup(
             .toList());
   }
 
-  /** Returns one text for all values that needs no new column, such as {@code shop.TABLE.FIELD}. */
+  /**
+   * Tries to describe the values of all rows with the table's existing headings, so that they need
+   * no column of their own. With a column TABLE of {@code a} and {@code b}, the values {@code
+   * shop.a.zip} and {@code shop.b.zip} become {@code shop.TABLE.zip}.
+   */
   private static Optional<String> fromHeadings(
       List<String> values, Map<List<String>, String> headingsByColumn) {
     String first = values.getFirst();
@@ -96,7 +100,10 @@ public record RemarkGroup(
         .findFirst();
   }
 
-  /** Removes a dot and its ending from each value; empty if one ends otherwise. */
+  /**
+   * Cuts each row's ending, with the dot before it, from that row's value: {@code shop.a} without
+   * {@code a} is {@code shop}. Returns empty if any value does not have its ending.
+   */
   private static Optional<List<String>> without(List<String> endings, List<String> values) {
     List<String> starts = new ArrayList<>();
     for (int row = 0; row < values.size(); row++) {
