@@ -22,7 +22,7 @@ public final class AllBench {
       """;
 
   private static final String LEGEND =
-      "measured: medians, in the order of the first column. result: of two rates, the median of the ratios of all rounds, ± its standard error.";
+      "measured: medians, in the order of the first column. result: of two rates, the median of the ratios of all rounds, then the lowest and highest.";
 
   private record Part(Benchmark benchmark, String args) {}
 

@@ -148,7 +148,7 @@ public final class CollectionsBench {
   private Bar restartBar(String name, String few, DoubleFunction<Bar> bar) {
     Ratio longer = results.compare(few + RESTART, name + RESTART);
     return bar.apply(longer.median())
-        .within(longer.error())
+        .within(longer.range())
         .comparing(
             results.typical(name + RESTART, "seconds"),
             results.typical(few + RESTART, "seconds"),

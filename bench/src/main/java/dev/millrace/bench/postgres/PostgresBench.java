@@ -22,6 +22,7 @@ public final class PostgresBench {
       bench/run postgres [--documents N] [--rounds R] [--only NAMES] …
         --documents N   orders of 1 KB (default 300,000); most parts other than `speed` and `rest-speed` take a third
         --rounds R      runs of each part (default 3); dlt and `connections` run once
+        --peers-once    sling and `COPY` run only in the first round of `speed` and `rest-speed`
         --only NAMES    run only some of speed,connections,memory,start,updates,collections,idle,
                         rest-speed,rest-updates,rest-space,debezium
         --limit N       bytes a second for each connection through the proxy (default 3,000,000)
@@ -41,6 +42,7 @@ public final class PostgresBench {
   private final long documents;
   private final int bytesPerSecond;
   private final Rounds rounds;
+  private final boolean runsPeersOnce;
   private final Set<String> parts;
   private final Path folder;
   private final Path readyRows;
@@ -55,6 +57,7 @@ public final class PostgresBench {
     this.documents = options.number("--documents", 300_000);
     this.bytesPerSecond = Math.clamp(options.number("--limit", 3_000_000), 1, Integer.MAX_VALUE);
     this.rounds = new Rounds(options, 3, 1);
+    this.runsPeersOnce = options.has("--peers-once");
     this.parts =
         rounds.only(
             Set.of(
@@ -82,7 +85,7 @@ public final class PostgresBench {
         Set.of("--documents", "--rounds", "--only", "--limit", "--sling", "--dlt", "--json-lines");
     Path folder = Files.createTempDirectory("millrace-bench-");
     try {
-      return new PostgresBench(new Options(args, valued, Set.of()), folder).run();
+      return new PostgresBench(new Options(args, valued, Set.of("--peers-once")), folder).run();
     } finally {
       Folders.delete(folder);
     }
@@ -107,11 +110,8 @@ public final class PostgresBench {
       for (int i = 0; i < UNMEASURED_STARTS; i++) {
         target.measure(snapshots.withDefaults(), small);
       }
-      if (parts.contains("speed")) {
+      if (parts.contains("speed") || parts.contains("rest-speed")) {
         speed(OrdersDatabase.fill(mongo, "shop", documents), target);
-      }
-      if (parts.contains("rest-speed")) {
-        restSpeed(OrdersDatabase.fill(mongo, "rest", documents), target);
       }
       if (parts.contains("start")) {
         start(small, target);
@@ -148,19 +148,30 @@ public final class PostgresBench {
     return report;
   }
 
+  /** Both layouts are compared with the same loads by sling. */
   private void speed(OrdersDatabase source, TargetSchema target) throws Exception {
+    boolean hasDefaults = parts.contains("speed");
+    boolean hasRest = parts.contains("rest-speed");
     for (int round = 1; round <= rounds.rounds(); round++) {
-      measure("snapshot", round, snapshots.withDefaults(), source, target);
-      if (round == 1) {
-        target.copyTo(readyRows);
+      boolean runsPeers = round == 1 || !runsPeersOnce;
+      if (hasDefaults) {
+        measure("snapshot", round, snapshots.withDefaults(), source, target);
+        if (round == 1) {
+          target.copyTo(readyRows);
+        }
+        if (runsPeers) {
+          measure("ready-jsonb", round, (unused, into) -> into.copyFrom(readyRows), source, target);
+        }
+        // It takes longer than the others together.
+        if (dlt.isPresent() && round == 1) {
+          measure("dlt", round, dlt.get(), source, target);
+        }
       }
-      measure("ready-jsonb", round, (unused, into) -> into.copyFrom(readyRows), source, target);
-      if (sling.isPresent()) {
+      if (sling.isPresent() && runsPeers) {
         measure("sling", round, sling.get(), source, target);
       }
-      // It takes longer than the others together.
-      if (dlt.isPresent() && round == 1) {
-        measure("dlt", round, dlt.get(), source, target);
+      if (hasRest) {
+        measure("rest-snapshot", round, snapshots.withRest(), source, target);
       }
     }
     report.ratioBar(
@@ -170,19 +181,16 @@ public final class PostgresBench {
         0.6);
     report.ratioBar("that snapshot ÷ a load by sling", "snapshot", "sling", 2.5);
     report.ratioBar("that snapshot ÷ a load by dlt", "snapshot", "dlt", 6);
+    if (hasRest) {
+      snapshots.verify();
+      reportRest(source);
+    }
   }
 
-  private void restSpeed(OrdersDatabase source, TargetSchema target) throws Exception {
-    for (int round = 1; round <= rounds.rounds(); round++) {
-      if (sling.isPresent()) {
-        measure("rest-sling", round, sling.get(), source, target);
-      }
-      measure("rest-snapshot", round, snapshots.withRest(), source, target);
-    }
-    snapshots.verify();
+  private void reportRest(OrdersDatabase source) {
     String what = "snapshot of %s with `document: rest`".formatted(orders(source));
     if (sling.isPresent()) {
-      report.ratioBar(what + " ÷ a load by sling", "rest-snapshot", "rest-sling", 3);
+      report.ratioBar(what + " ÷ a load by sling", "rest-snapshot", "sling", 3);
     } else {
       report.bar(Bar.withoutGoal(what, results.rate("rest-snapshot"), "/s"));
     }

@@ -8,13 +8,13 @@ import java.util.Optional;
  *
  * @param compared the two measurements that the figure is computed from; empty if it was measured
  *     directly
- * @param error the standard error of the figure; NaN if it is unknown
+ * @param range the lowest and the highest figure of the rounds; empty if it is unknown
  */
 public record Bar(
     String what,
     String compared,
     double figure,
-    double error,
+    String range,
     Kind kind,
     double bound,
     String unit) {
@@ -27,34 +27,34 @@ public record Bar(
   }
 
   public static Bar atLeast(String what, double figure, double bound, String unit) {
-    return new Bar(what, "", figure, Double.NaN, Kind.AT_LEAST, bound, unit);
+    return new Bar(what, "", figure, "", Kind.AT_LEAST, bound, unit);
   }
 
   public static Bar atMost(String what, double figure, double bound, String unit) {
-    return new Bar(what, "", figure, Double.NaN, Kind.AT_MOST, bound, unit);
+    return new Bar(what, "", figure, "", Kind.AT_MOST, bound, unit);
   }
 
   public static Bar withoutGoal(String what, double figure, String unit) {
-    return new Bar(what, "", figure, Double.NaN, Kind.NO_GOAL, 0, unit);
+    return new Bar(what, "", figure, "", Kind.NO_GOAL, 0, unit);
   }
 
   /** A count of errors in the data, such as lost documents. */
   public static Bar mustBeZero(String what, long count) {
-    return new Bar(what, "", (double) count, Double.NaN, Kind.MUST_BE_ZERO, 0, "");
+    return new Bar(what, "", (double) count, "", Kind.MUST_BE_ZERO, 0, "");
   }
 
   /** A count of what was checked. If it is 0, the absence of errors proves nothing. */
   public static Bar mustBePositive(String what, long count) {
-    return new Bar(what, "", (double) count, Double.NaN, Kind.MUST_BE_POSITIVE, 0, "");
+    return new Bar(what, "", (double) count, "", Kind.MUST_BE_POSITIVE, 0, "");
   }
 
   public Bar comparing(double one, double other, String theirUnit) {
     return new Bar(
-        what, number(one) + " : " + number(other) + theirUnit, figure, error, kind, bound, unit);
+        what, number(one) + " : " + number(other) + theirUnit, figure, range, kind, bound, unit);
   }
 
-  public Bar within(double standardError) {
-    return new Bar(what, compared, figure, standardError, kind, bound, unit);
+  public Bar within(String rangeOfRounds) {
+    return new Bar(what, compared, figure, rangeOfRounds, kind, bound, unit);
   }
 
   boolean met() {
@@ -93,7 +93,7 @@ public record Bar(
   }
 
   private String result() {
-    return number(figure) + (Double.isNaN(error) ? "" : " ± " + Report.two(error)) + unit;
+    return number(figure) + unit + (range.isEmpty() ? "" : " (" + range + ")");
   }
 
   private String goal() {

@@ -5,23 +5,15 @@ import java.util.Arrays;
 /**
  * The median of the ratios of several rounds.
  *
- * @param error the standard error of the median; NaN if there are too few rounds
+ * @param range the lowest and the highest ratio; empty for a single round
  */
-public record Ratio(double median, double error) {
-  private static final int FEWEST_FOR_ERROR = 4;
-
-  /** The ratio of the standard errors of median and mean, for normally distributed values. */
-  private static final double MEDIAN_TO_MEAN = Math.sqrt(Math.PI / 2);
-
+public record Ratio(double median, String range) {
   static Ratio of(double... ofRounds) {
-    double median = Results.median(ofRounds);
-    int rounds = ofRounds.length;
-    if (rounds < FEWEST_FOR_ERROR) {
-      return new Ratio(median, Double.NaN);
-    }
-    double mean = Arrays.stream(ofRounds).sum() / rounds;
-    double variance =
-        Arrays.stream(ofRounds).map(it -> (it - mean) * (it - mean)).sum() / (rounds - 1);
-    return new Ratio(median, MEDIAN_TO_MEAN * Math.sqrt(variance / rounds));
+    double[] sorted = Arrays.stream(ofRounds).sorted().toArray();
+    String range =
+        sorted.length < 2
+            ? ""
+            : Report.two(sorted[0]) + "–" + Report.two(sorted[sorted.length - 1]);
+    return new Ratio(Results.median(sorted), range);
   }
 }

@@ -39,7 +39,7 @@ public final class Report {
         results,
         unit,
         server,
-        ("%1$ss/s: median, then slowest and fastest round. ratio: median of the ratios of all rounds, ± its standard error."
+        ("%1$ss/s: median, then slowest and fastest round. ratio: median of the ratios of all rounds."
                 + " µs: CPU time per %1$s of the program, of mongod and of %2$s. heap: highest use,"
                 + " measured every 20 ms. RSS: peak memory of the process (VmHWM).")
             .formatted(unit, server));
@@ -91,7 +91,7 @@ public final class Report {
       Ratio ratio = results.compare(name, baseline);
       bars.add(
           bar.apply(ratio.median())
-              .within(ratio.error())
+              .within(ratio.range())
               .comparing(results.rate(name), results.rate(baseline), "/s"));
     }
   }
@@ -302,7 +302,7 @@ public final class Report {
     Ratio ratio = results.compare(faster, slower);
     bar(
         Bar.atMost(what, ratio.median(), bound, " ×")
-            .within(ratio.error())
+            .within(ratio.range())
             .comparing(
                 1e3 * results.typical(slower, "seconds"),
                 1e3 * results.typical(faster, "seconds"),

@@ -6,6 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.ToDoubleFunction;
+import java.util.stream.DoubleStream;
 import org.bson.BsonDocument;
 
 /** The runs of each contender, in the order of the rounds. */
@@ -45,13 +46,14 @@ public final class Results {
 
   /**
    * The median of the ratios of each round. A temporary slowdown affects neighbouring runs alike,
-   * so this is more accurate than the ratio of two medians.
+   * so this is more accurate than the ratio of two medians. A baseline that ran once counts for
+   * every round.
    */
   public double ratio(String name, String baseline) {
     return compare(name, baseline).median();
   }
 
-  /** Like {@link #ratio}, with the standard error. */
+  /** Like {@link #ratio}, with the range. */
   public Ratio compare(String name, String baseline) {
     return Ratio.of(ratios(name, List.of(baseline)));
   }
@@ -63,7 +65,8 @@ public final class Results {
 
   private double[] ratios(String name, List<String> baselines) {
     double[] own = rates(name);
-    List<double[]> others = baselines.stream().map(this::rates).toList();
+    List<double[]> others =
+        baselines.stream().map(baseline -> forEachRound(rates(baseline), own.length)).toList();
     int rounds = others.stream().mapToInt(rates -> rates.length).reduce(own.length, Math::min);
     double[] ratios = new double[rounds];
     for (int i = 0; i < rounds; i++) {
@@ -71,6 +74,12 @@ public final class Results {
       ratios[i] = own[i] / others.stream().mapToDouble(rates -> rates[round]).max().orElseThrow();
     }
     return ratios;
+  }
+
+  private static double[] forEachRound(double[] rates, int rounds) {
+    return rates.length == 1
+        ? DoubleStream.generate(() -> rates[0]).limit(rounds).toArray()
+        : rates;
   }
 
   /** Microseconds of CPU per event, of {@code cpu}, {@code mongodCpu} or {@code sinkCpu}. */

@@ -20,13 +20,24 @@ final class ResultsTest {
   }
 
   @Test
-  void showsTheErrorOfARatioFromFourRoundsOn() {
-    assertThat(shown(Ratio.of(0.8, 0.9, 1.0, 1.1))).contains(" 0.95 ± 0.08 ×");
-    assertThat(shown(Ratio.of(0.8, 0.9, 1.0))).contains(" 0.90 ×");
+  void comparesEveryRoundWithABaselineThatRanOnce() {
+    Results results = new Results();
+    results.add("anchor", run(25));
+    for (double seconds : new double[] {5, 12.5, 6.25}) {
+      results.add("own", run(seconds));
+    }
+    assertThat(shown(results.compare("own", "anchor"))).contains(" × (2.00–5.00)");
+    assertThat(results.ratio("own", "anchor")).isEqualTo(4);
+  }
+
+  @Test
+  void showsTheRangeOfSeveralRounds() {
+    assertThat(shown(Ratio.of(1.1, 0.8, 0.9))).contains(" 0.90 × (0.80–1.10)");
+    assertThat(shown(Ratio.of(0.9))).contains(" 0.90 ×").doesNotContain("(");
   }
 
   private static String shown(Ratio ratio) {
-    Bar bar = Bar.withoutGoal("x", ratio.median(), " ×").within(ratio.error());
+    Bar bar = Bar.withoutGoal("x", ratio.median(), " ×").within(ratio.range());
     return Bar.table(List.of(bar.comparing(1, 1, "")), Goals.IGNORED).plain();
   }
 
