@@ -30,13 +30,16 @@ public final class GracefulStop implements AutoCloseable {
 
   private void end(Runnable stop) {
     requested = true;
-    StopDeadline.start(Duration.ofSeconds(2 * TIMEOUT_SECONDS));
+    StopDeadline deadline = StopDeadline.start(Duration.ofSeconds(2 * TIMEOUT_SECONDS));
     stop.run();
     boolean hasEnded = false;
     try {
       hasEnded = done.await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+    if (hasEnded) {
+      deadline.confirmStopped();
     }
     // Only halt can set the exit code after a signal.
     if (!hasEnded) {

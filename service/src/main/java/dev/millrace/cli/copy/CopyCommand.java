@@ -264,9 +264,10 @@ public final class CopyCommand implements Callable<Integer> {
   }
 
   private void interrupted(RunningProgram program, HeldWarnings held) {
-    StopDeadline.start(STOP_WITHIN);
+    StopDeadline deadline = StopDeadline.start(STOP_WITHIN);
     program.close();
     printHeld(held, List.of());
     console.err().println("Stopped. To continue, run the same command again.");
+    deadline.confirmStopped();
   }
 }

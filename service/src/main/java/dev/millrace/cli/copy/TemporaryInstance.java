@@ -54,8 +54,9 @@ public final class TemporaryInstance implements LocalPipeline {
     this.console = console;
     this.onSignal =
         new SignalHook(() -> {
-          StopDeadline.start(STOP_WITHIN);
+          StopDeadline deadline = StopDeadline.start(STOP_WITHIN);
           program.close();
+          deadline.confirmStopped();
         });
     onSignal.install();
   }

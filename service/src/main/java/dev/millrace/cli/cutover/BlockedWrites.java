@@ -78,8 +78,9 @@ final class BlockedWrites implements AutoCloseable {
   }
 
   private void stop() {
-    StopDeadline.start(Duration.ofMinutes(1));
+    StopDeadline deadline = StopDeadline.start(Duration.ofMinutes(1));
     release();
+    deadline.confirmStopped();
   }
 
   private synchronized void release() {

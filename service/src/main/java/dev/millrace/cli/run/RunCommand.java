@@ -142,8 +142,9 @@ public final class RunCommand implements Callable<Integer> {
     RunningProgram running = RunningProgram.start(config, configReader);
     Runnable stop =
         () -> {
-          StopDeadline.start(running.stopWithin().plus(STOP_MARGIN));
+          StopDeadline deadline = StopDeadline.start(running.stopWithin().plus(STOP_MARGIN));
           running.close();
+          deadline.confirmStopped();
         };
     Runtime.getRuntime().addShutdownHook(new Thread(stop, "millrace-stop"));
     SnapshotWatch watch = SnapshotWatch.start(running.supervisors());

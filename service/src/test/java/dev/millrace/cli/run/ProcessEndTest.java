@@ -53,6 +53,10 @@ class ProcessEndTest {
           Runtime.getRuntime().addShutdownHook(new Thread(Troubled::hangingStop));
           System.out.println("ready");
         }
+        case "slow-exit" -> {
+          Runtime.getRuntime().addShutdownHook(new Thread(Troubled::cleanStopAndSlowExit));
+          System.out.println("ready");
+        }
         default -> {
           System.out.println(Runtime.getRuntime().maxMemory());
           return;
@@ -69,6 +73,11 @@ class ProcessEndTest {
 
     private static void hangingStop() {
       StopDeadline.start(Duration.ZERO);
+      new CompletableFuture<Void>().join();
+    }
+
+    private static void cleanStopAndSlowExit() {
+      StopDeadline.start(Duration.ofSeconds(5)).confirmStopped();
       new CompletableFuture<Void>().join();
     }
   }
@@ -108,6 +117,16 @@ class ProcessEndTest {
 
     process.destroy();
     assertThat(process.waitFor()).isEqualTo(ExitCode.FAILED);
+  }
+
+  @Test
+  void aSlowExitAfterACleanStopEndsWithoutTheTimeoutError() throws Exception {
+    Process process = installed.start("-Xmx32m", "run", "slow-exit");
+    await().until(() -> installed.stdout().contains("ready"));
+
+    process.destroy();
+    process.waitFor();
+    assertThat(installed.stderr()).doesNotContain("MR-STOP-TIMEOUT");
   }
 
   @Test
