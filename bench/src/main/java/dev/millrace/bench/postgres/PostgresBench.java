@@ -148,7 +148,10 @@ public final class PostgresBench {
     return report;
   }
 
-  /** Both layouts are compared with the same loads by sling. */
+  /**
+   * Measures the snapshot with default settings, with {@code document: rest}, or both. sling does
+   * the same work for either comparison and takes long, so one load in a round serves both.
+   */
   private void speed(OrdersDatabase source, TargetSchema target) throws Exception {
     boolean hasDefaults = parts.contains("speed");
     boolean hasRest = parts.contains("rest-speed");
