@@ -38,13 +38,12 @@ public final class GracefulStop implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    if (hasEnded) {
-      deadline.confirmStopped();
-    }
     // Only halt can set the exit code after a signal.
     if (!hasEnded) {
       Runtime.getRuntime().halt(ExitCode.FAILED);
-    } else if (hasSucceeded) {
+    }
+    deadline.confirmStopped();
+    if (hasSucceeded) {
       Runtime.getRuntime().halt(ExitCode.OK);
     }
   }
