@@ -56,6 +56,8 @@
     <jetty.version>12.1.16</jetty.version>
     <httpcore.version>5.4.4</httpcore.version>
     <mvstore.version>2.5.252</mvstore.version>
+    <!-- The profile checks-before-jdk-25 sets this. -->
+    <error.prone.for.jdk/>
     <!-- -Dservers=skip leaves out the tests that need a real server. -->
     <servers>require</servers>
     <!-- -Drepetitions=run includes the tests with @Repetition. -->
@@ -781,7 +783,7 @@
       <properties>
         <!-- What a compiler warning is: an error. While trying things out: -Dwarnings=-g -->
         <warnings>-Werror</warnings>
-        <error.prone>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF</error.prone>
+        <error.prone>-Xplugin:ErrorProne -Xep:StringSplitter:OFF -Xep:EqualsGetClass:OFF -Xep:FutureReturnValueIgnored:OFF -Xep:MissingSummary:OFF -Xep:InvalidInlineTag:OFF ${error.prone.for.jdk}</error.prone>
         <!-- Test files that are older than Error Prone's check of tests, and do not pass it. Add none. -->
         <unchecked.tests>CellReaderTest|JetStreamResumptionTest|RelatedTableCases</unchecked.tests>
       </properties>
@@ -854,6 +856,17 @@
           </plugin>
         </plugins>
       </build>
+    </profile>
+    <!-- On JDK 21, Error Prone's AlreadyChecked crashes at a `var` in a record pattern, with "isSameType UNKNOWN".
+         It works on JDK 25, where the workflow runs it on the same code. -->
+    <profile>
+      <id>checks-before-jdk-25</id>
+      <activation>
+        <jdk>[21,25)</jdk>
+      </activation>
+      <properties>
+        <error.prone.for.jdk>-Xep:AlreadyChecked:OFF</error.prone.for.jdk>
+      </properties>
     </profile>
   </profiles>
 </project>
