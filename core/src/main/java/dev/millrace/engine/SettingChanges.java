@@ -104,16 +104,7 @@ public final class SettingChanges {
     if (parse(next.toString()).equals(parse(stored.settings()))) {
       return stored;
     }
-    return new Checkpoint(
-        stored.position(),
-        stored.term(),
-        stored.deployment(),
-        stored.scope(),
-        stored.mark(),
-        stored.copy(),
-        next.toString(),
-        stored.landmark(),
-        stored.exactness());
+    return stored.withSettings(next.toString());
   }
 
   /** The next {@link Checkpoint#settings}. */

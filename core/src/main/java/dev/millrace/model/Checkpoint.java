@@ -104,6 +104,15 @@ public record Checkpoint(
         position, term, deployment, scope, mark, next, settings, landmark, exactness);
   }
 
+  public Checkpoint withScope(String next) {
+    return new Checkpoint(
+        position, term, deployment, next, mark, copy, settings, landmark, exactness);
+  }
+
+  public Checkpoint withSettings(String next) {
+    return new Checkpoint(position, term, deployment, scope, mark, copy, next, landmark, exactness);
+  }
+
   public Checkpoint withExactness(@Nullable Exactness next) {
     return new Checkpoint(position, term, deployment, scope, mark, copy, settings, landmark, next);
   }

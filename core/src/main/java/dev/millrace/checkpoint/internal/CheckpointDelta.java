@@ -168,15 +168,6 @@ public record CheckpointDelta(Checkpoint head, BsonDocument parts) {
 
   private static Checkpoint withParts(
       Checkpoint head, String scope, Map<Namespace, CollectionCopy> collections) {
-    return new Checkpoint(
-        head.position(),
-        head.term(),
-        head.deployment(),
-        scope,
-        head.mark(),
-        head.copy().with(collections),
-        head.settings(),
-        head.landmark(),
-        head.exactness());
+    return head.withScope(scope).with(head.copy().with(collections));
   }
 }

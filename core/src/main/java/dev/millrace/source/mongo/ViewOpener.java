@@ -183,15 +183,7 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
 
   /** A stored scope names views, so it cannot tell whether the stream has the same collections. */
   private static Checkpoint ofInputs(Checkpoint it, ResolvedViews views) {
-    return new Checkpoint(
-        it.position(),
-        it.term(),
-        it.deployment(),
-        "",
-        it.mark(),
-        it.position().isOfScan() ? views.ofRoots(it.copy()) : it.copy(),
-        it.settings(),
-        it.landmark());
+    return it.withScope("").with(it.position().isOfScan() ? views.ofRoots(it.copy()) : it.copy());
   }
 
   @Override
