@@ -66,6 +66,22 @@ public record MovedStore(AdoptingStore target, CheckpointStore file)
   }
 
   @Override
+  public boolean hasCostlySaves() {
+    return target.hasCostlySaves();
+  }
+
+  @Override
+  public Optional<Boolean> isOwnerConnected() {
+    return target.isOwnerConnected();
+  }
+
+  @Override
+  public void rehearse() {
+    target.rehearse();
+    file.rehearse();
+  }
+
+  @Override
   public void release(Term term) {
     file.release(term);
     target.release(term);

@@ -12,6 +12,8 @@ import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.CopySource.Wanted;
 import dev.millrace.source.ScanLimit;
+import dev.millrace.source.SourceOpener;
+import dev.millrace.testing.Forwarding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -209,5 +211,18 @@ class ScanLimiterTest {
 
     @Override
     public void close() {}
+  }
+
+  @Test
+  void forwardsEverythingWithoutALimit() {
+    ScanLimiter unlimited = new ScanLimiter(ScanLimit.NONE);
+    Namespace name = new Namespace("shop", "orders");
+    Forwarding.of(SourceOpener.class, unlimited::ofSnapshots).check();
+    Forwarding.of(CopySource.class, unlimited::ofAllReads)
+        .using(
+            new CopySource.Chunk(
+                name, new UUID(1, 2), new CopySource.Span(null, null, null), 5, true, 10, true),
+            new CopySource.Wanted(name, List.of(), 5, true, true))
+        .check();
   }
 }

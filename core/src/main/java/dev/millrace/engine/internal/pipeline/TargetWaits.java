@@ -1,14 +1,11 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.owner.ExclusiveSink;
-import dev.millrace.internal.owner.OwningSink;
-import dev.millrace.internal.owner.SeizingSink;
-import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Set;
@@ -53,17 +50,19 @@ final class TargetWaits {
 
   /**
    * Measures every method of an interface. It uses a proxy, so that methods that are added later
-   * are measured too. A sink keeps its internal interfaces, such as {@link SweepingSink}.
+   * are measured too. The result has all public interfaces of {@code inner}, because the engine
+   * finds the abilities of a sink with {@code instanceof}.
    */
   <T> T measuring(Class<T> type, T inner) {
     Class<?>[] interfaces =
-        Stream.of(
-                type, SweepingSink.class, OwningSink.class, SeizingSink.class, ExclusiveSink.class)
-            .filter(it -> it.isInstance(inner))
+        supertypes(inner.getClass())
+            .filter(
+                it -> it.isInterface() && !it.isSealed() && Modifier.isPublic(it.getModifiers()))
+            .distinct()
             .toArray(Class<?>[]::new);
     return type.cast(
         Proxy.newProxyInstance(
-            type.getClassLoader(),
+            inner.getClass().getClassLoader(),
             interfaces,
             (proxy, method, arguments) -> {
               try {
@@ -73,6 +72,12 @@ final class TargetWaits {
                 throw e.getTargetException();
               }
             }));
+  }
+
+  private static Stream<Class<?>> supertypes(Class<?> type) {
+    Stream<Class<?>> direct =
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()));
+    return Stream.concat(Stream.of(type), direct.flatMap(TargetWaits::supertypes));
   }
 
   /** Measures the calls of a batch without a proxy, because those for each change must be cheap. */

@@ -4,7 +4,6 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
@@ -92,9 +91,7 @@ public final class TargetWatchdog {
         escalation.connected(it);
         recoveringSink = it;
       }
-      return sink instanceof BufferingSink buffering
-          ? waits.measuring(BufferingSink.class, buffering)
-          : waits.measuring(Sink.class, sink);
+      return waits.measuring(Sink.class, sink);
     }
 
     /**

@@ -116,8 +116,7 @@ final class ShardTransactions {
    * @param endsByTime maps the cluster time of an event to the time of its transaction's last part
    * @param nextBegins a cluster time at or before the first event of the next batch
    */
-  private record WithEnds(Batch batch, Map<Long, Long> endsByTime, long nextBegins)
-      implements Batch {
+  record WithEnds(Batch batch, Map<Long, Long> endsByTime, long nextBegins) implements Batch {
     @Override
     public long transactionEnd(Event event) {
       return endsByTime.getOrDefault(event.clusterTime(), event.clusterTime());

@@ -1,0 +1,227 @@
+package dev.millrace.testing;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.checkpoint.AuditStore;
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.AdoptingStore;
+import dev.millrace.internal.PrivateFingerprints;
+import dev.millrace.internal.exact.TimedSource;
+import dev.millrace.internal.owner.ExclusiveSink;
+import dev.millrace.internal.owner.Origin;
+import dev.millrace.internal.owner.OwningSink;
+import dev.millrace.internal.owner.SeizingSink;
+import dev.millrace.internal.rounds.PollEnd;
+import dev.millrace.internal.sweep.SweepingSink;
+import dev.millrace.internal.views.Leeway;
+import dev.millrace.internal.views.ViewProgress;
+import dev.millrace.internal.views.ViewState;
+import dev.millrace.model.Batch;
+import dev.millrace.sink.BufferingSink;
+import dev.millrace.sink.DeadLetterSink;
+import dev.millrace.sink.Sink;
+import dev.millrace.sink.SuspendingSink;
+import dev.millrace.sink.TableSink;
+import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.Source;
+import dev.millrace.source.SourceOpener;
+import java.lang.reflect.Array;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+/**
+ * Checks that a wrapper passes each call, with its arguments, to the object that it wraps. The
+ * compiler cannot check that for a default method, or for a side interface: one that callers find
+ * with {@code instanceof}. Results are not compared, because many wrappers exist to change them.
+ *
+ * <pre>{@code
+ * Forwarding.of(Source.class, Renamed::new)
+ *     .declines("scope", "it has a scope of its own")
+ *     .declines(TimedSource.class, "its lookups read the present")
+ *     .check();
+ * }</pre>
+ */
+public final class Forwarding<T> {
+  /** The side interfaces of each type that has any. */
+  public static final Map<Class<?>, List<Class<?>>> SIDES =
+      Map.of(
+          Source.class,
+              List.of(
+                  TimedSource.class,
+                  PollEnd.Reporting.class,
+                  PrivateFingerprints.Known.class,
+                  ViewState.Known.class),
+          SourceOpener.class, List.of(Origin.Known.class),
+          CopySource.class, List.of(Leeway.InSource.class),
+          Batch.class, List.of(ViewProgress.InBatch.class),
+          CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
+          Sink.class,
+              List.of(
+                  BufferingSink.class,
+                  DeadLetterSink.class,
+                  ExclusiveSink.class,
+                  OwningSink.class,
+                  RecoveringSink.class,
+                  SeizingSink.class,
+                  SuspendingSink.class,
+                  SweepingSink.class,
+                  TableSink.class));
+
+  private final Class<T> type;
+  private final Function<T, ? extends T> wrap;
+  private final Map<String, String> declined = new TreeMap<>();
+  private final List<Object> samples =
+      new ArrayList<>(List.of("text", Optional.empty(), List.of(), Set.of(), Map.of()));
+
+  private record Call(String name, List<Class<?>> parameters, List<Object> arguments) {
+    static Call of(Method method, Object[] arguments) {
+      return new Call(
+          method.getName(),
+          List.of(method.getParameterTypes()),
+          arguments == null ? List.of() : Arrays.asList(arguments));
+    }
+  }
+
+  private Forwarding(Class<T> type, Function<T, ? extends T> wrap) {
+    this.type = type;
+    this.wrap = wrap;
+  }
+
+  /**
+   * @param wrap creates a wrapper around its argument; it is called again for each method
+   */
+  public static <T> Forwarding<T> of(Class<T> type, Function<T, ? extends T> wrap) {
+    return new Forwarding<>(type, wrap);
+  }
+
+  /** Names a method that the wrapper answers itself, or calls with other arguments. */
+  public Forwarding<T> declines(String method, String reason) {
+    declined.put(method, reason);
+    return this;
+  }
+
+  /** Names a side interface that the wrapper does not implement. */
+  public Forwarding<T> declines(Class<?> side, String reason) {
+    return declines(side.getName(), reason);
+  }
+
+  /** Uses these values for arguments and results of their types, which may otherwise be null. */
+  public Forwarding<T> using(Object... values) {
+    samples.addAll(0, List.of(values));
+    return this;
+  }
+
+  /** Also fails if something is declined needlessly, so that the reasons stay true. */
+  public void check() {
+    Map<String, String> missing = new TreeMap<>();
+    for (Class<?> each : interfaces()) {
+      if (!each.isInstance(wrapper(new CopyOnWriteArrayList<>()))) {
+        missing.put(each.getName(), "is not implemented");
+        continue;
+      }
+      for (Method method : each.getMethods()) {
+        if (!Modifier.isStatic(method.getModifiers())) {
+          problemOf(method).ifPresent(it -> missing.put(method.getName(), it));
+        }
+      }
+    }
+    List<String> problems = new ArrayList<>();
+    missing.forEach((name, problem) -> {
+      if (!declined.containsKey(name)) {
+        problems.add(name + " " + problem);
+      }
+    });
+    declined.forEach((name, reason) -> {
+      if (!missing.containsKey(name)) {
+        problems.add(name + " is declined needlessly: " + reason);
+      }
+    });
+    assertThat(problems).as("a wrapper of %s", type.getSimpleName()).isEmpty();
+  }
+
+  private Optional<String> problemOf(Method method) {
+    List<Call> received = new CopyOnWriteArrayList<>();
+    T wrapper = wrapper(received);
+    // A call from the wrapper's constructor must not count as forwarded.
+    received.clear();
+    Object[] arguments = Stream.of(method.getParameterTypes()).map(this::sample).toArray();
+    String problem = "is not forwarded";
+    try {
+      method.invoke(wrapper, arguments);
+    } catch (InvocationTargetException e) {
+      // A wrapper may fail on a null result after it has forwarded the call.
+      problem += ", and throws " + e.getCause();
+    } catch (IllegalAccessException e) {
+      throw new IllegalArgumentException(method + " is not public", e);
+    }
+    return received.contains(Call.of(method, arguments)) ? Optional.empty() : Optional.of(problem);
+  }
+
+  private Class<?>[] interfaces() {
+    return Stream.concat(Stream.of(type), SIDES.getOrDefault(type, List.of()).stream())
+        .toArray(Class<?>[]::new);
+  }
+
+  private T wrapper(List<Call> received) {
+    return wrap.apply(type.cast(recorder(received, interfaces())));
+  }
+
+  /**
+   * Returns an object that does nothing, and answers with the given values where their types fit.
+   */
+  public static <T> T stub(Class<T> type, Object... results) {
+    return of(type, it -> it).using(results).wrapper(new CopyOnWriteArrayList<>());
+  }
+
+  @SuppressWarnings("ReferenceEquality") // The proxy equals only itself.
+  private Object recorder(List<Call> received, Class<?>... interfaces) {
+    Object identity = new Object();
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          if (method.getDeclaringClass() == Object.class) {
+            return method.getName().equals("equals")
+                ? proxy == arguments[0]
+                : method.invoke(identity);
+          }
+          received.add(Call.of(method, arguments));
+          return sample(method.getReturnType());
+        };
+    return Proxy.newProxyInstance(Forwarding.class.getClassLoader(), interfaces, handler);
+  }
+
+  private Object sample(Class<?> wanted) {
+    if (wanted == void.class) {
+      return null;
+    }
+    if (wanted == long.class) {
+      return 7L;
+    }
+    if (wanted == int.class) {
+      return 3;
+    }
+    if (wanted.isPrimitive()) {
+      return Array.get(Array.newInstance(wanted, 1), 0);
+    }
+    return samples.stream()
+        .filter(wanted::isInstance)
+        .findFirst()
+        .orElseGet(() ->
+            wanted.isInterface() && !wanted.isSealed()
+                ? recorder(new CopyOnWriteArrayList<>(), wanted)
+                : null);
+  }
+}
