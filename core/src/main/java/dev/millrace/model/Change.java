@@ -141,7 +141,8 @@ public sealed interface Change {
 
   /**
    * A document that a snapshot has read. It is the document's current state at this point of the
-   * stream.
+   * stream. After a {@link Patch} of the document, it can also be a later state, whose events
+   * follow.
    *
    * @param copiedAt the document was read at or after this 64-bit cluster time. It counts as newer
    *     than all events up to that time, and as older than all later ones.

@@ -224,9 +224,23 @@ public interface CopySource extends AutoCloseable {
    * @param ids at most a few thousand
    * @param at the time to read at; unless {@code exact} is set, a later time is allowed too
    * @param idsAlone whether the caller needs only the {@code _id} of each document
+   * @param ofEvents the collection's UUID, if the stream waits for these documents because their
+   *     events lack them; otherwise null. They are then read where the stream's lookups are, and
+   *     the outcome is {@code Gone} if the name no longer has this UUID.
    */
   record Wanted(
-      Namespace namespace, List<BsonValue> ids, long at, boolean exact, boolean idsAlone) {}
+      Namespace namespace,
+      List<BsonValue> ids,
+      long at,
+      boolean exact,
+      boolean idsAlone,
+      @Nullable UUID ofEvents) {
+    /** Creates a request to the collection that has this name, whatever its UUID is. */
+    public Wanted(
+        Namespace namespace, List<BsonValue> ids, long at, boolean exact, boolean idsAlone) {
+      this(namespace, ids, at, exact, idsAlone, null);
+    }
+  }
 
   sealed interface Outcome {
     /**

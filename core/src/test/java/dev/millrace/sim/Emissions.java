@@ -96,7 +96,10 @@ final class Emissions {
       place = row.version();
     }
     Doc there = world.mongo.at(place).doc(row.namespace(), row.key());
-    if (!Objects.equals(there, row.doc())) {
+    Doc doc = row.doc();
+    boolean isRightlyAhead =
+        doc != null && doc.from.isAfter(place) && world.readAhead.contains(doc);
+    if (!Objects.equals(there, doc) && !isRightlyAhead) {
       throw new Violation(
           "I2: %s emits %s behind %s, where the source has %s"
               .formatted(instance, row, place, there));

@@ -37,6 +37,11 @@ final class Events {
     };
   }
 
+  static Change.Patch patch(Op op, boolean inTransaction) {
+    Event event = event(op, Operation.UPDATE, null, inTransaction);
+    return new Change.Patch(event, id(event));
+  }
+
   private static Event event(
       Op op, Operation operation, @Nullable Doc image, boolean inTransaction) {
     BsonDocument document =

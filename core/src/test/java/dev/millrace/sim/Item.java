@@ -14,15 +14,28 @@ sealed interface Item {
 
   Namespace namespace();
 
-  /** What a document is from now on; null where it is gone. */
+  /**
+   * What a document is from now on; null where it is gone. A patch changes only a row that exists.
+   */
   record Row(
       Namespace namespace,
       int key,
       @Nullable Doc doc,
       Moment version,
       @Nullable Position token,
-      @Nullable Generation copiedIn)
+      @Nullable Generation copiedIn,
+      boolean isPatch)
       implements Item {
+    Row(
+        Namespace namespace,
+        int key,
+        @Nullable Doc doc,
+        Moment version,
+        @Nullable Position token,
+        @Nullable Generation copiedIn) {
+      this(namespace, key, doc, version, token, copiedIn, false);
+    }
+
     boolean isCopied() {
       return copiedIn != null;
     }
@@ -33,7 +46,7 @@ sealed interface Item {
 
     @Override
     public String toString() {
-      return (copiedIn != null ? "row " : doc == null ? "delete " : "upsert ")
+      return (copiedIn != null ? "row " : doc == null ? "delete " : isPatch ? "patch " : "upsert ")
           + namespace.collection()
           + " key "
           + key
@@ -128,7 +141,11 @@ sealed interface Item {
       case Change.Created it -> new Told(it.namespace(), it.event().position());
       case Change.DatabaseDropped it ->
           new Cleared(it.namespace(), Moment.of(it.event().position()), it.event().position());
-      case Change.Patch it -> throw new Violation("nobody asked for patches: " + it);
+      case Change.Patch it -> {
+        Moment at = Moment.of(it.event().position());
+        Op op = mongo.transaction(at.time()).get(at.index());
+        yield new Row(it.namespace(), op.key(), op.doc(), at, it.event().position(), null, true);
+      }
       case Change.Reset it -> new Reset(it.namespace(), it.generation());
       case Change.Swept it -> new Swept(it.namespace(), it.generation());
       case Change.Committed it -> new Committed(it.namespace(), it.point());

@@ -27,6 +27,8 @@ enum Mutant {
   DIRTY_FROM_THE_READ_ON("dirty noted from the read on", EngineFault.DIRTY_FROM_THE_READ_ON),
   RENEWALS_NEVER_GIVE_WAY(
       "what is told again never gives way", EngineFault.RENEWALS_NEVER_GIVE_WAY),
+  PATCH_DISPLACES_ROW("a patch displaces the row", EngineFault.PATCH_DISPLACES_ROW),
+  ROW_UNDOES_PATCH("an outdated row undoes a patch", EngineFault.ROW_UNDOES_PATCH),
   NO_GENERATION_FENCE("no generation fence", EngineFault.NO_GENERATION_FENCE),
   COMMIT_WHILE_PENDING("commit while pending", EngineFault.COMMIT_WHILE_PENDING),
   CHUNK_ENDS_OUT_OF_ORDER("chunk end saved out of order", EngineFault.CHUNK_ENDS_OUT_OF_ORDER),
@@ -270,6 +272,10 @@ enum Mutant {
   /** As the list of faults has it. */
   String words() {
     return words;
+  }
+
+  boolean needsPatches() {
+    return this == PATCH_DISPLACES_ROW || this == ROW_UNDOES_PATCH;
   }
 
   /** Where it shows, if not everywhere. */

@@ -176,6 +176,10 @@ final class Scenario {
     return write(() -> mongo.put(namespace, key));
   }
 
+  Op update(Namespace namespace, int key) {
+    return write(() -> mongo.update(namespace, key));
+  }
+
   Op delete(Namespace namespace, int key) {
     return write(() -> mongo.delete(namespace, key));
   }

@@ -7,6 +7,7 @@ import dev.millrace.source.CopySource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -237,7 +238,9 @@ final class SimCopySource implements CopySource {
     long readAt = at;
     int held = world.random.nextInt(4) == 0 ? 1 : wanted.ids().size();
     boolean complete = true;
-    for (BsonValue id : wanted.ids()) {
+    // A reply has no order.
+    boolean isReversed = wanted.ofEvents() != null && world.random.nextBoolean();
+    for (BsonValue id : isReversed ? wanted.ids().reversed() : wanted.ids()) {
       if (rows.size() == held) {
         complete = false;
         break;
@@ -245,8 +248,15 @@ final class SimCopySource implements CopySource {
       if (!exact) {
         readAt += world.random.nextLong(mongo.majority() - readAt + 1);
       }
+      UUID required = wanted.ofEvents();
+      if (required != null && !required.equals(mongo.at(readAt).uuid(namespace))) {
+        return Objects.requireNonNullElse(look(namespace, required), new Outcome.NotAtThatTime());
+      }
       Doc doc = mongo.at(readAt).doc(namespace, mongo.keys.number(id, -1));
       if (doc != null) {
+        if (required != null && !exact) {
+          world.readAhead.add(doc);
+        }
         rows.add(new Row(doc.rawId(), doc.raw()));
       }
       if (!exact) {

@@ -269,11 +269,19 @@ final class SimMongo {
 
   /** Inserts, or replaces or updates what is there. */
   Doc put(Namespace namespace, int key) {
+    return put(namespace, key, true);
+  }
+
+  Doc update(Namespace namespace, int key) {
+    return put(namespace, key, false);
+  }
+
+  private Doc put(Namespace namespace, int key, boolean mayReplace) {
     UUID uuid = uuid(namespace);
     Doc before = current.doc(uuid, key);
     Moment at = next();
     // An update keeps the spelling of the _id, a replacement or a new insert need not.
-    boolean replaces = before != null && random.nextInt(4) == 0;
+    boolean replaces = before != null && mayReplace && random.nextInt(4) == 0;
     Doc doc =
         new Doc(
             ++docNumbers,

@@ -321,11 +321,19 @@ final class SimSource implements TimedSource, PollEnd.Reporting {
                 Events.change(op, null, false).event(),
                 op.namespace(),
                 Change.Created.Contents.UNREPORTED));
+      } else if (isPatch(op, missing)) {
+        changes.add(Events.patch(op, mongo.transaction(op.time()).size() > 1));
       } else if (!missing || world.mutant.deliversNullLookups()) {
         changes.add(Events.change(op, image, mongo.transaction(op.time()).size() > 1));
       }
     }
     return changes;
+  }
+
+  private boolean isPatch(Op op, boolean isMissing) {
+    return op.operation() == Operation.UPDATE
+        && (world.has(Variation.DELTA)
+            || (world.has(Variation.KEEPS_UPDATES) && (isMissing || op.time() % 2 == 0)));
   }
 
   /** An update carries the document as it was when the server looked it up. */

@@ -71,7 +71,8 @@ final class Simulation {
     World world = new World(seed, kind, mutant, trace);
     setUp.accept(world);
     Simulation simulation = new Simulation(world);
-    world.trace.say(() -> "seed " + seed + ", " + kind + ", " + mutant.words());
+    world.trace.say(
+        () -> "seed " + seed + ", " + kind + ", " + mutant.words() + ", " + world.variations);
     world.baton.spawn("world", null, simulation::happen);
     simulation.running.start();
     world.baton.run();

@@ -70,6 +70,11 @@ class SimulatorTest {
   }
 
   @Test
+  void holdsEveryInvariantIfUpdatesArePatches() {
+    runSeeds(List.of(SinkKind.values()), world -> world.variations.add(Variation.DELTA));
+  }
+
+  @Test
   void removesNoRowOfAnArchive() {
     runSeeds(
         List.of(SinkKind.values()),

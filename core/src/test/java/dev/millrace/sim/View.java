@@ -83,6 +83,9 @@ final class View {
   private void write(Item.Row row) {
     Rows rows = rows(row.namespace());
     Cell before = rows.cells[row.key()];
+    if (row.isPatch() && (before == null || before.doc() == null)) {
+      return;
+    }
     // Who cannot be written to by somebody late takes a renewed row whatever it has.
     boolean anyway = row.isRenewed() && kind.fence == SinkKind.Fence.TERM;
     if (kind.hasVersions && !anyway) {

@@ -12,6 +12,7 @@ import dev.millrace.source.StartFrom;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -130,6 +131,14 @@ final class World {
   /** Whether the sink commits snapshot rows before their batch. */
   boolean hasSideConnections;
 
+  /** Change it only before the first start. */
+  final Set<Variation> variations = EnumSet.noneOf(Variation.class);
+
+  /**
+   * States that MongoDB returned for patched documents when it could not read the stream's time.
+   */
+  final Set<Doc> readAhead = new HashSet<>();
+
   /** Remembers what scripted runs ask for. */
   final Witness witness = new Witness();
 
@@ -144,6 +153,7 @@ final class World {
     this.trace = trace;
     this.kind = kind;
     this.mutant = mutant;
+    variations.addAll(Variation.draw(seed, mutant));
     this.hasSideConnections =
         kind == SinkKind.VERSIONED_TABLE_WITH_STATE
             && (mutant.isOfSideConnections() || (mutant == Mutant.NONE && seed % 4 == 0));
@@ -190,6 +200,11 @@ final class World {
     this.prefetchedChunks = 1 + shape.readers();
     this.elections = new SimElections(this, shape.elections());
     this.witness.watch();
+  }
+
+  /** Only PostgreSQL has side connections, and it takes no patches. */
+  boolean has(Variation variation) {
+    return variations.contains(variation) && !hasSideConnections;
   }
 
   /** Who does what is going on, for traces. */

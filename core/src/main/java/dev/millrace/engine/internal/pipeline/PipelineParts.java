@@ -76,7 +76,7 @@ record PipelineParts(
     opened.source().limitMemory(plan.memory()::fraction);
     opened.source().beforeLargeDocument(() -> BatchFiller.awaitTurn(plan.memory()));
     EventQueue queue = new EventQueue(() -> plan.memory().ofReadAhead(plan.readAheadBytes()));
-    ReadRequests reads = new ReadRequests(queue::wake);
+    ReadRequests reads = new ReadRequests(queue::wake, copySource);
     ReadRounds rounds = new ReadRounds(plan.gather(), nanoClock);
     ReadStage reader = new ReadStage(opened.source(), queue, metrics, plan.memory(), rounds);
     long saveEvery = plan.saveEvery().toMillis();

@@ -8,11 +8,11 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * One request to read documents of a collection again and deliver their current state.
  *
  * <p>A change event <em>supersedes</em> a document that was read if the event may be newer; the
- * document is then skipped.
+ * document is then skipped. A patch cannot repair a row, so its document is read once more.
  */
 final class DocumentRefresh {
   private final Namespace namespace;
@@ -32,7 +32,10 @@ final class DocumentRefresh {
   private final CompletableFuture<Void> answer;
 
   /** The time of each wanted document's newest event since {@link #open}. */
-  private final Map<String, Long> changed = new HashMap<>();
+  private final ChangedKeys changed = new ChangedKeys();
+
+  /** The collection's UUID in the last patch; null before the first. */
+  private @Nullable UUID patchedCollection;
 
   private long openedAt;
 
@@ -72,10 +75,50 @@ final class DocumentRefresh {
   }
 
   /** Records an emitted event. */
-  void note(String key, long time) {
-    if (wanted.containsKey(key)) {
-      changed.put(key, time);
+  void note(SnapshotRules rules, Change.OnDocument change, long time) {
+    String key = CanonicalKey.of(change.id());
+    if (!wanted.containsKey(key)) {
+      return;
     }
+    if (!rules.standsForRow(change) && change instanceof Change.Streamed patch) {
+      changed.notePatch(key, time);
+      patchedCollection = patch.event().collectionUuid().orElse(null);
+    } else {
+      changed.note(key, time);
+    }
+  }
+
+  @Nullable UUID patchedCollection() {
+    return patchedCollection;
+  }
+
+  /** The ids, by canonical key, of the documents that may lack an emitted patch. */
+  Map<String, BsonValue> outdatedIds(SnapshotRules rules) {
+    Map<String, BsonValue> ids = new LinkedHashMap<>(wanted);
+    ids.keySet()
+        .removeIf(
+            key -> isSuperseded(rules, key) || !rules.isOutdated(openedAt, changed.patchedAt(key)));
+    return ids;
+  }
+
+  /**
+   * Returns the changes for the outdated documents that were read again.
+   *
+   * @param isAhead whether the read can be ahead of the stream. A missing document is then left to
+   *     its delete event, because further patches can precede that.
+   */
+  List<Change.Renewed> takePatched(PatchedDocuments patched, boolean isAhead) {
+    List<Change.Renewed> changes = new ArrayList<>();
+    for (String key : wanted.keySet().stream().filter(patched::isAnswered).toList()) {
+      BsonValue id = Objects.requireNonNull(wanted.remove(key));
+      Row row = patched.answer(key);
+      if (row != null) {
+        changes.add(new Change.Renewed(namespace, row.id(), row.document(), patched.at()));
+      } else if (!isAhead) {
+        changes.add(new Change.Renewed(namespace, RawValue.of(id), null, patched.at()));
+      }
+    }
+    return changes;
   }
 
   /** Whether an incomplete reply has no wanted document, so that repeating the read cannot help. */
@@ -94,7 +137,7 @@ final class DocumentRefresh {
   /**
    * Returns the changes to emit, without the documents that an event has superseded. An id that a
    * complete reply lacks becomes a delete. If the reply is incomplete, such an id remains for the
-   * next read.
+   * next read. Outdated ids remain too.
    *
    * <p>The changes are stamped with the stream's current time, not the older time of the read.
    * Otherwise a snapshot that began meanwhile would remove their rows as stale.
@@ -102,6 +145,8 @@ final class DocumentRefresh {
   List<Change.Renewed> takeChanges(SnapshotRules rules, long frontier) {
     Outcome.Rows read = Objects.requireNonNull(rows);
     wanted.keySet().removeIf(key -> isSuperseded(rules, key));
+    Map<String, BsonValue> outdated = outdatedIds(rules);
+    wanted.keySet().removeAll(outdated.keySet());
     long at = ClusterTime.before(frontier);
     List<Change.Renewed> changes = new ArrayList<>();
     for (Row row : read.rows()) {
@@ -116,10 +161,11 @@ final class DocumentRefresh {
           .forEach(id -> changes.add(new Change.Renewed(namespace, RawValue.of(id), null, at)));
       wanted.clear();
     }
+    wanted.putAll(outdated);
     return changes;
   }
 
   private boolean isSuperseded(SnapshotRules rules, String key) {
-    return rules.isSuperseded(openedAt, changed.getOrDefault(key, ClusterTime.NONE));
+    return rules.isSuperseded(openedAt, changed.changedAt(key));
   }
 }

@@ -2,7 +2,6 @@ package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
-import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -10,9 +9,12 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Wanted;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -22,9 +24,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Executes requests to {@linkplain DocumentRefresh refresh} documents. One request runs at a time.
- * As in a snapshot (see {@link SnapshotRules}), a document is skipped if it had a change event
- * during the read, so a refresh never replaces a newer change. A document that is not found is
- * delivered as deleted.
+ * As in a snapshot (see {@link SnapshotRules}), a document is skipped or read again if it had a
+ * change event during the read, so a refresh never replaces a newer change. A document that is not
+ * found is delivered as deleted.
  */
 final class DocumentRefreshes {
   static final int MAX_IDS = 1_000;
@@ -158,6 +160,24 @@ final class DocumentRefreshes {
   }
 
   /**
+   * Returns the changes of a refresh that is {@link #ready}. Emit them before any further event.
+   */
+  List<Change.Renewed> takeChanges(DocumentRefresh it) {
+    List<Change.Renewed> changes = new ArrayList<>(it.takeChanges(rules, watermarks.frontier()));
+    Map<String, BsonValue> outdated = it.outdatedIds(rules);
+    UUID uuid = it.patchedCollection();
+    if (!outdated.isEmpty() && uuid != null) {
+      PatchedDocuments patched =
+          new PatchedDocuments(reads, it.namespace(), uuid, rules.readFrom(watermarks), outdated);
+      // After any other outcome the ids remain, and the request's next read reports the problem.
+      if (patched.readNext() instanceof Outcome.Rows reply) {
+        changes.addAll(it.takePatched(patched, reply.readAt() != patched.at()));
+      }
+    }
+    return changes;
+  }
+
+  /**
    * Call it after the documents of a reply were emitted. It finishes the request, or reads the
    * documents that did not fit into that reply.
    */
@@ -198,7 +218,7 @@ final class DocumentRefreshes {
   void afterChange(Change.OnDocument change, long time) {
     DocumentRefresh it = running;
     if (it != null && change.namespace().equals(it.namespace())) {
-      it.note(CanonicalKey.of(change.id()), time);
+      it.note(rules, change, time);
     }
   }
 

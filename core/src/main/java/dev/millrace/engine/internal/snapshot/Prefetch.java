@@ -136,6 +136,11 @@ final class Prefetch {
       return;
     }
     consecutiveFailures = 0;
+    apply(window, outcome);
+  }
+
+  /** Keeps the rows of a read, or arranges another attempt if the outcome has none. */
+  void apply(ChunkWindow window, Outcome outcome) {
     CollectionSnapshot collection = window.collection;
     RangeSnapshot range = window.range;
     switch (outcome) {

@@ -3,8 +3,11 @@ package dev.millrace.engine.internal.snapshot;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.CopySource.Wanted;
 import java.util.ArrayDeque;
 import java.util.List;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Consumer;
@@ -22,12 +25,15 @@ public final class ReadRequests {
   private final Queue<Request<?>> others = new ArrayDeque<>();
   private final Queue<Runnable> done = new ConcurrentLinkedQueue<>();
   private final Runnable whenDone;
+  private final @Nullable CopySource source;
   private volatile boolean closed;
 
   /**
    * @param whenDone called on a reader thread when a result is ready to {@link #collect}
+   * @param source null if the pipeline takes no snapshots
    */
-  public ReadRequests(Runnable whenDone) {
+  public ReadRequests(Runnable whenDone, @Nullable CopySource source) {
+    this.source = source;
     this.whenDone = whenDone;
   }
 
@@ -54,6 +60,14 @@ public final class ReadRequests {
         return () -> failed.accept(e);
       }
     }
+  }
+
+  /**
+   * Reads on the delivering thread itself, so that no event is emitted meanwhile, and no busy
+   * reader delays the stream. A pipeline that is stopping gets no rows.
+   */
+  Outcome findNow(Wanted wanted) {
+    return closed ? new Outcome.NotAtThatTime() : Objects.requireNonNull(source).find(wanted);
   }
 
   void submitChunk(Request<?> request) {

@@ -11,7 +11,6 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.sink.internal.KeptRows;
-import dev.millrace.source.CopySource.Row;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Objects;
@@ -114,18 +113,15 @@ public final class Sequencer {
 
   private static final class ChunkRun implements Run {
     final ChunkWindow window;
-    final Iterator<Row> rows;
+    final ChunkRows rows;
     int taken;
 
-    /** The last row that was offered or skipped. */
-    @Nullable Row last;
-
     /** The last emitted row; null once the snapshot progress has recorded its {@code _id}. */
-    @Nullable Row unrecorded;
+    Change.@Nullable Read unrecorded;
 
-    ChunkRun(ChunkWindow window) {
+    ChunkRun(ChunkWindow window, ChunkRows rows) {
       this.window = window;
-      this.rows = Objects.requireNonNull(window.rows).rows().iterator();
+      this.rows = rows;
     }
   }
 
@@ -200,23 +196,12 @@ public final class Sequencer {
   }
 
   private @Nullable Change nextRow(ChunkRun chunk) {
-    ChunkWindow window = chunk.window;
-    ChangedKeys changedKeys = window.collection.changedKeys;
-    while (chunk.rows.hasNext()) {
-      Row row = chunk.rows.next();
-      chunk.last = row;
-      if (changedKeys.isEmpty() || !snapshotter.isSuperseded(window, row.id())) {
-        return new Change.Read(
-            window.collection.namespace,
-            row.id(),
-            row.document(),
-            window.generation,
-            window.openedAt);
-      }
+    Change row = chunk.rows.next();
+    if (row == null) {
+      run = null;
+      snapshotter.ended(chunk.window, chunk.rows, chunk.taken);
     }
-    run = null;
-    snapshotter.emitted(window, chunk.taken);
-    return null;
+    return row;
   }
 
   private @Nullable Change nextRefreshed(RefreshRun refreshRun) {
@@ -311,7 +296,7 @@ public final class Sequencer {
       run =
           new RefreshRun(
               refresh,
-              refresh.takeChanges(coordinator.context().rules(), watermarks.frontier()).stream()
+              refreshes.takeChanges(refresh).stream()
                   .filter(coordinator.context().removals()::allows)
                   .iterator());
       return true;
@@ -337,7 +322,7 @@ public final class Sequencer {
       return false;
     }
     bytesSinceChunk = 0;
-    run = new ChunkRun(ready);
+    run = new ChunkRun(ready, snapshotter.rowsOf(ready));
     return true;
   }
 
@@ -412,9 +397,9 @@ public final class Sequencer {
       case Change.Read row -> {
         ChunkRun chunk = (ChunkRun) Objects.requireNonNull(run);
         chunk.taken++;
-        chunk.unrecorded = chunk.last;
+        chunk.unrecorded = row;
         commits.delivered();
-        if (!chunk.rows.hasNext()) {
+        if (!chunk.rows.hasMore()) {
           // That was the last row. Record the chunk as finished now, so that the checkpoint shows
           // this even if the batch ends here.
           nextRow(chunk);

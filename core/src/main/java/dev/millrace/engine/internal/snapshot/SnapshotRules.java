@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -20,8 +21,12 @@ import dev.millrace.model.CopyState;
  *   <li>The rows are read at L or later. The source reports a time H that no row is newer than.
  *   <li>The rows are emitted when F has passed H ({@link #mayEmit}), so all further events are
  *       newer.
- *   <li>A row is skipped if its document had an event after L ({@link #isSuperseded}). Every other
- *       document is unchanged from L to F, so its row is current when it is emitted.
+ *   <li>A row is skipped if an event after L has delivered the whole document or a delete ({@link
+ *       #standsForRow}, {@link #isSuperseded}).
+ *   <li>If the document had only patches after L, the target still lacks it, and the row would undo
+ *       them ({@link #isOutdated}). The stream waits while it is read again ({@link
+ *       PatchedDocuments}).
+ *   <li>Every other document is unchanged from L to F, so its row is current when it is emitted.
  * </ol>
  *
  * <p>After a crash the target may be ahead of the saved position. No row is read as of a time
@@ -54,10 +59,20 @@ public class SnapshotRules {
     return ClusterTime.isAfter(frontier, readAt);
   }
 
+  /** Whether a consumer knows the document's state from this change alone. */
+  boolean standsForRow(Change.OnDocument change) {
+    return !(change instanceof Change.Patch);
+  }
+
+  /** Whether a row that was read at {@code openedAt} or later may lack an emitted patch. */
+  boolean isOutdated(long openedAt, long patchedAt) {
+    return ClusterTime.isAfter(patchedAt, openedAt);
+  }
+
   /**
    * Whether an event has made a row of this window obsolete.
    *
-   * @param changedAt the time of the newest emitted event of the row's document
+   * @param changedAt the time of the newest emitted event that can stand for the row
    */
   boolean isSuperseded(ChunkWindow window, long changedAt) {
     return isSuperseded(window.openedAt, changedAt);

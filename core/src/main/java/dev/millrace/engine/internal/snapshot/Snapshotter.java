@@ -34,6 +34,7 @@ import org.jspecify.annotations.Nullable;
 final class Snapshotter {
   private static final long FORCE_ADVANCE_EVERY = TimeUnit.MILLISECONDS.toNanos(100);
 
+  private final SnapshotContext context;
   private final SnapshotRules rules;
   private final SnapshotProgress progress;
   private final Watermarks watermarks;
@@ -72,6 +73,7 @@ final class Snapshotter {
 
   Snapshotter(
       SnapshotContext context, SnapshotCatalog catalog, ReadRequests reads, SnapshotLog log) {
+    this.context = context;
     this.log = log;
     this.rules = context.rules();
     this.progress = context.progress();
@@ -218,9 +220,8 @@ final class Snapshotter {
     return prefetch.ready(window -> holds && sink.needsSnapshotFirst(window.collection.namespace));
   }
 
-  /** Whether to skip this row, because its document changed after the window was opened. */
-  boolean isSuperseded(ChunkWindow window, RawValue id) {
-    return rules.isSuperseded(window, window.collection.changedKeys.changedAt(CanonicalKey.of(id)));
+  ChunkRows rowsOf(ChunkWindow window) {
+    return new ChunkRows(context, reads, window);
   }
 
   /** Records that the rows of a window up to this {@code _id} were emitted or skipped. */
@@ -239,11 +240,18 @@ final class Snapshotter {
     }
   }
 
-  /** Records that all rows of a window were emitted or skipped. */
-  void emitted(ChunkWindow window, int rows) {
+  /** Closes a window that has no further row to emit. Rows after an obstacle need a new window. */
+  void ended(ChunkWindow window, ChunkRows rows, int count) {
+    emitted(window, rows.finishedPart(), count);
+    Outcome obstacle = rows.obstacle();
+    if (obstacle != null) {
+      prefetch.apply(window, obstacle);
+    }
+  }
+
+  private void emitted(ChunkWindow window, Outcome.Rows read, int rows) {
     prefetch.forget(window);
     CollectionSnapshot collection = window.collection;
-    Outcome.Rows read = Objects.requireNonNull(window.rows);
     collection.emitted(window, read, rows);
     log.read(collection, read.count());
     progress.changed();
@@ -369,11 +377,28 @@ final class Snapshotter {
     if (collection == null) {
       catalog.onUnknownCollection(change.namespace());
     } else if (collection.hasWindows()) {
-      collection.changedKeys.note(CanonicalKey.of(change.id()), time);
+      String key = CanonicalKey.of(change.id());
+      if (standsForRow(change)) {
+        collection.changedKeys.note(key, time);
+      } else {
+        collection.changedKeys.notePatch(key, time);
+      }
     }
     if (writesRow) {
       progress.filled(change.namespace());
     }
+  }
+
+  /**
+   * Consumers of ordered snapshots can ignore updates of documents that they lack. Such an update
+   * gets ahead of its row while the snapshot is paused or cannot read.
+   */
+  private boolean standsForRow(Change.OnDocument change) {
+    boolean mayBeIgnored =
+        sink.needsOrderedSnapshots()
+            && change instanceof Change.Upsert upsert
+            && upsert.event().operation() != Operation.INSERT;
+    return !mayBeIgnored && rules.standsForRow(change);
   }
 
   /** Called after the rows of a batch of views were emitted. */

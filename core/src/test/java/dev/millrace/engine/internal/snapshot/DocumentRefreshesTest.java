@@ -15,7 +15,7 @@ class DocumentRefreshesTest {
   void closesWhileAnotherRequestArrives() {
     SnapshotContext context = CatalogFixture.startingFrom(CopyState.NONE, any -> true).context();
     DocumentRefreshes refreshes =
-        new DocumentRefreshes(context, new ReadRequests(() -> {}), any -> true, answer -> {});
+        new DocumentRefreshes(context, new ReadRequests(() -> {}, null), any -> true, answer -> {});
     CopyRequest.Renew request =
         new CopyRequest.Renew(new Namespace("shop", "users"), List.of(new BsonInt32(1)));
     CompletableFuture<Void> first = new CompletableFuture<>();

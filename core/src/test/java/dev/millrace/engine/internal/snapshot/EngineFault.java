@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -34,6 +35,22 @@ public enum EngineFault {
 
         @Override
         boolean isSuperseded(long openedAt, long changedAt) {
+          return false;
+        }
+      }),
+
+  PATCH_DISPLACES_ROW(
+      new SnapshotRules() {
+        @Override
+        boolean standsForRow(Change.OnDocument change) {
+          return true;
+        }
+      }),
+
+  ROW_UNDOES_PATCH(
+      new SnapshotRules() {
+        @Override
+        boolean isOutdated(long openedAt, long patchedAt) {
           return false;
         }
       }),

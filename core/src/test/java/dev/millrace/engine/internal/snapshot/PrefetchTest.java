@@ -31,7 +31,7 @@ class PrefetchTest {
   private static final UUID ANY_UUID = new UUID(0, 1);
 
   private final AtomicLong nanos = new AtomicLong();
-  private final ReadRequests reads = new ReadRequests(() -> {});
+  private final ReadRequests reads = new ReadRequests(() -> {}, null);
   private final SnapshotContext context = smallCollections();
   private final Prefetch prefetch = new Prefetch(context, reads, new SnapshotOrder(context));
 

@@ -31,7 +31,7 @@ class SnapshotterTest {
       new Snapshotter(
           context,
           fixture.catalog(),
-          new ReadRequests(() -> {}),
+          new ReadRequests(() -> {}, null),
           new SnapshotLog("test", "shop/*", false, any -> false, context));
 
   /** One collection in two ranges. */
@@ -70,14 +70,20 @@ class SnapshotterTest {
     return ((Change.OnDocument) Fakes.change(key)).id();
   }
 
+  private boolean isSuperseded(ChunkWindow window, RawValue id) {
+    return context
+        .rules()
+        .isSuperseded(window, collection.changedKeys.changedAt(CanonicalKey.of(id)));
+  }
+
   @Test
   void keepsChangedKeysForTheOldestOpenWindow() {
     ChunkWindow slow = window(0);
     happen(1, MANY);
     ChunkWindow fast = window(1);
-    snapshotter.emitted(fast, 0);
-    assertThat(snapshotter.isSuperseded(slow, id(1))).isTrue();
-    assertThat(snapshotter.isSuperseded(slow, id(MANY))).isTrue();
+    snapshotter.ended(fast, snapshotter.rowsOf(fast), 0);
+    assertThat(isSuperseded(slow, id(1))).isTrue();
+    assertThat(isSuperseded(slow, id(MANY))).isTrue();
   }
 
   @Test
@@ -86,9 +92,9 @@ class SnapshotterTest {
     happen(1, MANY);
     ChunkWindow next = window(1);
     happen(MANY + 1, MANY + 1);
-    snapshotter.emitted(slow, 0);
+    snapshotter.ended(slow, snapshotter.rowsOf(slow), 0);
     assertThat(collection.changedKeys.changedAt(CanonicalKey.of(id(1)))).isZero();
-    assertThat(snapshotter.isSuperseded(next, id(MANY))).isFalse();
-    assertThat(snapshotter.isSuperseded(next, id(MANY + 1))).isTrue();
+    assertThat(isSuperseded(next, id(MANY))).isFalse();
+    assertThat(isSuperseded(next, id(MANY + 1))).isTrue();
   }
 }

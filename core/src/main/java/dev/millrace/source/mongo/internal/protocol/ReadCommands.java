@@ -7,6 +7,7 @@ import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.CopySource.Wanted;
 import dev.millrace.source.Subset;
 import java.util.List;
+import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -138,10 +139,13 @@ public final class ReadCommands {
   public static BsonDocument byIds(
       Wanted wanted, Subset subset, boolean clustered, long maxMillis) {
     BsonDocument projection = wanted.idsAlone() ? BY_ID : SubsetStages.fields(subset);
-    return new IdQuery(wanted.namespace(), wanted.ids(), subset.filter(), projection)
-        .command(clustered)
-        .append("readConcern", concern(wanted.at(), wanted.exact()))
-        .append("maxTimeMS", new BsonInt64(maxMillis));
+    BsonDocument command =
+        new IdQuery(wanted.namespace(), wanted.ids(), subset.filter(), projection)
+            .command(clustered)
+            .append("readConcern", concern(wanted.at(), wanted.exact()))
+            .append("maxTimeMS", new BsonInt64(maxMillis));
+    UUID uuid = wanted.ofEvents();
+    return uuid == null ? command : command.append("collectionUUID", new BsonBinary(uuid));
   }
 
   /**

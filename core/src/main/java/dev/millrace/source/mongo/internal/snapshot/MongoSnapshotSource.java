@@ -69,6 +69,12 @@ public final class MongoSnapshotSource implements CopySource {
   private final MongoClient client;
   private final DocumentReads reads;
   private final SnapshotQueries queries;
+
+  /**
+   * For reads that the stream waits for, which a lagging secondary for snapshots must not delay.
+   */
+  private final SnapshotQueries queriesOfStream;
+
   private final ConcurrentRequests requests;
   private final OplogReader oplog;
   private final Scope scope;
@@ -107,9 +113,9 @@ public final class MongoSnapshotSource implements CopySource {
     this.reads = DocumentReads.ofSnapshots(client, options);
     this.queries = new SnapshotQueries(client, reads, options, this::isSharded);
     this.requests = new ConcurrentRequests(client, options.uri());
-    this.oplog =
-        new OplogReader(
-            DocumentReads.ofStream(client, options), () -> times.limit(SHORT_COMMAND_TIMEOUT));
+    DocumentReads ofStream = DocumentReads.ofStream(client, options);
+    this.queriesOfStream = new SnapshotQueries(client, ofStream, options, this::isSharded);
+    this.oplog = new OplogReader(ofStream, () -> times.limit(SHORT_COMMAND_TIMEOUT));
     this.scope = options.scope();
   }
 
@@ -407,16 +413,17 @@ public final class MongoSnapshotSource implements CopySource {
   }
 
   /**
-   * Looks up documents by their ids. It does not check the collection's UUID: if another collection
-   * has got the name meanwhile, the change stream reports that.
+   * Looks up documents by their ids. It checks the collection's UUID only if the request has one:
+   * if another collection has got the name meanwhile, the change stream reports that.
    */
   @Override
   public Outcome find(Wanted wanted) {
     Namespace namespace = wanted.namespace();
     Subset subset = options.rules().ofSnapshot(options.subset(), namespace);
+    SnapshotQueries chosen = wanted.ofEvents() == null ? queries : queriesOfStream;
     return call(
         "looking up documents of " + namespace,
-        session -> queries.find(session, wanted, subset, limitMillis(readTimeout)));
+        session -> chosen.find(session, wanted, subset, limitMillis(readTimeout)));
   }
 
   @Override
