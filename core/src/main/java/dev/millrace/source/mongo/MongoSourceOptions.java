@@ -175,7 +175,8 @@ public record MongoSourceOptions(
             own,
             scope.removed(),
             scope.excluded(),
-            scope.excludesTemporary()),
+            scope.excludesTemporary(),
+            scope.expressions()),
         range);
   }
 

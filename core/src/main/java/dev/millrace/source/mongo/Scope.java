@@ -6,6 +6,7 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.internal.NameExpressions;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -31,6 +32,7 @@ import org.jspecify.annotations.Nullable;
  * @param excluded names and patterns that must not appear in the target, not even by a rename
  * @param excludesTemporary whether the temporary collections of {@code $out} are excluded too.
  *     Their names do not show which collection they will become, and so which rules apply.
+ * @param expressions a further selection, which a collection must pass too
  */
 @Unlisted
 public record Scope(
@@ -39,7 +41,8 @@ public record Scope(
     Set<Namespace> own,
     Set<String> removed,
     Set<String> excluded,
-    boolean excludesTemporary) {
+    boolean excludesTemporary,
+    NameExpressions expressions) {
 
   private static final Set<String> SYSTEM_DATABASES = Set.of("admin", "local", "config");
 
@@ -63,6 +66,17 @@ public record Scope(
     own = Set.copyOf(own);
     removed = Set.copyOf(removed);
     excluded = Set.copyOf(excluded);
+  }
+
+  /** Creates a scope without regular expressions. */
+  public Scope(
+      @Nullable String database,
+      List<String> patterns,
+      Set<Namespace> own,
+      Set<String> removed,
+      Set<String> excluded,
+      boolean excludesTemporary) {
+    this(database, patterns, own, removed, excluded, excludesTemporary, NameExpressions.ALL);
   }
 
   /** Creates a scope without exclusions. */
@@ -94,13 +108,19 @@ public record Scope(
     // Keep the list non-empty, because an empty list means all collections.
     List<String> next = left.isEmpty() ? wanted : left;
     without.removeIf(name -> !next.isEmpty() && next.stream().noneMatch(p -> mayOverlap(p, name)));
-    return new Scope(database, next, own, without, excluded, excludesTemporary);
+    return new Scope(database, next, own, without, excluded, excludesTemporary, expressions);
   }
 
   /** Returns this scope without the temporary collections of {@code $out}. */
   @Internal
   public Scope withoutTemporary() {
-    return new Scope(database, patterns, own, removed, excluded, true);
+    return new Scope(database, patterns, own, removed, excluded, true, expressions);
+  }
+
+  /** Returns this scope with other {@link #expressions}. */
+  @Internal
+  public Scope selecting(NameExpressions names) {
+    return new Scope(database, patterns, own, removed, excluded, excludesTemporary, names);
   }
 
   /** Whether a collection may match both names or patterns. Two patterns are assumed to overlap. */
@@ -148,7 +168,8 @@ public record Scope(
     String name = nameForPatterns(namespace);
     return (patterns.isEmpty() || NamePattern.matchesAny(patterns, name))
         && !NamePattern.matchesAny(removed, name)
-        && !excludes(namespace);
+        && !excludes(namespace)
+        && expressions.includes(namespace);
   }
 
   /** Whether this name must not appear in the target. */
@@ -177,7 +198,7 @@ public record Scope(
   /** Whether the scope may include collections of this database. */
   @Internal
   public boolean includesDatabase(String name) {
-    if (leavesAlone(name)) {
+    if (leavesAlone(name) || !expressions.includesDatabase(name)) {
       return false;
     }
     if (database != null) {
@@ -250,7 +271,8 @@ public record Scope(
     return (database == null ? "*" : database)
         + "/"
         + (patterns.isEmpty() ? "*" : String.join(",", new TreeSet<>(patterns)))
-        + (leftOut().isEmpty() ? "" : "/-" + String.join(",-", leftOut()));
+        + (leftOut().isEmpty() ? "" : "/-" + String.join(",-", leftOut()))
+        + (expressions.isAll() ? "" : "/" + expressions);
   }
 
   /** Returns queries for the change events of Millrace's and of the services' own collections. */

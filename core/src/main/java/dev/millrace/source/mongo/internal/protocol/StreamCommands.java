@@ -84,6 +84,10 @@ public final class StreamCommands {
     }
     BsonArray pipeline = new BsonArray(List.of(new BsonDocument("$changeStream", stage)));
     pipeline.add(new BsonDocument("$match", match()));
+    BsonDocument selected = ExpressionFilter.of(scope.expressions(), options.uri());
+    if (!selected.isEmpty()) {
+      pipeline.add(new BsonDocument("$match", onlyForDocumentEvents(selected)));
+    }
     if (!options.rules().events().isEmpty()) {
       pipeline.add(new BsonDocument("$match", onlyForDocumentEvents(options.rules().events())));
     }
