@@ -1,6 +1,8 @@
 package dev.millrace.connect;
 
 import dev.millrace.connect.offsets.OffsetRequest;
+import dev.millrace.connect.task.ConnectAdvice;
+import dev.millrace.internal.log.LogWording;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -37,6 +39,10 @@ public class MillraceSourceConnector extends SourceConnector {
    * connector.class}, which may be an alias.
    */
   private static final String CLASS = "task.connector";
+
+  static {
+    LogWording.use(ConnectAdvice::reword);
+  }
 
   private Map<String, String> config = Map.of();
   private @Nullable CollectionWatch watch;
@@ -89,7 +95,11 @@ public class MillraceSourceConnector extends SourceConnector {
           checked.configValues().stream()
               .filter(each -> each.name().equals(key))
               .forEach(each ->
-                  each.addErrorMessage("%s: %s".formatted(finding.code(), finding.message())));
+                  each.addErrorMessage(
+                      "%s: %s"
+                          .formatted(
+                              finding.code(),
+                              ConnectAdvice.reword(finding.code(), finding.message()))));
         } else if (finding.level() == Finding.Level.WARNING) {
           Warning.from(finding).log(MillraceSourceConnector.class);
         }

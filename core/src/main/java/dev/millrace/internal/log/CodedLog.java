@@ -13,14 +13,18 @@ public final class CodedLog {
   private CodedLog() {}
 
   public static void info(Logger log, String code, String format, @Nullable Object... arguments) {
-    LogContext.run(Map.of(LogContext.CODE, code), () -> log.info(format, arguments));
+    LogContext.run(
+        Map.of(LogContext.CODE, code), () -> LogWording.log(log::info, code, format, arguments));
   }
 
   public static void warn(Logger log, Failure cause, String format, @Nullable Object... arguments) {
-    LogContext.run(Map.of(LogContext.CODE, cause.code()), () -> log.warn(format, arguments));
+    LogContext.run(
+        Map.of(LogContext.CODE, cause.code()),
+        () -> LogWording.log(log::warn, cause.code(), format, arguments));
   }
 
   public static void error(Logger log, String code, String format, @Nullable Object... arguments) {
-    LogContext.run(Map.of(LogContext.CODE, code), () -> log.error(format, arguments));
+    LogContext.run(
+        Map.of(LogContext.CODE, code), () -> LogWording.log(log::error, code, format, arguments));
   }
 }

@@ -134,7 +134,7 @@ public record Warning(
     Object[] arguments = cause == null ? new Object[] {this} : new Object[] {this, cause};
     LogContext.run(
         with(LogContext.CODE, code).subject,
-        () -> LoggerFactory.getLogger(logger).warn("{}", arguments));
+        () -> LogWording.log(LoggerFactory.getLogger(logger)::warn, code, "{}", arguments));
   }
 
   @Override

@@ -1,0 +1,76 @@
+package dev.millrace.connect.task;
+
+import dev.millrace.codes.Codes;
+import dev.millrace.model.Failure;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/**
+ * Words the engine's advice for Kafka Connect, which lacks its commands and most of its settings.
+ */
+public final class ConnectAdvice {
+  private static final String RESTART = "send `POST /connectors/NAME/restart?includeTasks=true`";
+
+  private static final String RESET =
+      "To start from scratch, stop the connector, send `DELETE /connectors/NAME/offsets`, and resume it. Consumers then miss the changes in between, and get the present documents only if the connector takes a snapshot.";
+
+  private static final Map<String, String> ACTIONS =
+      Map.ofEntries(
+          Map.entry("MR-HISTORY-LOST", RESET + " Then make the oplog larger."),
+          Map.entry("MR-SOURCE-RESTORED", RESET),
+          Map.entry("MR-POSITION-INVALID", RESET),
+          Map.entry("MR-STATE-UNREADABLE", RESET),
+          Map.entry("MR-POSITION-FOREIGN", "Correct the URI, or restore MongoDB. " + RESET),
+          Map.entry("MR-POSITION-FUTURE", "Correct the URI or the start time. " + RESET),
+          Map.entry("MR-SOURCE-UNINITIATED", "Run `rs.initiate()` in mongosh."),
+          Map.entry("MR-SOURCE-VERSION", "Upgrade MongoDB."),
+          Map.entry("MR-EVENT-TOO-LARGE", "Upgrade to MongoDB 6.0.9 or newer."),
+          Map.entry(
+              "MR-SOURCE-IMAGE-MISSING",
+              "Enable `changeStreamPreAndPostImages` with `collMod`. To pass this change, let the connector use images only when they are available."));
+
+  private static final Map<String, String> PHRASES =
+      Map.of(
+          "run `millrace restart`", RESTART,
+          "`millrace check --initiate`, or ", "",
+          "set `snapshot: initial`", "switch the connector's snapshot on, and delete its offsets",
+          "`source.secondary_reads` to snapshots or all (in Kafka Connect: `secondary.reads`)",
+              "`secondary.reads` to snapshots or all",
+          "`secondary_reads`", "`secondary.reads`",
+          "`secondary_reads: snapshots`", "`secondary.reads=snapshots`",
+          "`scan_limit`", "`scan.limit.*`",
+          "`full_document` or `pre_images`", "the connector",
+          ", and set `full_document: post_image_when_available`",
+              ", and let the connector use them");
+
+  private static final Pattern PIPELINE_ADVICE =
+      Pattern.compile(
+          "`(millrace |source\\.|sink\\.|snapshot: |full_document|pre_images)| --(scan|views|overwrite)");
+
+  /** A sentence or a clause, with the punctuation before it. Text in backticks ends neither. */
+  private static final Pattern CLAUSE =
+      Pattern.compile("(?s)[.:;] (?:`[^`]*+`|(?![.:;] |\\.$).)*+");
+
+  private ConnectAdvice() {}
+
+  /** Returns the text for the status of a task that has stopped. */
+  static String explain(Failure failure) {
+    String advice = Codes.action(failure.code()).map(". What to do: "::concat).orElse("");
+    return reword(failure.code(), failure.code() + ": " + failure.message() + advice);
+  }
+
+  /** Replaces the advice in a message by Connect's, and removes what has no equivalent. */
+  public static String reword(String code, String message) {
+    String action = ACTIONS.get(code);
+    String text =
+        action == null
+            ? message
+            : Codes.action(code).map(it -> message.replace(it, action)).orElse(message);
+    for (Map.Entry<String, String> phrase : PHRASES.entrySet()) {
+      text = text.replace(phrase.getKey(), phrase.getValue());
+    }
+    return CLAUSE
+        .matcher(text)
+        .replaceAll(it -> PIPELINE_ADVICE.matcher(it.group()).find() ? "" : "$0");
+  }
+}
