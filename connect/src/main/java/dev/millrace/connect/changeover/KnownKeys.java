@@ -187,7 +187,7 @@ public final class KnownKeys {
 
   private void report(String name) {
     String why = ignored.get(name);
-    if (why == null) {
+    if (why == null && !definition.names().contains(name)) {
       why = prefixes.stream().filter(name::startsWith).findFirst().map(ignored::get).orElse(null);
     }
     if (why != null) {
