@@ -35,16 +35,32 @@ final class CollectionSpread {
   /** The size of each range. */
   private final List<Long> ranges = new ArrayList<>();
 
+  /** The collections that must stay in the last task. */
+  private final Set<Namespace> together;
+
+  CollectionSpread(Map<Namespace, Long> bytes, DividedCollections divided) {
+    this(bytes, divided, Set.of());
+  }
+
   /**
    * @param bytes the size of each collection; negative if unknown
+   * @param together undivided collections that must stay in the last task, which also gets new ones
    */
-  CollectionSpread(Map<Namespace, Long> bytes, DividedCollections divided) {
+  CollectionSpread(
+      Map<Namespace, Long> bytes, DividedCollections divided, Set<Namespace> together) {
+    this.together = together;
     bytes.forEach((name, size) -> sizes.put(name, Math.max(0, size) + OVERHEAD_BYTES));
     for (CollectionRange each : divided.ranges()) {
       Namespace name = each.namespace();
       ranges.add(size(name) / (divided.boundaries().getOrDefault(name, List.of()).size() + 1));
     }
     sizes.keySet().removeAll(divided.names());
+    if (!together.isEmpty()) {
+      // The first of these collections stands for them all.
+      long all = together.stream().mapToLong(this::size).sum();
+      sizes.keySet().removeAll(together);
+      sizes.put(Collections.min(together), all);
+    }
   }
 
   /**
@@ -76,6 +92,7 @@ final class CollectionSpread {
     boolean keepsPrevious =
         before.size() >= least - 1
             && before.size() < wanted
+            && before.stream().allMatch(group -> Collections.disjoint(group, together))
             && maxLoad(before, wanted) <= maxLoad(best, wanted) / 2 * 3 + TOLERATED_IMBALANCE_BYTES;
     List<Set<Namespace>> chosen = ordered(keepsPrevious ? before : best);
     List<TaskCollections> all =
@@ -100,8 +117,8 @@ final class CollectionSpread {
   }
 
   /**
-   * Assigns each collection, largest first, to the least loaded task. Omits the smallest group,
-   * which the last task gets implicitly.
+   * Assigns each collection, largest first, to the least loaded task. Omits the group that the last
+   * task gets implicitly: that of {@link #together}, or else the smallest.
    */
   private List<Set<Namespace>> spread(int tasks) {
     List<Set<Namespace>> groups = new ArrayList<>();
@@ -117,7 +134,9 @@ final class CollectionSpread {
           groups.get(least).add(name);
           loads[least] += size(name);
         });
-    groups.remove(leastLoaded(loads));
+    if (!groups.removeIf(group -> !Collections.disjoint(group, together))) {
+      groups.remove(leastLoaded(loads));
+    }
     return groups;
   }
 

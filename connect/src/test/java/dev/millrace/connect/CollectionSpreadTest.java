@@ -138,4 +138,14 @@ class CollectionSpreadTest {
     assertThat(new CollectionSpread(sizes, DividedCollections.NONE).assign(3, named(before)))
         .isNotEqualTo(before);
   }
+
+  @Test
+  void collectionsThatMustStayTogetherLeaveTheirTasksForTheLast() {
+    Map<Namespace, Long> sizes = Map.of(name(0), 9L << 20, name(1), 8L << 20, name(2), 0L);
+    assertThat(
+            named(
+                new CollectionSpread(sizes, DividedCollections.NONE, Set.of(name(0), name(1)))
+                    .assign(3, List.of(Set.of(name(1))))))
+        .containsExactly(Set.of(name(2)));
+  }
 }

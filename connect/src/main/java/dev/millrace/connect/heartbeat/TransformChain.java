@@ -1,7 +1,6 @@
 package dev.millrace.connect.heartbeat;
 
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -48,14 +47,8 @@ final class TransformChain implements AutoCloseable {
 
   /** Creates and configures the transforms. Plugins may throw any exception. */
   List<Step> load(WorkerSettings settings) throws ReflectiveOperationException {
-    List<String> names =
-        Arrays.stream(settings.text("transforms").split(","))
-            .map(String::strip)
-            .filter(name -> !name.isEmpty())
-            .distinct()
-            .toList();
     List<Step> steps = new ArrayList<>();
-    for (String name : names) {
+    for (String name : settings.transforms()) {
       String prefix = "transforms." + name + ".";
       Map<String, String> config = settings.under(prefix);
       config.keySet().removeAll(Set.of("predicate", "negate"));

@@ -1,5 +1,6 @@
 package dev.millrace.connect.heartbeat;
 
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,17 @@ public record WorkerSettings(Map<String, String> values) {
     values.keySet().removeIf(key -> PREFIXES.stream().noneMatch(key::startsWith));
   }
 
+  /** Returns the names of the transforms, in their order. */
+  public List<String> transforms() {
+    return Arrays.stream(text("transforms").split(","))
+        .map(String::strip)
+        .filter(name -> !name.isEmpty())
+        .distinct()
+        .toList();
+  }
+
   /** Returns the trimmed value; empty if the key is not set. */
-  String text(String key) {
+  public String text(String key) {
     return Objects.requireNonNullElse(values.get(key), "").strip();
   }
 
