@@ -173,6 +173,13 @@
                   <version>2.0.1</version>
                   <classifier>all</classifier>
                 </artifactItem>
+                <!-- Debezium 2.5 uses a class of the workers of its time, which Kafka 4.4 lacks. -->
+                <artifactItem>
+                  <groupId>org.apache.kafka</groupId>
+                  <artifactId>kafka-clients</artifactId>
+                  <version>3.6.1</version>
+                  <outputDirectory>${project.build.directory}/debezium-2</outputDirectory>
+                </artifactItem>
               </artifactItems>
             </configuration>
           </execution>
@@ -191,6 +198,28 @@
                   <groupId>io.debezium</groupId>
                   <artifactId>debezium-connector-mongodb</artifactId>
                   <version>3.6.1.Final</version>
+                  <classifier>plugin</classifier>
+                  <type>tar.gz</type>
+                  <includes>**/*.jar</includes>
+                </artifactItem>
+              </artifactItems>
+            </configuration>
+          </execution>
+          <execution>
+            <id>debezium-2</id>
+            <phase>generate-test-resources</phase>
+            <goals>
+              <goal>unpack</goal>
+            </goals>
+            <configuration>
+              <skip>${skipTests}</skip>
+              <silent>true</silent>
+              <outputDirectory>${project.build.directory}/debezium-2</outputDirectory>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.debezium</groupId>
+                  <artifactId>debezium-connector-mongodb</artifactId>
+                  <version>2.5.4.Final</version>
                   <classifier>plugin</classifier>
                   <type>tar.gz</type>
                   <includes>**/*.jar</includes>

@@ -1,18 +1,20 @@
 package dev.millrace.connect;
 
+import dev.millrace.connect.heartbeat.HeartbeatStructs;
 import dev.millrace.connect.heartbeat.Heartbeats;
 import dev.millrace.connect.heartbeat.WorkerSettings;
+import dev.millrace.connect.offsets.OffsetName;
 import dev.millrace.connect.record.RecordFormat;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.MongoSourceOptions;
-import dev.millrace.source.mongo.Scope;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /**
  * The parsed configuration of a connector, whether it uses Millrace's own keys or those of a
@@ -25,8 +27,7 @@ import java.util.function.UnaryOperator;
  * @param heartbeat how often, and through which topic, an idle connector stores its position
  * @param divideFrom the minimum size in bytes of a collection that several tasks may share
  * @param predecessor reads the offset of the replaced connector
- * @param storedScope takes the selection of collections that an earlier task stored in the offsets,
- *     and returns the collections to treat as already followed; all others count as new
+ * @param patternReading how releases up to 1.2 read the lists of collections, if that differs
  * @param scanLimit the rate limit for the snapshots of one task
  */
 public record CapturePlan(
@@ -37,7 +38,7 @@ public record CapturePlan(
     Heartbeat heartbeat,
     long divideFrom,
     Optional<Predecessor> predecessor,
-    UnaryOperator<Scope> storedScope,
+    Optional<PatternReading> patternReading,
     ScanLimit scanLimit) {
 
   /** Creates a plan without a scan limit. */
@@ -49,7 +50,7 @@ public record CapturePlan(
       Heartbeat heartbeat,
       long divideFrom,
       Optional<Predecessor> predecessor,
-      UnaryOperator<Scope> storedScope) {
+      Optional<PatternReading> patternReading) {
     this(
         source,
         snapshot,
@@ -58,7 +59,7 @@ public record CapturePlan(
         heartbeat,
         divideFrom,
         predecessor,
-        storedScope,
+        patternReading,
         ScanLimit.NONE);
   }
 
@@ -70,26 +71,25 @@ public record CapturePlan(
       RecordFormat format,
       Heartbeat heartbeat,
       Optional<Predecessor> predecessor) {
-    this(
-        source,
-        snapshot,
-        first,
-        format,
-        heartbeat,
-        Long.MAX_VALUE,
-        predecessor,
-        UnaryOperator.identity());
+    this(source, snapshot, first, format, heartbeat, Long.MAX_VALUE, predecessor, Optional.empty());
   }
 
   /**
    * The settings of heartbeats: records whose only purpose is to make the worker store an offset.
    *
    * @param everyMillis the interval; 0 for the default
+   * @param structs empty for heartbeats whose key and value are text
    */
-  public record Heartbeat(String topic, long everyMillis, WorkerSettings worker) {
+  public record Heartbeat(
+      String topic, long everyMillis, WorkerSettings worker, Optional<HeartbeatStructs> structs) {
     /** Reads the transform and converter settings from the connector's configuration. */
     public Heartbeat(String topic, long everyMillis, Map<String, String> connector) {
-      this(topic, everyMillis, new WorkerSettings(connector));
+      this(topic, everyMillis, new WorkerSettings(connector), Optional.empty());
+    }
+
+    /** Returns these settings for heartbeats whose key and value are text. */
+    public Heartbeat asText() {
+      return new Heartbeat(topic, everyMillis, worker, Optional.empty());
     }
   }
 
@@ -107,17 +107,33 @@ public record CapturePlan(
         heartbeat,
         divideFrom,
         predecessor,
-        storedScope,
+        patternReading,
         keys.scanLimit());
+  }
+
+  /** Returns a copy with other options of the source and of heartbeats. */
+  public CapturePlan with(MongoSourceOptions nextSource, Heartbeat nextHeartbeat) {
+    return new CapturePlan(
+        nextSource,
+        snapshot,
+        first,
+        format,
+        nextHeartbeat,
+        divideFrom,
+        predecessor,
+        patternReading,
+        scanLimit);
   }
 
   /** Creates the factory of heartbeat records. Throws if the user's transforms would drop them. */
   public Heartbeats heartbeats() {
-    List<String> patterns = source.scope().patterns();
+    // Regular expressions give no examples of names, but their reading as patterns does.
+    List<String> patterns =
+        patternReading.map(PatternReading::source).orElse(source).scope().patterns();
     List<String> topics =
         (patterns.isEmpty() ? List.of("*") : patterns)
             .stream().map(this::exampleOf).map(format::topic).toList();
-    return new Heartbeats(heartbeat.topic(), topics, heartbeat.worker());
+    return new Heartbeats(heartbeat.topic(), topics, heartbeat.worker(), heartbeat.structs());
   }
 
   private Namespace exampleOf(String pattern) {
@@ -139,5 +155,18 @@ public record CapturePlan(
      * @throws dev.millrace.model.MillraceException if the offset cannot be read
      */
     Optional<Position> position(Map<String, ?> offset);
+
+    /** Returns the name that the configuration gives to the connector's offsets. */
+    OffsetName offsetName();
+
+    /**
+     * Looks up the stored offset. Only a connector that read each shard separately has several, and
+     * then a shard without an offset has an empty map.
+     *
+     * @param uri MongoDB's address, for partitions that contain the names of replica sets
+     */
+    default List<Map<String, Object>> find(OffsetStorageReader offsets, String uri) {
+      return Stream.ofNullable(offsets.offset(partition())).toList();
+    }
   }
 }

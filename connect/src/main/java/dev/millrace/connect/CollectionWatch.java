@@ -2,6 +2,7 @@ package dev.millrace.connect;
 
 import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.connect.offsets.Pointer;
+import dev.millrace.connect.task.ConnectorState;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.connect.task.TaskShare;
 import dev.millrace.internal.log.Warning;
@@ -13,6 +14,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.mongo.MongoSourceOpener;
+import dev.millrace.source.mongo.MongoSourceOptions;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -75,7 +77,9 @@ final class CollectionWatch implements AutoCloseable {
     if (tasks == 1) {
       return one;
     }
-    OffsetStorageReader offsets = context.offsetStorageReader();
+    ConnectorState state = new ConnectorState(plan, context.offsetStorageReader());
+    OffsetStorageReader offsets = state.offsets();
+    MongoSourceOptions followed = state.appliedTo(plan).source();
     Pointer.CatchAll catchAll =
         Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
     if (catchAll == null && hasOffsetOfReplacedConnector(offsets)) {
@@ -84,7 +88,7 @@ final class CollectionWatch implements AutoCloseable {
       return one;
     }
     Map<Namespace, Long> sizes = new HashMap<>();
-    try (CopySource source = new MongoSourceOpener(plan.source()).copying(CopyState.Edits.NONE)) {
+    try (CopySource source = new MongoSourceOpener(followed).copying(CopyState.Edits.NONE)) {
       Map<Namespace, Entry> collections = source.list(ClusterTime.NONE).collections();
       collections.forEach((name, entry) -> {
         if (entry instanceof Entry.Copyable it) {
@@ -97,8 +101,19 @@ final class CollectionWatch implements AutoCloseable {
             divided.and(divide(source, collections, CollectionSpread.rangeCounts(sizes, tasks)));
       }
     }
+    Set<Namespace> together =
+        plan.predecessor().isEmpty()
+            ? Set.of()
+            : new SharedTopics(plan.format()::topic, plan.heartbeat().worker())
+                .among(sizes.keySet(), followed.scope());
+    if (!together.isEmpty() && assignment == null) {
+      LOG.info(
+          "{} of {} collections stay in one task, because they can share a topic, whose records must be in order",
+          together.size(),
+          sizes.size());
+    }
     return TaskShare.of(
-        new CollectionSpread(sizes, divided)
+        new CollectionSpread(sizes, divided, together)
             .assign(tasks, catchAll == null ? List.of() : groups(offsets, catchAll)),
         divided);
   }
@@ -139,7 +154,9 @@ final class CollectionWatch implements AutoCloseable {
   }
 
   private boolean hasOffsetOfReplacedConnector(OffsetStorageReader offsets) {
-    return plan.predecessor().filter(it -> offsets.offset(it.partition()) != null).isPresent();
+    return plan.predecessor()
+        .filter(it -> !it.find(offsets, plan.source().uri()).isEmpty())
+        .isPresent();
   }
 
   /** Reconstructs from the stored offsets which collections shared a task. */

@@ -25,7 +25,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -257,7 +256,7 @@ final class MillraceConfig {
             // schema per collection, which only one task may extend.
             isJson ? config.getLong(DIVIDE_FROM) : Long.MAX_VALUE,
             Optional.empty(),
-            UnaryOperator.identity())
+            Optional.empty())
         .withLoadOf(values);
   }
 

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.data.Field;
+import org.apache.kafka.connect.data.Struct;
 import org.apache.kafka.connect.json.JsonConverter;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.bson.BsonDocument;
@@ -107,6 +108,11 @@ class OffsetsUpgradeTest {
           .extracting(offset -> Checkpoint.ofJson((String) offset.get("checkpoint")).copy())
           .isNotEmpty()
           .allMatch(snapshots -> snapshots.listed() && !snapshots.isAnyPending());
+      assertThat(worker.records())
+          .as("heartbeats keep the schema that a registry has")
+          .filteredOn(it -> !it.topic().startsWith(connector))
+          .isNotEmpty()
+          .noneMatch(it -> it.key() instanceof Struct || it.value() instanceof Struct);
       return worker.records().stream().filter(it -> it.topic().startsWith(connector)).toList();
     }
   }

@@ -104,7 +104,8 @@ class ReplacedConnectorTest {
         "mongodb.connection.string=%s topic.prefix=a collection.include.list=%s."
             .formatted(Lab.mongo().uri(), database);
     try (SimulatedWorker worker = new SimulatedWorker()) {
-      worker.start(new DebeziumSourceConnector(), WorkerSteps.settings(settings + "items"));
+      worker.startAsRelease12(
+          new DebeziumSourceConnector(), WorkerSteps.settings(settings + "items"));
       worker.pollUntil(() -> keys(worker).contains("1"));
       worker.stopTasks();
       items.insertOne(new Document("_id", 2));

@@ -7,12 +7,15 @@ import dev.millrace.connect.offsets.DividedCollections;
 import dev.millrace.connect.task.TaskCollections;
 import dev.millrace.connect.task.TaskPipelines;
 import dev.millrace.connect.task.TaskShare;
+import dev.millrace.lab.OtherConnector;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -24,7 +27,7 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  * their offsets, or neither is.
  */
 final class SimulatedWorker implements OffsetStorageReader, AutoCloseable {
-  private final Map<Map<String, ?>, Map<String, ?>> offsets = new HashMap<>();
+  private final Map<Map<String, ?>, Map<String, ?>> offsets = new ConcurrentHashMap<>();
   private final List<SourceRecord> records = new ArrayList<>();
   private final List<TaskPipelines> tasks = new ArrayList<>();
 
@@ -118,5 +121,35 @@ final class SimulatedWorker implements OffsetStorageReader, AutoCloseable {
   void stopTasks() {
     tasks.forEach(TaskPipelines::close);
     tasks.clear();
+  }
+
+  /**
+   * Starts the only task of a connector so that it writes the records and offsets of release 1.2.
+   */
+  void startAsRelease12(MillraceSourceConnector connector, Map<String, String> config) {
+    CapturePlan plan = connector.plan(config);
+    start(
+        () ->
+            new CapturePlan(
+                plan.patternReading().orElseThrow().source(),
+                plan.snapshot(),
+                plan.first(),
+                plan.format(),
+                plan.heartbeat().asText(),
+                Optional.empty()),
+        List.of(TaskCollections.ALL));
+  }
+
+  /** Starts the tasks that the connector chooses, and returns their number. */
+  int startTasks(MillraceSourceConnector connector, Map<String, String> config, int maxTasks) {
+    close();
+    connector.initialize(new OtherConnector.OfConnector(this));
+    connector.start(config);
+    try {
+      startConfigured(() -> connector.plan(config), connector.taskConfigs(maxTasks));
+      return tasks.size();
+    } finally {
+      connector.stop();
+    }
   }
 }

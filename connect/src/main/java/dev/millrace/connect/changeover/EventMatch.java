@@ -10,13 +10,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,21 +25,17 @@ import org.jspecify.annotations.Nullable;
  *     query on change events
  */
 public record EventMatch(Set<Operation> operations, List<String> collections, BsonDocument events) {
-  private static final String MATCH = "$match";
+
   private static final String OPERATION = "operationType";
   private static final String COLLECTION = "ns.coll";
 
-  /**
-   * Parses an aggregation pipeline from a JSON array of stages. A blank text matches everything.
-   *
-   * @throws IllegalArgumentException with advice, if it has a stage other than {@code $match}
-   */
-  public static EventMatch of(String pipeline) {
+  /** Returns the filter of these stages. Without a {@code $match}, it matches everything. */
+  public static EventMatch of(Stages stages) {
     BsonArray conditions = new BsonArray();
     Set<Operation> operations = EnumSet.allOf(Operation.class);
     List<String> collections = List.of();
-    for (BsonDocument stage : stages(pipeline)) {
-      for (Map.Entry<String, BsonValue> condition : match(stage).entrySet()) {
+    for (BsonDocument query : stages.queries()) {
+      for (Map.Entry<String, BsonValue> condition : query.entrySet()) {
         List<String> names = names(condition.getValue());
         if (names != null && condition.getKey().equals(OPERATION)) {
           operations.removeIf(operation -> !names.contains(operation.wireName()));
@@ -90,6 +83,15 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
         : events.clone().append(COLLECTION, new BsonDocument("$in", names));
   }
 
+  /** Returns {@link #events} plus a condition on {@link #operations}. */
+  public BsonDocument eventsOfOperations() {
+    BsonArray names =
+        new BsonArray(operations.stream().map(it -> new BsonString(it.wireName())).toList());
+    return names.size() == Operation.values().length
+        ? events
+        : events.clone().append(OPERATION, new BsonDocument("$in", names));
+  }
+
   /**
    * Returns each collection's snapshot query: it finds the documents whose inserts would pass.
    *
@@ -102,43 +104,6 @@ public record EventMatch(Set<Operation> operations, List<String> collections, Bs
     query.ofDocuments(new Namespace("any", "any"));
     return name ->
         passes(Operation.INSERT, name) ? query.ofDocuments(name) : EventRules.NO_DOCUMENT;
-  }
-
-  /**
-   * Combines the {@code $match} stages of an aggregation pipeline on documents into one query.
-   *
-   * @throws IllegalArgumentException with advice, if it has other stages
-   */
-  public static BsonDocument documents(String pipeline) {
-    List<BsonDocument> stages = stages(pipeline);
-    return stages.isEmpty()
-        ? new BsonDocument()
-        : new BsonDocument(
-            "$and",
-            stages.stream()
-                .map(EventMatch::match)
-                .collect(Collectors.toCollection(BsonArray::new)));
-  }
-
-  private static List<BsonDocument> stages(String pipeline) {
-    if (pipeline.isBlank()) {
-      return List.of();
-    }
-    try {
-      return BsonArray.parse(pipeline).stream().map(BsonValue::asDocument).toList();
-    } catch (JsonParseException | BsonInvalidOperationException e) {
-      throw new IllegalArgumentException("it is no JSON array of stages: " + e.getMessage(), e);
-    }
-  }
-
-  private static BsonDocument match(BsonDocument stage) {
-    if (stage.size() != 1 || !(stage.get(MATCH) instanceof BsonDocument match)) {
-      throw new IllegalArgumentException(
-          "Millrace runs $match stages alone, not "
-              + stage.keySet()
-              + ". Remove the stage, and change records with `transforms` instead");
-    }
-    return match;
   }
 
   /** Returns the strings of an equality or {@code $in} condition; null for any other condition. */

@@ -1,12 +1,13 @@
 package dev.millrace.connect.debezium;
 
 import dev.millrace.connect.CapturePlan;
+import dev.millrace.connect.PatternReading;
 import dev.millrace.connect.changeover.EventMatch;
-import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.changeover.KnownKeys;
+import dev.millrace.connect.changeover.Stages;
 import dev.millrace.connect.changeover.Values;
-import dev.millrace.model.NamePattern;
+import dev.millrace.connect.heartbeat.WorkerSettings;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.FullDocument;
@@ -18,14 +19,12 @@ import dev.millrace.source.mongo.EventRules;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import java.time.InstantSource;
-import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.Function;
 import java.util.regex.Pattern;
@@ -40,13 +39,6 @@ import org.bson.BsonTimestamp;
 public final class DebeziumConfig {
   private static final String PREFIX = "topic.prefix";
   private static final String DELIMITER = "topic.delimiter";
-  private static final String DATABASES = "database.include.list";
-  private static final String EXCLUDED_DATABASES = "database.exclude.list";
-  private static final String COLLECTIONS = "collection.include.list";
-  private static final String EXCLUDED_COLLECTIONS = "collection.exclude.list";
-  private static final String MATCH_MODE = "filters.match.mode";
-  private static final String SCOPE = "capture.scope";
-  private static final String TARGET = "capture.target";
   private static final String MODE = "capture.mode";
   private static final String FULL_UPDATE = "capture.mode.full.update.type";
   private static final String START_TIME = "capture.start.op.time";
@@ -88,33 +80,86 @@ public final class DebeziumConfig {
     String server = values.text(PREFIX);
     boolean snapshot = Set.of("initial", "when_needed").contains(lower(values, SNAPSHOT));
     long start = values.number(START_TIME);
-    EventMatch match = values.parsed(PIPELINE, EventMatch::of);
-    Scope listed = scope(values);
-    Optional<Scope> matched = matched(listed, match);
+    Stages pipeline = values.parsed(PIPELINE, DebeziumConfig::pipeline);
+    EventMatch match = EventMatch.of(pipeline);
+    InstantSource clock = InstantSource.system();
+    return new CapturePlan(
+            source(
+                values,
+                CollectionLists.scope(values),
+                rules(values, config, match, match.eventsOfCollections())),
+            snapshot,
+            // After a snapshot, Debezium streams from the snapshot's start, whatever time is set.
+            start < 0 || snapshot
+                ? new StartFrom.Now()
+                : new StartFrom.At(new BsonTimestamp(start)),
+            new DebeziumFormat(format(values, match, pipeline), clock),
+            new CapturePlan.Heartbeat(
+                heartbeatTopic(values),
+                values.number(HEARTBEAT),
+                new WorkerSettings(config),
+                Optional.of(new DebeziumHeartbeats(server, clock))),
+            Long.MAX_VALUE,
+            Optional.of(new DebeziumOffset(server)),
+            patternReading(values, config, match, snapshot))
+        .withLoadOf(config);
+  }
+
+  private static Stages pipeline(String json) {
+    Stages stages = new Stages(json);
+    if (stages.computes()) {
+      throw new IllegalArgumentException(
+          "its $project may only keep or remove fields. Rename fields with `"
+              + RENAMED_FIELDS
+              + "`");
+    }
+    return stages;
+  }
+
+  /**
+   * Returns empty if patterns cannot express the lists, so that no release up to 1.2 has run them.
+   */
+  private static Optional<PatternReading> patternReading(
+      Values values, Map<String, String> config, EventMatch match, boolean snapshot) {
+    Scope listed;
+    try {
+      listed = ListPatterns.scope(values);
+    } catch (ConfigException onlyExpressions) {
+      return Optional.empty();
+    }
+    Optional<Scope> matched = ListPatterns.matched(listed, match);
     // Narrow the scope to the collections that cursor.pipeline names only if no snapshot is taken.
     // That setting filters only changes: the first snapshot must cover all collections that the
     // include and exclude lists select.
     Optional<Scope> narrowed = snapshot ? Optional.empty() : matched;
     BsonDocument events = narrowed.isPresent() ? match.events() : match.eventsOfCollections();
+    MongoSourceOptions source =
+        source(
+            values,
+            ListPatterns.inTarget(values, narrowed.orElse(listed)),
+            rules(values, config, match, events));
+    return Optional.of(
+        new PatternReading(CollectionLists.fingerprint(values), source, listed, matched));
+  }
+
+  private static EventRules rules(
+      Values values, Map<String, String> config, EventMatch match, BsonDocument events) {
     List<String> filtered = list(values, SnapshotFilters.KEY);
+    List<String> included =
+        values.parsed(
+            SnapshotFilters.INCLUDED, list -> CollectionLists.expressions(list, false, true));
     EventRules rules =
-        filtered.isEmpty()
+        filtered.isEmpty() && included.isEmpty()
             ? new EventRules(events, new BsonDocument(), true)
             : new EventRules(
-                events, new BsonDocument(), true, false, SnapshotFilters.of(filtered, config));
-    if (!values.text(PIPELINE).isBlank()) {
-      rules = rules.withLaterSnapshots(laterSnapshots(match));
-    }
-    return new CapturePlan(
-            source(values, inTarget(values, narrowed.orElse(listed)), rules),
-            snapshot,
-            start < 0 ? new StartFrom.Now() : new StartFrom.At(new BsonTimestamp(start)),
-            new DebeziumFormat(format(values, match), InstantSource.system()),
-            new CapturePlan.Heartbeat(heartbeatTopic(values), values.number(HEARTBEAT), config),
-            Long.MAX_VALUE,
-            Optional.of(new DebeziumOffset(server)),
-            stored -> snapshot ? widened(stored, matched, listed) : stored)
-        .withLoadOf(config);
+                events,
+                new BsonDocument(),
+                true,
+                false,
+                SnapshotFilters.of(included, filtered, config));
+    return values.text(PIPELINE).isBlank()
+        ? rules
+        : rules.withLaterSnapshots(laterSnapshots(match));
   }
 
   /**
@@ -128,19 +173,6 @@ public final class DebeziumConfig {
     } catch (IllegalArgumentException onlyForEvents) {
       return any -> EventRules.NO_DOCUMENT;
     }
-  }
-
-  /**
-   * Widens {@code stored} to the patterns of {@code listed} (from the include lists) if it has
-   * exactly those of {@code matched} (narrowed by {@code cursor.pipeline}). Earlier versions of
-   * Millrace stored the narrow scope. If the other listed collections counted as new, an upgrade
-   * would publish their documents.
-   */
-  private static Scope widened(Scope stored, Optional<Scope> matched, Scope listed) {
-    return stored.database() == null
-            && matched.filter(it -> it.patterns().equals(stored.patterns())).isPresent()
-        ? new Scope(null, listed.patterns(), stored.own(), stored.removed())
-        : stored;
   }
 
   private static String lower(Values values, String name) {
@@ -172,99 +204,7 @@ public final class DebeziumConfig {
         rules);
   }
 
-  private static Scope scope(Values values) {
-    boolean literal = lower(values, MATCH_MODE).equals("literal");
-    List<String> databases = names(values, DATABASES, literal, false);
-    List<String> collections = names(values, COLLECTIONS, literal, true);
-    String target = target(values);
-    if (!target.isEmpty()) {
-      String whole = target.contains(".") ? target : target + ".*";
-      collections = collections.isEmpty() ? List.of(whole) : intersect(collections, List.of(whole));
-    }
-    if (!databases.isEmpty()) {
-      List<String> whole = databases.stream().map(name -> name + ".*").toList();
-      collections = collections.isEmpty() ? whole : intersect(collections, whole);
-    }
-
-    Set<String> removed = new TreeSet<>(names(values, EXCLUDED_COLLECTIONS, literal, true));
-    names(values, EXCLUDED_DATABASES, literal, false).forEach(name -> removed.add(name + ".*"));
-    return new Scope(null, collections, Set.of(), removed);
-  }
-
-  private static String target(Values values) {
-    return lower(values, SCOPE).equals("deployment") ? "" : values.text(TARGET);
-  }
-
-  /**
-   * Limits the change stream to the database of {@code capture.target}, so that it needs privileges
-   * only there.
-   */
-  private static Scope inTarget(Values values, Scope scope) {
-    String database = target(values).split("\\.", -1)[0];
-    return database.isEmpty() || NamePattern.isPattern(database)
-        ? scope
-        : new Scope(
-            database,
-            NameList.within(database, scope.patterns()),
-            Set.of(),
-            Set.copyOf(NameList.within(database, scope.removed())));
-  }
-
-  /**
-   * Narrows the selection of the include and exclude lists to the collections that {@code
-   * cursor.pipeline} names. Returns empty if it names none, or if name patterns cannot express the
-   * result.
-   */
-  private static Optional<Scope> matched(Scope listed, EventMatch match) {
-    List<String> names = match.collections().stream().map(name -> "*." + name).toList();
-    if (names.isEmpty()) {
-      return Optional.empty();
-    }
-    try {
-      return Optional.of(
-          new Scope(
-              null,
-              listed.patterns().isEmpty() ? names : intersect(listed.patterns(), names),
-              Set.of(),
-              listed.removed()));
-    } catch (ConfigException e) {
-      return Optional.empty();
-    }
-  }
-
-  private static List<String> names(
-      Values values, String key, boolean literal, boolean collections) {
-    return values.parsed(
-        key,
-        list -> collections ? NameList.collections(list, literal) : NameList.of(list, literal));
-  }
-
-  /**
-   * Intersects two lists of name patterns. Fails if patterns overlap only partly, or none overlap.
-   */
-  private static List<String> intersect(List<String> some, List<String> others) {
-    List<String> intersection = new ArrayList<>();
-    for (String one : some) {
-      for (String other : others) {
-        if (NamePattern.matches(other, one)) {
-          intersection.add(one);
-        } else if (NamePattern.matches(one, other)) {
-          intersection.add(other);
-        } else if (NamePattern.meet(one, other)) {
-          throw new InvalidKeyException(
-              COLLECTIONS,
-              "`%s` and `%s` limit each other in a way that Millrace cannot follow. Write all collections into `%s`."
-                  .formatted(one, other, COLLECTIONS));
-        }
-      }
-    }
-    if (intersection.isEmpty()) {
-      throw new ConfigException("No collection is in all of: %s, %s.".formatted(some, others));
-    }
-    return intersection;
-  }
-
-  private static DebeziumFormat.Options format(Values values, EventMatch match) {
+  private static DebeziumFormat.Options format(Values values, EventMatch match, Stages pipeline) {
     String json = lower(values, JSON);
     JsonText documents =
         switch (json) {
@@ -284,6 +224,7 @@ public final class DebeziumConfig {
         values.is(TOMBSTONES),
         list(values, SKIPPED),
         match,
+        pipeline,
         headers(values));
   }
 
@@ -329,18 +270,19 @@ public final class DebeziumConfig {
             .flag(DebeziumUri.ANY_HOST, false, "Accept certificates of other hosts.")
             .text(PREFIX, null, "The name of the source, with which topics begin.")
             .text(DELIMITER, ".", "Between the parts of a topic's name.")
-            .text(DATABASES, "", "The databases to read; empty for all.")
-            .text(EXCLUDED_DATABASES, "", "Databases to leave out.")
-            .text(COLLECTIONS, "", "The collections to read; empty for all.")
-            .text(EXCLUDED_COLLECTIONS, "", "Collections to leave out.")
-            .oneOf(MATCH_MODE, "How these lists are written.", "regex", "literal")
-            .oneOf(SCOPE, "What is read.", "deployment", "database", "collection")
-            .text(TARGET, "", "The database or the collection to read.")
+            .text(CollectionLists.DATABASES, "", "The databases to read; empty for all.")
+            .text(CollectionLists.EXCLUDED_DATABASES, "", "Databases to leave out.")
+            .text(CollectionLists.COLLECTIONS, "", "The collections to read; empty for all.")
+            .text(CollectionLists.EXCLUDED_COLLECTIONS, "", "Collections to leave out.")
+            .oneOf(CollectionLists.MATCH_MODE, "How these lists are written.", "regex", "literal")
+            .oneOf(CollectionLists.SCOPE, "What is read.", "deployment", "database", "collection")
+            .text(CollectionLists.TARGET, "", "The database or the collection to read.")
             .number(START_TIME, -1L, "The operation time to begin at.")
-            .text(PIPELINE, "", "JSON array of $match stages on change events.")
+            .text(
+                PIPELINE, "", "JSON array of $match, $project and $unset stages on change events.")
             .refused(
                 "cursor.pipeline.order",
-                "remove it, and choose collections with `" + COLLECTIONS + "`",
+                "remove it, and choose collections with `" + CollectionLists.COLLECTIONS + "`",
                 "internal_first",
                 "user_first");
     DebeziumUri.OPTIONS.forEach(
@@ -396,9 +338,7 @@ public final class DebeziumConfig {
             "when_needed",
             "no_data",
             "never")
-        .refused(
-            "snapshot.include.collection.list",
-            "remove it: the snapshot has all collections that the connector reads")
+        .text(SnapshotFilters.INCLUDED, "", "The collections of the snapshot; empty for all.")
         .text(SnapshotFilters.KEY, "", "Collections whose snapshot has a query.")
         .prefix(SnapshotFilters.KEY + ".")
         .ignored(
@@ -464,7 +404,14 @@ public final class DebeziumConfig {
             "custom.metric.tags",
             "statistics.metrics.enabled",
             "advanced.metrics.enable")
-        .ignored("Millrace reads Debezium's last offset as it is", "offset.allow.invalidation")
+        .ignored(
+            "Millrace reads Debezium's last offset as it is",
+            "offset.allow.invalidation",
+            "mongodb.allow.offset.invalidation")
+        .ignored(
+            "Millrace reads a sharded cluster through mongos",
+            "mongodb.connection.mode",
+            "mongodb.connection.string.shard.params")
         .ignored(
             "Millrace checks the position when it opens the stream", "log.position.check.enable")
         .ignored(

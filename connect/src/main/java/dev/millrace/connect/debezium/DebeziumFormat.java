@@ -3,6 +3,7 @@ package dev.millrace.connect.debezium;
 import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.Fields;
 import dev.millrace.connect.changeover.JsonText;
+import dev.millrace.connect.changeover.Stages;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.connect.record.RecordFormat;
 import dev.millrace.json.BsonBytes;
@@ -44,6 +45,7 @@ final class DebeziumFormat implements RecordFormat {
    * @param tombstones whether a tombstone follows each delete
    * @param skipped the operations to skip, among {@code c}, {@code u} and {@code d}
    * @param match the filter for events
+   * @param pipeline removes fields, also from snapshots, which must not publish what changes hide
    * @param headers the headers of every record
    */
   record Options(
@@ -55,6 +57,7 @@ final class DebeziumFormat implements RecordFormat {
       boolean tombstones,
       List<String> skipped,
       EventMatch match,
+      Stages pipeline,
       Headers headers) {}
 
   DebeziumFormat(Options options, InstantSource clock) {
@@ -101,7 +104,7 @@ final class DebeziumFormat implements RecordFormat {
     }
     Namespace namespace = event.namespace();
     CollectionForm form = form(namespace);
-    Map<String, RawValue> fields = Fields.of(event.raw());
+    Map<String, RawValue> fields = Fields.of(options.pipeline().project(event.raw()));
     Struct value = new Struct(form.value());
     if (event.operation() != Operation.INSERT) {
       value.put("before", document(fields.get("fullDocumentBeforeChange"), form));
@@ -139,7 +142,7 @@ final class DebeziumFormat implements RecordFormat {
     CollectionForm form = form(namespace);
     Struct value = new Struct(form.value());
     if (document != null) {
-      value.put("after", document(document, form));
+      value.put("after", document(options.pipeline().projectFullDocument(document), form));
     }
     Struct source = source(namespace, clock.millis()).put("ord", -1).put("snapshot", "true");
     deliver(form, id, value, source, document == null ? "d" : "r", records);

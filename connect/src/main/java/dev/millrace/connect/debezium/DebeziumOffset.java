@@ -2,10 +2,15 @@ package dev.millrace.connect.debezium;
 
 import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.changeover.StoredOffset;
+import dev.millrace.connect.offsets.OffsetName;
 import dev.millrace.model.Position;
 import java.util.Base64;
+import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
 import org.bson.RawBsonDocument;
 
 /**
@@ -17,6 +22,41 @@ record DebeziumOffset(String server) implements CapturePlan.Predecessor {
   @Override
   public Map<String, String> partition() {
     return Map.of("server_id", server);
+  }
+
+  @Override
+  public OffsetName offsetName() {
+    return new OffsetName(server, false);
+  }
+
+  /**
+   * Up to 2.5, the partition also names a replica set, the whole {@code cluster}, or the replica
+   * set of each shard. This tries them in the order of Debezium's {@code getPreviousOffsets}.
+   */
+  @Override
+  public List<Map<String, Object>> find(OffsetStorageReader offsets, String uri) {
+    Map<String, Object> recent = offsets.offset(partition());
+    if (recent != null) {
+      return List.of(recent);
+    }
+    ReplicaSetNames names = ReplicaSetNames.of(uri);
+    for (List<String> sets : List.of(names.own(), List.of("cluster"), names.ofShards())) {
+      List<Map<String, Object>> found =
+          sets.stream()
+              .map(it ->
+                  Objects.requireNonNullElse(
+                      offsets.offset(partitionOf(it)), Map.<String, Object>of()))
+              .toList();
+      if (!found.stream().allMatch(Map::isEmpty)) {
+        return found;
+      }
+    }
+    return List.of();
+  }
+
+  /** The worker compares partitions as text, so {@code rs} must come first, as in Debezium's. */
+  private Map<String, String> partitionOf(String replicaSet) {
+    return new TreeMap<>(Map.of("rs", replicaSet, "server_id", server));
   }
 
   @Override
@@ -36,7 +76,7 @@ record DebeziumOffset(String server) implements CapturePlan.Predecessor {
   }
 
   private static Position position(String token) {
-    // Before 2.0, Debezium stored only the token's _data string.
+    // Up to 2.5, Debezium stored only the token's _data string.
     return Position.looksLikeToken(token)
         ? Position.of(token)
         : Position.of(new RawBsonDocument(Base64.getDecoder().decode(token)));

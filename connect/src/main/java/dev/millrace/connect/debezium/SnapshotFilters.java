@@ -2,6 +2,8 @@ package dev.millrace.connect.debezium;
 
 import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.internal.NameExpressions;
+import dev.millrace.source.mongo.EventRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,17 +16,19 @@ import org.bson.json.JsonParseException;
 /** Debezium's queries for the snapshots of single collections. */
 final class SnapshotFilters {
   static final String KEY = "snapshot.collection.filter.overrides";
+  static final String INCLUDED = "snapshot.include.collection.list";
 
   private SnapshotFilters() {}
 
   /**
    * Reads the query of each collection.
    *
+   * @param included regular expressions for the collections that get a snapshot; empty for all
    * @param collections the collections that have a query
    * @throws ConfigException if a query is missing or is not a JSON object
    */
   static Function<Namespace, BsonDocument> of(
-      List<String> collections, Map<String, String> config) {
+      List<String> included, List<String> collections, Map<String, String> config) {
     Map<String, BsonDocument> queries = new HashMap<>();
     for (String name : collections) {
       String key = KEY + "." + name;
@@ -35,6 +39,10 @@ final class SnapshotFilters {
             KEY, "`%s` has %s, so `%s` must be a query in JSON.".formatted(KEY, name, key));
       }
     }
-    return name -> queries.getOrDefault(name.toString(), new BsonDocument());
+    NameExpressions names = new NameExpressions(List.of(), List.of(), included, List.of());
+    return name ->
+        names.includes(name)
+            ? queries.getOrDefault(name.toString(), new BsonDocument())
+            : EventRules.NO_DOCUMENT;
   }
 }

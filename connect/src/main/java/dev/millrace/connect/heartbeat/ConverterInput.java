@@ -1,8 +1,10 @@
 package dev.millrace.connect.heartbeat;
 
 import dev.millrace.connect.record.TextForm;
+import java.util.Optional;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.data.SchemaAndValue;
+import org.apache.kafka.connect.data.Struct;
 import org.jspecify.annotations.Nullable;
 
 /** The type of a heartbeat's key or value. Some converters accept only one type. */
@@ -29,6 +31,28 @@ enum ConverterInput {
       case "Double" -> DOUBLE;
       default -> TextForm.acceptedBy(converter) == TextForm.BYTES ? BYTES : ANY;
     };
+  }
+
+  /**
+   * As {@link #of}, for heartbeats that should be structs. Debezium's converters for bytes accept a
+   * struct if they have a delegate.
+   *
+   * @param key the setting that names the converter
+   */
+  static ConverterInput forStructs(WorkerSettings settings, String key) {
+    String converter = settings.text(key);
+    if (converter.matches("io\\.debezium\\.converters\\.(BinaryData|ByteArray)Converter")) {
+      return settings.text(key + ".delegate.converter.type").isEmpty() ? BYTES : ANY;
+    }
+    return of(converter);
+  }
+
+  /** Returns the struct if there is one and the converter accepts it, and otherwise the text. */
+  SchemaAndValue wrap(Optional<Struct> struct, String text) {
+    return struct
+        .filter(any -> this == ANY)
+        .map(it -> new SchemaAndValue(it.schema(), it))
+        .orElseGet(() -> wrap(text));
   }
 
   /**

@@ -39,6 +39,7 @@ public final class Heartbeats {
   private static final String SAMPLE_POSITION = "826B283D13000000022B0229296E04";
 
   private final String topic;
+  private final Optional<HeartbeatStructs> structs;
 
   /** The topic of heartbeats after the transforms. */
   private final String destination;
@@ -58,12 +59,18 @@ public final class Heartbeats {
    * Tests the transforms, and chooses placeholders if heartbeats need them.
    *
    * @param dataTopics example topics of change records, before the transforms
+   * @param structs empty for heartbeats whose key and value are text
    * @throws ConnectException with advice, if a transform lets no heartbeat pass
    */
-  public Heartbeats(String topic, List<String> dataTopics, WorkerSettings settings) {
+  public Heartbeats(
+      String topic,
+      List<String> dataTopics,
+      WorkerSettings settings,
+      Optional<HeartbeatStructs> structs) {
     this.topic = topic;
-    keyInput = ConverterInput.of(settings.text(WorkerSettings.KEY_CONVERTER));
-    valueInput = ConverterInput.of(settings.text(WorkerSettings.VALUE_CONVERTER));
+    this.structs = structs;
+    keyInput = inputOf(settings, WorkerSettings.KEY_CONVERTER);
+    valueInput = inputOf(settings, WorkerSettings.VALUE_CONVERTER);
     try (TransformChain chain = new TransformChain()) {
       List<Step> steps = load(chain, settings);
       Optional<String> routed = steps == null ? Optional.empty() : harmlessRoute(steps, dataTopics);
@@ -79,6 +86,12 @@ public final class Heartbeats {
               || steps.stream().anyMatch(Step::mayDrop)
               || settings.text(WorkerSettings.TOLERANCE).equalsIgnoreCase("all");
     }
+  }
+
+  private ConverterInput inputOf(WorkerSettings settings, String converter) {
+    return structs.isPresent()
+        ? ConverterInput.forStructs(settings, converter)
+        : ConverterInput.of(settings.text(converter));
   }
 
   /**
@@ -219,7 +232,12 @@ public final class Heartbeats {
       Entry entry, String position, String from, String to, List<Shape> placeholders) {
     String key = String.join("/", entry.partition().values().stream().sorted().toList());
     return HeartbeatRecord.of(
-        entry, from, to, keyInput.wrap(key), valueInput.wrap(position), placeholders);
+        entry,
+        from,
+        to,
+        keyInput.wrap(structs.map(HeartbeatStructs::key), key),
+        valueInput.wrap(structs.map(HeartbeatStructs::value), position),
+        placeholders);
   }
 
   /** Whether the worker may drop the record of a change, and with it that record's offset. */

@@ -6,8 +6,11 @@ import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.changeover.KnownKeys;
+import dev.millrace.connect.changeover.Stages;
 import dev.millrace.connect.changeover.Values;
 import dev.millrace.connect.mongokafka.MongoKafkaFormat.Contents;
+import dev.millrace.connect.offsets.OffsetName;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
@@ -28,6 +31,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.bson.BsonDocument;
@@ -59,6 +65,8 @@ public final class MongoKafkaConfig {
   private static final String START = "startup.mode";
   private static final String START_TIME = "startup.mode.timestamp.start.at.operation.time";
   private static final String COPY_PIPELINE = "startup.mode.copy.existing.pipeline";
+  private static final String COPY_NAMES = "startup.mode.copy.existing.namespace.regex";
+  private static final String OLD_COPY_NAMES = "copy.existing.namespace.regex";
   private static final String OLD_COPY = "copy.existing";
   private static final String OLD_COPY_PIPELINE = "copy.existing.pipeline";
   private static final String HEARTBEAT = "heartbeat.interval.ms";
@@ -99,18 +107,41 @@ public final class MongoKafkaConfig {
   public static CapturePlan of(Map<String, String> config) {
     Values values = new Values(KEYS.read(config));
     boolean snapshot = startMode(values).equals("copy_existing");
-    EventMatch match = values.parsed(PIPELINE, EventMatch::of);
+    MongoKafkaEvents events = events(values);
     return new CapturePlan(
-            source(values, match, snapshot),
+            source(values, events, snapshot),
             snapshot,
             startFrom(values),
-            format(values, match),
+            format(values, events),
             new CapturePlan.Heartbeat(
                 values.text(HEARTBEAT_TOPIC),
                 values.number(HEARTBEAT),
                 withConverters(values, config)),
-            Optional.of(new MongoKafkaOffset(partition(values))))
+            Optional.of(
+                new MongoKafkaOffset(
+                    new OffsetName(partition(values), values.text(OFFSET_NAME).isEmpty()))))
         .withLoadOf(config);
+  }
+
+  private static MongoKafkaEvents events(Values values) {
+    Stages pipeline = values.parsed(PIPELINE, Stages::new);
+    if (!pipeline.keeps("ns.db") || !pipeline.keeps("ns.coll")) {
+      throw new InvalidKeyException(
+          PIPELINE,
+          "`%s` changes or removes `ns`, which names the topic of a record. Keep `ns`, and choose topics with `%s`."
+              .formatted(PIPELINE, TOPIC_MAP));
+    }
+    return new MongoKafkaEvents(
+        EventMatch.of(pipeline),
+        pipeline,
+        values.parsed(
+            setOrElse(values, COPY_PIPELINE, OLD_COPY_PIPELINE),
+            text -> new Stages(text).before(pipeline)),
+        !values.text(COLLECTION).isEmpty());
+  }
+
+  private static String setOrElse(Values values, String key, String olderKey) {
+    return values.text(key).isEmpty() ? olderKey : key;
   }
 
   /**
@@ -153,10 +184,11 @@ public final class MongoKafkaConfig {
     }
   }
 
-  private static MongoSourceOptions source(Values values, EventMatch match, boolean snapshot) {
+  private static MongoSourceOptions source(
+      Values values, MongoKafkaEvents events, boolean snapshot) {
     return new MongoSourceOptions(
         values.uri(URI),
-        scope(values, match),
+        scope(values, events.match()),
         Subset.ALL,
         EnumSet.allOf(Operation.class),
         fullDocument(values),
@@ -167,7 +199,7 @@ public final class MongoKafkaConfig {
         },
         Math.toIntExact(values.number(BATCH_SIZE)),
         PrivateFields.NONE,
-        rules(values, match, snapshot));
+        rules(values, events, snapshot));
   }
 
   private static Scope scope(Values values, EventMatch match) {
@@ -197,20 +229,31 @@ public final class MongoKafkaConfig {
     };
   }
 
-  private static EventRules rules(Values values, EventMatch match, boolean snapshot) {
-
-    String key = values.text(COPY_PIPELINE).isEmpty() ? OLD_COPY_PIPELINE : COPY_PIPELINE;
-    BsonDocument copied = values.parsed(key, EventMatch::documents);
+  private static EventRules rules(Values values, MongoKafkaEvents events, boolean snapshot) {
+    EventMatch match = events.match();
+    // Plain documents flow during the snapshot, so their events take the place of its rows. MongoDB
+    // must therefore leave out the operations that get no record.
+    BsonDocument query =
+        snapshot && values.is(DOCUMENTS_ONLY) ? match.eventsOfOperations() : match.events();
+    BsonDocument copied = snapshot ? events.ofSnapshots().query() : new BsonDocument();
+    String names = setOrElse(values, COPY_NAMES, OLD_COPY_NAMES);
     // Set keepsDeletes: deliver the delete event of a document that has only moved to another
     // shard. That is safe, because a record's key includes the shard key, so the delete affects
     // only the document's previous key.
-    return snapshot && !values.text(PIPELINE).isEmpty()
-        ? new EventRules(
-            match.events(), copied, true, true, values.parsed(PIPELINE, text -> match.inserts()))
-        : new EventRules(match.events(), snapshot ? copied : new BsonDocument(), true, true);
+    if (!snapshot || (values.text(PIPELINE).isEmpty() && values.text(names).isEmpty())) {
+      return new EventRules(query, copied, true, true);
+    }
+    Predicate<String> isCopied = values.parsed(names, text -> Pattern.compile(text).asPredicate());
+    Function<Namespace, BsonDocument> inserts = values.parsed(PIPELINE, text -> match.inserts());
+    return new EventRules(
+        query,
+        copied,
+        true,
+        true,
+        name -> isCopied.test(name.toString()) ? inserts.apply(name) : EventRules.NO_DOCUMENT);
   }
 
-  private static MongoKafkaFormat format(Values values, EventMatch match) {
+  private static MongoKafkaFormat format(Values values, MongoKafkaEvents events) {
     JsonText text = Objects.requireNonNull(JSON_BY_FORMATTER.get(values.text(FORMATTER)));
     Contents contents =
         !values.is(DOCUMENTS_ONLY)
@@ -225,7 +268,7 @@ public final class MongoKafkaConfig {
                     values.text(TOPIC_SEPARATOR),
                     values.text(TOPIC_SUFFIX),
                     map.isBlank() ? new BsonDocument() : document(map))),
-        match,
+        events,
         output(values, KEY_FORMAT, KEY_SCHEMA, false, text),
         values.text(KEY_FORMAT).equalsIgnoreCase("schema"),
         values.is(DOCUMENT_KEY),
@@ -282,7 +325,8 @@ public final class MongoKafkaConfig {
                 "Where MongoDB is, with the login.")
             .text(DATABASE, "", "The database to read; empty for all.")
             .text(COLLECTION, "", "The collection to read; empty for all.")
-            .text(PIPELINE, "", "JSON array of $match stages on change events.")
+            .text(
+                PIPELINE, "", "JSON array of $match, $project and $unset stages on change events.")
             .number(BATCH_SIZE, 0, "Most events in one reply of the server; 0 for 16 MB.")
             .oneOf(
                 FULL_DOCUMENT,
@@ -339,14 +383,11 @@ public final class MongoKafkaConfig {
             START, "Where to begin without an offset.", "", "latest", "timestamp", "copy_existing")
         .text(START_TIME, "", "The time to begin at.")
         .flag(OLD_COPY, false, "Older form of `startup.mode=copy_existing`.")
-        .text(COPY_PIPELINE, "", "JSON array of $match stages for the snapshot.")
+        .text(
+            COPY_PIPELINE, "", "JSON array of $match, $project and $unset stages for the snapshot.")
         .text(OLD_COPY_PIPELINE, "", "Older form of `" + COPY_PIPELINE + "`.")
-        .refused(
-            "startup.mode.copy.existing.namespace.regex",
-            "remove it, and choose the collections with `collection` or `pipeline`")
-        .refused(
-            "copy.existing.namespace.regex",
-            "remove it, and choose the collections with `collection` or `pipeline`")
+        .text(COPY_NAMES, "", "Regular expression for the collections of the snapshot.")
+        .text(OLD_COPY_NAMES, "", "Older form of `" + COPY_NAMES + "`.")
         .ignored(
             WHY_NO_COPY_SETTINGS,
             "startup.mode.copy.existing.max.threads",

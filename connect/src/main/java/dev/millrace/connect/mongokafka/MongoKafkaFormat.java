@@ -1,6 +1,5 @@
 package dev.millrace.connect.mongokafka;
 
-import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.Fields;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.connect.record.RecordFormat;
@@ -14,17 +13,13 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import org.apache.kafka.connect.data.SchemaAndValue;
 import org.apache.kafka.connect.errors.DataException;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.bson.RawBsonDocument;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Writes the records of MongoDB's own source connector: change events, or only their documents.
  *
- * @param match the filter for events
+ * @param events turns changes into the events that records are made of
  * @param keys converts the event, document key or resume token to the record's key
  * @param eventAsKey whether the key is made from the whole event
  * @param documentKey whether the key is made from the document key instead of the resume token.
@@ -32,7 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 record MongoKafkaFormat(
     TopicNames topics,
-    EventMatch match,
+    MongoKafkaEvents events,
     Output keys,
     boolean eventAsKey,
     boolean documentKey,
@@ -50,6 +45,15 @@ record MongoKafkaFormat(
     DOCUMENTS,
     /** Events without a {@code fullDocument} field become tombstones. */
     DOCUMENTS_AND_TOMBSTONES
+  }
+
+  /**
+   * Consumers of events need an insert for each document: MongoDB's sink creates none from an
+   * update, even if that has the whole document.
+   */
+  @Override
+  public boolean needsOrderedSnapshots() {
+    return contents == Contents.EVENTS;
   }
 
   @Override
@@ -74,7 +78,7 @@ record MongoKafkaFormat(
    * @throws ArithmeticException for decimals that {@code BigDecimal} cannot hold, such as NaN
    */
   private void writeAll(Change change, Consumer<OutgoingRecord> records) {
-    RawValue event = eventOf(change);
+    RawValue event = events.of(change);
     if (event == null) {
       return;
     }
@@ -108,44 +112,5 @@ record MongoKafkaFormat(
     }
     BsonValue token = Objects.requireNonNull(fields.get(ID)).toValue();
     return RawValue.of(new BsonDocument(ID, token));
-  }
-
-  /** Returns the event as MongoDB's connector would see it; null if it would see none. */
-  private @Nullable RawValue eventOf(Change change) {
-    return switch (change) {
-      case Change.Created created -> null;
-      case Change.Streamed streamed ->
-          match.passes(streamed.event()) ? PlainEvent.of(streamed.event().raw()) : null;
-      case Change.Read read ->
-          snapshotEvent(read.namespace(), "insert", read.id(), read.document());
-      case Change.Renewed renewed ->
-          snapshotEvent(
-              renewed.namespace(),
-              renewed.document() == null ? "delete" : "insert",
-              renewed.id(),
-              renewed.document());
-      case Change.Reset reset -> null;
-      case Change.Swept swept -> null;
-      case Change.Committed committed -> null;
-    };
-  }
-
-  /** Builds the synthetic event that MongoDB's connector writes for a snapshot document. */
-  private static RawValue snapshotEvent(
-      Namespace namespace, String operation, RawValue id, @Nullable RawValue document) {
-    BsonValue key = id.toValue();
-    BsonDocument event =
-        new BsonDocument(ID, new BsonDocument(ID, key).append("copyingData", BsonBoolean.TRUE))
-            .append("operationType", new BsonString(operation))
-            .append(KEY, new BsonDocument(ID, key));
-    if (document != null) {
-      event.append(
-          DOCUMENT, new RawBsonDocument(document.bytes(), document.offset(), document.length()));
-    }
-    return RawValue.of(
-        event.append(
-            "ns",
-            new BsonDocument("db", new BsonString(namespace.database()))
-                .append("coll", new BsonString(namespace.collection()))));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.connect.mongokafka;
 
 import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.changeover.StoredOffset;
+import dev.millrace.connect.offsets.OffsetName;
 import dev.millrace.model.Position;
 import java.util.Map;
 import java.util.Optional;
@@ -10,12 +11,12 @@ import org.bson.BsonDocument;
 /**
  * The offset that MongoDB's own source connector stores: a resume token as JSON.
  *
- * @param name identifies the source partition
+ * @param offsetName identifies the source partition
  */
-record MongoKafkaOffset(String name) implements CapturePlan.Predecessor {
+record MongoKafkaOffset(OffsetName offsetName) implements CapturePlan.Predecessor {
   @Override
   public Map<String, String> partition() {
-    return Map.of("ns", name);
+    return Map.of("ns", offsetName.text());
   }
 
   @Override

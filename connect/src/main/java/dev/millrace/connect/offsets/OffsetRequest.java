@@ -24,6 +24,9 @@ public final class OffsetRequest {
           RangeOffsets.RANGE,
           "schema");
 
+  /** The keys of the source partitions of Debezium and of MongoDB's connector. */
+  private static final Set<String> OF_REPLACED_CONNECTORS = Set.of("server_id", "rs", "ns");
+
   private OffsetRequest() {}
 
   /**
@@ -34,9 +37,13 @@ public final class OffsetRequest {
   public static void check(Map<Map<String, ?>, Map<String, ?>> offsets) {
     // Kafka Connect passes a request to delete all offsets as a map of every source partition to
     // null. Only that kind of deletion is supported. A request counts as one if all its offsets are
-    // null and it includes the partition of the collection "*".
+    // null and it includes the partition of the collection "*". Before Millrace has stored
+    // anything, it has only the partitions of a replaced connector.
     boolean deletesAll = offsets.values().stream().allMatch(Objects::isNull);
-    boolean hasAll = offsets.containsKey(Pointer.partition(Pointer.CATCH_ALL));
+    boolean hasAll =
+        offsets.containsKey(Pointer.partition(Pointer.CATCH_ALL))
+            || offsets.keySet().stream()
+                .allMatch(it -> OF_REPLACED_CONNECTORS.containsAll(it.keySet()));
     offsets.forEach((partition, offset) -> {
       if (offset == null) {
         if (!deletesAll || !hasAll) {
@@ -48,7 +55,8 @@ public final class OffsetRequest {
         checkCollection(name, offset);
       } else if (partition.get(Pointer.RUN) instanceof String) {
         checkRun(partition, offset);
-      } else if (Collections.disjoint(RESTORED, partition.keySet())) {
+      } else if (Collections.disjoint(RESTORED, partition.keySet())
+          && partition.keySet().stream().noneMatch(NamedOffsets::isNamed)) {
         throw new ConnectException(
             "%s is not an offset of this connector. An example: %s".formatted(partition, EXAMPLE));
       }

@@ -1,6 +1,7 @@
 package dev.millrace.connect.offsets;
 
 import dev.millrace.model.Namespace;
+import dev.millrace.source.internal.NameExpressions;
 import dev.millrace.source.mongo.Scope;
 import java.util.HashMap;
 import java.util.Map;
@@ -34,6 +35,7 @@ public record Pointer(String run, long since) {
   static final String SNAPSHOT = "snapshot";
   static final String SINCE = "since";
   private static final String SCOPE = "scope";
+  private static final String EXPRESSIONS = "expressions";
 
   /**
    * The user's request for a new snapshot of a collection. It has the highest {@code since}, so it
@@ -60,6 +62,9 @@ public record Pointer(String run, long since) {
       document.append("without", texts(new TreeSet<>(scope.removed())));
       if (scope.database() != null) {
         document.append("database", new BsonString(scope.database()));
+      }
+      if (!scope.expressions().isAll()) {
+        document.append(EXPRESSIONS, scope.expressions().toDocument());
       }
       Map<String, String> offset = new HashMap<>(pointer.offset());
       offset.put(SCOPE, PackedJson.ifLarge(document.toJson()));
@@ -124,10 +129,14 @@ public record Pointer(String run, long since) {
     return new CatchAll(
         pointer,
         new Scope(
-            scope.containsKey("database") ? scope.getString("database").getValue() : null,
-            scope.getArray("patterns").stream().map(Pointer::text).toList(),
-            Set.of(),
-            scope.getArray("without").stream().map(Pointer::text).collect(Collectors.toSet())));
+                scope.containsKey("database") ? scope.getString("database").getValue() : null,
+                scope.getArray("patterns").stream().map(Pointer::text).toList(),
+                Set.of(),
+                scope.getArray("without").stream().map(Pointer::text).collect(Collectors.toSet()))
+            .selecting(
+                scope.get(EXPRESSIONS) instanceof BsonDocument it
+                    ? NameExpressions.of(it)
+                    : NameExpressions.ALL));
   }
 
   private static BsonArray texts(Iterable<String> texts) {

@@ -11,11 +11,8 @@ import dev.millrace.connect.offsets.RunEntries;
 import dev.millrace.connect.offsets.TaskNames;
 import dev.millrace.connect.record.SchemaStore;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
-import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.SourceOpener;
@@ -49,6 +46,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
   private final CapturePlan plan;
   private final PipelineScope scope;
   private final MongoSourceOptions source;
+  private final ConnectorState state;
   private final OffsetStorageReader offsets;
   private final RecordQueue queue;
   private volatile @Nullable Resumption resumption;
@@ -68,13 +66,14 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
       CapturePlan plan,
       PipelineScope scope,
       MongoSourceOptions source,
-      OffsetStorageReader offsets,
+      ConnectorState state,
       RecordQueue queue) {
     this.task = task;
     this.plan = plan;
     this.scope = scope;
     this.source = source;
-    this.offsets = offsets;
+    this.state = state;
+    this.offsets = state.offsets();
     this.queue = queue;
   }
 
@@ -126,8 +125,22 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
                 catchAll,
                 RunEntries.read(offsets, runs)));
     boolean isFirst = stored.checkpoint().isEmpty() && pointers.isEmpty() && catchAll == null;
-    Resumption found = isFirst ? ofPredecessor(scopeText, reader).orElse(stored) : stored;
+    Resumption found =
+        plan.predecessor()
+            .map(it -> new Takeover(plan, it, reader))
+            .map(it -> isFirst ? it.firstStart(offsets, scopeText) : it.laterStart(stored))
+            .orElse(stored);
+    if (collections.isCatchAll()) {
+      state.checkLists();
+    }
     begin(found, run -> initialEntries(collections, run, found, names, catchAll, reader.now()));
+    if (collections.isCatchAll()
+        && catchAll != null
+        && found.run().isPresent()
+        && state.hasNewSettings()) {
+      Entry pointer = new Entry(Pointer.partition(Pointer.CATCH_ALL), catchAll.offset());
+      state.toStore(List.of(pointer)).forEach(queue::store);
+    }
   }
 
   private Pointer.@Nullable CatchAll readCatchAll() {
@@ -135,7 +148,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
         Pointer.parseCatchAll(offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
     return stored == null
         ? null
-        : new Pointer.CatchAll(stored.pointer(), plan.storedScope().apply(stored.scope()));
+        : new Pointer.CatchAll(stored.pointer(), state.followedBy(stored.scope()));
   }
 
   /**
@@ -148,7 +161,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     queue.begin(
         new RunEntries(run, offsets),
         found.checkpoint(),
-        found.run().isPresent() ? List.of() : first.apply(run));
+        found.run().isPresent() ? List.of() : state.toStore(first.apply(run)));
     resumption = found;
   }
 
@@ -208,38 +221,6 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
 
   private static String fields(@Nullable Map<String, Object> schema) {
     return schema == null ? "" : Objects.toString(schema.get(FIELDS));
-  }
-
-  /**
-   * Returns a start at the offset of the replaced connector; empty if it stored no position or had
-   * not completed its snapshot. Such a start needs no snapshot: that connector had completed its
-   * own, and the change stream contains everything that came later.
-   */
-  private Optional<Resumption> ofPredecessor(String scopeText, CopySource reader) {
-    return plan.predecessor()
-        .flatMap(it -> {
-          Map<String, Object> offset = offsets.offset(it.partition());
-          return offset == null ? Optional.<Position>empty() : it.position(offset);
-        })
-        .map(position -> {
-          CopyState copied = plan.snapshot() ? allCopied(reader) : CopyState.NONE;
-          return Resumption.at(new Checkpoint(position, Term.NONE, "", scopeText, "", copied));
-        });
-  }
-
-  private static CopyState allCopied(CopySource reader) {
-    Map<Namespace, CollectionCopy> copied = new HashMap<>();
-    reader
-        .list(reader.now())
-        .collections()
-        .forEach((name, entry) -> {
-          if (entry instanceof CopySource.Entry.Copyable copyable) {
-            copied.put(name, CollectionCopy.empty(copyable.uuid(), Generation.NONE));
-          }
-        });
-    CopyState none = CopyState.NEW;
-    return new CopyState(
-        true, none.revision(), true, copied, none.barrier(), none.committed(), false, none.edits());
   }
 
   private List<Entry> initialEntries(

@@ -2,6 +2,7 @@ package dev.millrace.connect.task;
 
 import dev.millrace.connect.offsets.NamesJson;
 import dev.millrace.model.Namespace;
+import dev.millrace.source.internal.NameExpressions;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import java.util.HashMap;
@@ -71,7 +72,8 @@ public record TaskCollections(boolean isCatchAll, Set<Namespace> names) implemen
       removed.addAll(texts);
     }
     return all.with(
-        new Scope(scope.database(), isCatchAll ? scope.patterns() : texts, scope.own(), removed),
+        new Scope(scope.database(), isCatchAll ? scope.patterns() : texts, scope.own(), removed)
+            .selecting(isCatchAll ? scope.expressions() : NameExpressions.ALL),
         all.range());
   }
 }

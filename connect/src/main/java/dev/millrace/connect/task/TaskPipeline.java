@@ -17,7 +17,6 @@ import java.util.List;
 import java.util.UUID;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.source.SourceRecord;
-import org.apache.kafka.connect.storage.OffsetStorageReader;
 
 /** One pipeline of a task, which runs from its construction to {@link #close}. */
 final class TaskPipeline implements AutoCloseable {
@@ -54,7 +53,7 @@ final class TaskPipeline implements AutoCloseable {
       int task,
       CapturePlan plan,
       PipelineScope scope,
-      OffsetStorageReader offsets,
+      ConnectorState state,
       int pipelines,
       ScanLimiter limiter,
       Runnable arrived) {
@@ -68,7 +67,7 @@ final class TaskPipeline implements AutoCloseable {
             arrived);
     MongoSourceOptions source = scope.of(plan.source());
     OffsetCheckpointStore positions =
-        new OffsetCheckpointStore(task, plan, scope, source, offsets, queue);
+        new OffsetCheckpointStore(task, plan, scope, source, state, queue);
     if (scope instanceof PipelineScope.OfRange it) {
       plan.format().limit(it.range().range());
     }
@@ -107,8 +106,7 @@ final class TaskPipeline implements AutoCloseable {
     queue.last().ifPresent(unreadable::report);
     if (records.isEmpty()
         && supervisor.end().getNow(null) instanceof PipelineState.Stopped stopped) {
-      throw new ConnectException(
-          "%s. What to do: %s".formatted(stopped.detail(), stopped.advice()));
+      throw new ConnectException(ConnectAdvice.explain(stopped.failure()));
     }
     return records;
   }

@@ -28,17 +28,20 @@ public final class TaskPipelines implements AutoCloseable {
    */
   public TaskPipelines(
       String connector, TaskShare share, Supplier<CapturePlan> plan, OffsetStorageReader offsets) {
-    List<PipelineScope> scopes = share.pipelines(plan.get().source().scope(), offsets);
-    ScanLimiter limiter = new ScanLimiter(plan.get().scanLimit());
+    CapturePlan configured = plan.get();
+    ConnectorState state = new ConnectorState(configured, offsets);
+    List<PipelineScope> scopes =
+        share.pipelines(state.appliedTo(configured).source().scope(), state.offsets());
+    ScanLimiter limiter = new ScanLimiter(configured.scanLimit());
     try {
       for (PipelineScope each : scopes) {
         pipelines.add(
             new TaskPipeline(
                 connector,
                 share.number(),
-                plan.get(),
+                state.appliedTo(plan.get()),
                 each,
-                offsets,
+                state,
                 scopes.size(),
                 limiter,
                 arrived::release));

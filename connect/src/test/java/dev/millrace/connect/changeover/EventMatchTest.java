@@ -67,7 +67,9 @@ class EventMatchTest {
                   .map(BsonDocument::parse)
                   .toList();
           BsonDocument query =
-              EventMatch.of("[" + stage + "]").inserts().apply(new Namespace("shop", name));
+              EventMatch.of(new Stages("[" + stage + "]"))
+                  .inserts()
+                  .apply(new Namespace("shop", name));
           assertThat(documents.find(query).into(new ArrayList<BsonDocument>()))
               .as("%s in %s", stage, name)
               .containsExactlyInAnyOrderElementsOf(

@@ -5,15 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.connect.CapturePlan;
 import dev.millrace.lab.OtherConnector;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
+import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.Scope;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigException;
+import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,22 +85,40 @@ class DebeziumConfigTest {
         ".*items ; *.*items",
       })
   void translatesRegularExpressions(String list, String names) {
-    assertThat(String.join(" ", plan("collection.include.list", list).source().scope().patterns()))
+    assertThat(
+            String.join(
+                " ",
+                plan("collection.include.list", list)
+                    .patternReading()
+                    .orElseThrow()
+                    .source()
+                    .scope()
+                    .patterns()))
         .isEqualTo(names);
   }
 
   @Test
   void translatesDatabases() {
-    assertThat(plan("database.include.list", "a,b.*").source().scope().patterns())
+    assertThat(
+            plan("database.include.list", "a,b.*")
+                .patternReading()
+                .orElseThrow()
+                .source()
+                .scope()
+                .patterns())
         .containsExactly("a.*", "b*.*");
     assertThat(
             plan("database.include.list", "a", "collection.include.list", "a.x,b.y")
+                .patternReading()
+                .orElseThrow()
                 .source()
                 .scope()
                 .patterns())
         .containsExactly("a.x");
     assertThat(
             plan("database.exclude.list", "a", "collection.exclude.list", "b.y")
+                .patternReading()
+                .orElseThrow()
                 .source()
                 .scope()
                 .removed())
@@ -108,6 +131,8 @@ class DebeziumConfigTest {
                     "a",
                     "collection.exclude.list",
                     "a.x,b.y,.*[.]z")
+                .patternReading()
+                .orElseThrow()
                 .source()
                 .scope())
         .isEqualTo(new Scope("a", List.of("*"), Set.of(), Set.of("x", "z", "*.z")));
@@ -124,7 +149,7 @@ class DebeziumConfigTest {
 
   @Test
   void hasDebeziumsTopicForHeartbeats() {
-    assertThat(plan("heartbeat.interval.ms", "500").heartbeat())
+    assertThat(plan("heartbeat.interval.ms", "500").heartbeat().asText())
         .isEqualTo(new CapturePlan.Heartbeat("__debezium-heartbeat.server", 500, Map.of()));
   }
 
@@ -134,9 +159,10 @@ class DebeziumConfigTest {
       delimiter = '|',
       value = {
         "snapshot.mode | always | initial",
-        "collection.include.list | shop.[ab]+ | List the names",
+        "collection.include.list | shop.[ab | no regular expression",
         "collection.include.list | items | database.collection",
-        "cursor.pipeline | [{\"$unset\": \"a\"}] | `transforms`",
+        "cursor.pipeline | [{$set: {a: 1}}] | $project and $unset",
+        "cursor.pipeline | [{$project: {a: '$b'}}] | `field.renames`",
         "provide.transaction.metadata | true | source.lsid",
         "topic.naming.strategy | my.Strategy | RegexRouter",
         "mongodb.ssl.truststore | file | KAFKA_OPTS",
@@ -157,5 +183,67 @@ class DebeziumConfigTest {
     assertThatThrownBy(() -> DebeziumConfig.of(Map.of()))
         .hasMessageContaining("topic.prefix")
         .hasMessageContaining("mongodb.connection.string");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = ';',
+      value = {
+        "collection.exclude.list ; shop.Users ; shop.orders shop.orders_old crm.users",
+        "collection.include.list ; shop.orders* ; shop.orders",
+        "collection.include.list ; shop.users|CRM.users ; shop.users crm.users",
+        "collection.include.list ; \\w{2\\,3}\\.users , shop.orders ; shop.orders crm.users",
+        "collection.include.list ; shop.(?!orders).* ; shop.users",
+        "collection.include.list ; *.users ; shop.users crm.users",
+        "database.include.list ; C[a-r]m,sho ; crm.users",
+        "database.exclude.list ; SHOP ; crm.users",
+      })
+  void listsAreRegularExpressionsThatIgnoreCase(String key, String list, String selected) {
+    Scope scope = plan(key, list).source().scope();
+    assertThat(
+            Stream.of("shop.users", "shop.orders", "shop.orders_old", "crm.users")
+                .map(Namespace::parse))
+        .filteredOn(it -> scope.includes(it) && scope.includesDatabase(it.database()))
+        .map(Namespace::toString)
+        .containsExactly(selected.split(" "));
+  }
+
+  @Test
+  void literalListsIgnoreCaseToo() {
+    Scope scope =
+        plan("filters.match.mode", "literal", "collection.exclude.list", "shop.A.b")
+            .source()
+            .scope();
+    assertThat(scope.includes(Namespace.parse("shop.a.b"))).isFalse();
+    assertThat(scope.includes(Namespace.parse("shop.a_b"))).isTrue();
+  }
+
+  @Test
+  void aListIsReadOrRefusedUnderItsKey() {
+    Random random = new Random(1);
+    String alphabet = "ab.,*\\()[]{}|^$ ";
+    for (int round = 0; round < 2_000; round++) {
+      StringBuilder list = new StringBuilder();
+      random
+          .ints(1 + random.nextInt(8), 0, alphabet.length())
+          .forEach(at -> list.append(alphabet.charAt(at)));
+      try {
+        assertThat(
+                plan("collection.include.list", list.toString())
+                    .source()
+                    .scope()
+                    .includes(new Namespace("admin", "a")))
+            .isFalse();
+      } catch (ConfigException refusal) {
+        assertThat(refusal).hasMessageContaining("collection.include.list");
+      }
+    }
+  }
+
+  @Test
+  void theStartTimeAppliesOnlyWithoutASnapshot() {
+    assertThat(plan("capture.start.op.time", "7").first()).isEqualTo(new StartFrom.Now());
+    assertThat(plan("capture.start.op.time", "7", "snapshot.mode", "no_data").first())
+        .isEqualTo(new StartFrom.At(new BsonTimestamp(7)));
   }
 }

@@ -6,6 +6,7 @@ import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.Compared;
 import dev.millrace.connect.MillraceRecords;
 import dev.millrace.connect.Writes;
+import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
@@ -86,6 +87,9 @@ class DebeziumRecordsTest {
         "cursor.pipeline=[{$match: {$or: [{operationType: 'insert'}, {operationType: 'drop'}]}}]",
         "cursor.pipeline=[{$match: {operationType: {$in: ['insert', 'update']}}}]",
         "capture.scope=database\ncapture.target=shop\ncursor.pipeline=[{$match: {'ns.coll': 'items'}}]",
+        "collection.include.list=SHOP.Items*|shop.[a-c]l{2}",
+        "database.include.list=shop\ncollection.exclude.list=shop.ALL,shop.(?!items|all).*",
+        "cursor.pipeline=[{$unset: ['fullDocument.a', 'updateDescription.updatedFields.a']}]",
         "database.include.list=sh.*\ncollection.exclude.list=shop\\.all,.*Odd.*",
         """
         field.exclude.list=shop.items.a,*.items.in.y.z,shop.*.objects.a
@@ -190,5 +194,21 @@ class DebeziumRecordsTest {
   private static void zero(Struct struct, String name) {
     assertThat(struct.getInt64(name)).as(name).isGreaterThan(YEAR_2020);
     struct.put(name, 0L);
+  }
+
+  @Test
+  void heartbeatsAreTheSame() throws Exception {
+    Map<String, String> config = config("heartbeat.interval.ms=1");
+    CapturePlan plan = DebeziumConfig.of(config);
+    SourceRecord ours =
+        plan.heartbeats().of(new Entry(Map.of("run", "1"), Map.of()), Position.of(before));
+    try (OtherConnector other = OtherConnector.debezium(config, Map.of())) {
+      SourceRecord theirs = other.take(1).getFirst();
+      List.of(ours, theirs).forEach(it -> zero((Struct) it.value(), "ts_ms"));
+      assertThat(Compared.of(ours))
+          .usingRecursiveComparison()
+          .ignoringFields("headers")
+          .isEqualTo(Compared.of(theirs));
+    }
   }
 }

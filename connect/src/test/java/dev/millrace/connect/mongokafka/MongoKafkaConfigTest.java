@@ -114,7 +114,11 @@ class MongoKafkaConfigTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "pipeline | [{\"$project\": {\"a\": 1}}] | `transforms`",
+        "pipeline | [{\"$project\": {\"a\": 1}}] | Keep `ns`",
+        "pipeline | [{$unset: '_id'}] | Remove `_id`",
+        "pipeline | [{$project: {ns: 1, a: 0}}] | two stages",
+        "pipeline | [{$project: {ns: 1, a: {$toUpper: '$b'}}}] | in the consumer",
+        "pipeline | [{$unset: 'fullDocument.a'}, {$match: {'fullDocument.a.b': 1}}] | Put the $match before",
         "pipeline | {} | no JSON array",
         "topic.mapper | my.Mapper | `topic.namespace.map`",
         "topic.namespace.map | {\"a\": 1} | must be a text",
@@ -125,7 +129,6 @@ class MongoKafkaConfigTest {
         "output.format.value | avro | json, bson, schema",
         "output.json.formatter | my.Formatter | DefaultJson",
         "startup.mode | sometimes | copy_existing",
-        "copy.existing.namespace.regex | a | `pipeline`",
       })
   void refusesWhatItCannotHonor(String key, String value, String instead) {
     assertThatThrownBy(() -> plan(key, value))
@@ -158,7 +161,7 @@ class MongoKafkaConfigTest {
   @Test
   void reportsToTheWorkerWhatDoesNotGoTogether() {
     Map<String, String> config =
-        Map.of("connection.uri", "mongodb://a", "pipeline", "[{\"$unset\": \"a\"}]");
+        Map.of("connection.uri", "mongodb://a", "pipeline", "[{$set: {a: 1}}]");
     assertThat(new MongoKafkaSourceConnector().validate(config).configValues())
         .filteredOn(value -> !value.errorMessages().isEmpty())
         .singleElement()

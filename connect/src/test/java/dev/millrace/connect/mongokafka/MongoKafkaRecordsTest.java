@@ -78,6 +78,9 @@ class MongoKafkaRecordsTest {
         "output.format.key=schema\noutput.format.value=schema",
         "collection=items\noutput.format.value=schema\noutput.schema.infer.value=true",
         "publish.full.document.only=true",
+        "pipeline=[{$project: {ns: 1, documentKey: 1, 'fullDocument.in.y': 1, kind: '$operationType', app: 'shop'}}]",
+        "pipeline=[{$unset: ['documentKey', 'fullDocument.a', 'updateDescription.updatedFields.a']}, {$match: {operationType: {$ne: 'delete'}}}]",
+        "publish.full.document.only=true\npipeline=[{$project: {fullDocument: {objects: {a: 0}}}}]",
         """
         publish.full.document.only=true
         publish.full.document.only.tombstone.on.delete=true
@@ -125,9 +128,13 @@ class MongoKafkaRecordsTest {
       strings = {
         "",
         "publish.full.document.only=true",
+        "pipeline=[{$project: {ns: 1, documentKey: 1, 'fullDocument.in.y': 1, kind: '$operationType', app: 'shop'}}]",
+        "pipeline=[{$unset: ['documentKey', 'fullDocument.a', 'updateDescription.updatedFields.a']}, {$match: {operationType: {$ne: 'delete'}}}]",
+        "publish.full.document.only=true\npipeline=[{$project: {fullDocument: {objects: {a: 0}}}}]",
         "pipeline=[{$match: {'ns.coll': {$regex: '^(all|items|renamed)$'}}}]",
         "pipeline=[{$match: {$or: [{operationType: 'insert'}, {operationType: 'drop'}]}}]",
         "pipeline=[{$match: {$or: [{operationType: 'update'}, {'fullDocument.a': 1}]}}]",
+        "startup.mode.copy.existing.pipeline=[{$project: {a: 1, b: '$in.x'}}]",
         "pipeline=[{\"$match\": {\"fullDocument.a\": 1}}]"
       })
   void ofASnapshotAreTheSame(String options) throws Exception {

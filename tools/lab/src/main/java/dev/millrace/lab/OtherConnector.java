@@ -10,6 +10,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.apache.kafka.common.metrics.PluginMetrics;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.apache.kafka.connect.sink.SinkTask;
 import org.apache.kafka.connect.source.SourceConnector;
 import org.apache.kafka.connect.source.SourceConnectorContext;
 import org.apache.kafka.connect.source.SourceRecord;
@@ -75,6 +77,31 @@ public final class OtherConnector implements AutoCloseable {
     return start(DEBEZIUM, DEBEZIUM_CLASS, config, offsets);
   }
 
+  /** As {@link #debezium}, for version 2.5, the last one whose offsets name a replica set. */
+  public static OtherConnector debezium2(
+      Map<String, String> config, Map<Map<String, ?>, Map<String, ?>> offsets) {
+    return start(new PluginLoader(FETCHED.resolve("debezium-2")), DEBEZIUM_CLASS, config, offsets);
+  }
+
+  /** Lets a task of MongoDB's sink connector write these records. */
+  public static void writeWithMongoKafkaSink(Map<String, String> config, List<SinkRecord> records) {
+    SinkTask sink =
+        in(
+            MONGO_KAFKA,
+            () -> {
+              SinkTask started =
+                  create(
+                      MONGO_KAFKA, "com.mongodb.kafka.connect.sink.MongoSinkTask", SinkTask.class);
+              started.start(config);
+              return started;
+            });
+    try {
+      sink.put(records);
+    } finally {
+      sink.stop();
+    }
+  }
+
   public static Set<String> mongoKafkaKeys() {
     return keys(MONGO_KAFKA, MONGO_KAFKA_CLASS);
   }
@@ -99,8 +126,12 @@ public final class OtherConnector implements AutoCloseable {
   }
 
   private static SourceConnector connector(PluginLoader loader, String type) {
+    return create(loader, type, SourceConnector.class);
+  }
+
+  private static <T> T create(PluginLoader loader, String type, Class<T> kind) {
     try {
-      return (SourceConnector) loader.loadClass(type).getDeclaredConstructor().newInstance();
+      return loader.loadClass(type).asSubclass(kind).getDeclaredConstructor().newInstance();
     } catch (ReflectiveOperationException e) {
       throw new IllegalStateException(e);
     }

@@ -137,6 +137,16 @@ public final class KafkaCodes implements CodeSection {
             "The connector cannot test whether its transforms let heartbeats pass. A task stops if they drop or reroute one.",
             "Give the transforms a predicate that excludes the heartbeat topic."),
         new Code(
+            "MR-CONNECT-LISTS",
+            Reaction.CONTINUES,
+            "The connector selects other collections than Debezium would. Millrace 1.2 or older has run it, so it keeps reading its include and exclude lists as case-sensitive names.",
+            "Edit one of the lists. All of them are then regular expressions that ignore case."),
+        new Code(
+            "MR-CONNECT-OFFSET",
+            Reaction.CONTINUES,
+            "The connector may start elsewhere than you expect. It found no usable offset of a replaced connector, or one for each shard, or it has an offset and so takes no first snapshot.",
+            "Nothing, if the connector is new. Otherwise give it the name and the settings under which the old offset is stored."),
+        new Code(
             "MR-CONNECT-SNAPSHOT",
             Reaction.RETRIES,
             "A task cannot complete the snapshot of a collection. The other collections continue.",

@@ -1,0 +1,134 @@
+package dev.millrace.connect.task;
+
+import dev.millrace.connect.CapturePlan;
+import dev.millrace.connect.PatternReading;
+import dev.millrace.connect.offsets.Entry;
+import dev.millrace.connect.offsets.KeptSettings;
+import dev.millrace.connect.offsets.NamedOffsets;
+import dev.millrace.connect.offsets.OffsetName;
+import dev.millrace.connect.offsets.Pointer;
+import dev.millrace.source.mongo.Scope;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.kafka.connect.storage.OffsetStorageReader;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A connector's offsets, and what they change about its plan. The connector and all its tasks get
+ * the same result, whether or not the catch-all task has stored the {@link KeptSettings} yet.
+ */
+public final class ConnectorState {
+  private final CapturePlan configured;
+  private final OffsetStorageReader offsets;
+
+  /** Empty for a connector with Millrace's own keys. */
+  private final Optional<KeptSettings> settings;
+
+  private final boolean areSettingsStored;
+
+  public ConnectorState(CapturePlan configured, OffsetStorageReader all) {
+    this.configured = configured;
+    OffsetName name =
+        configured.predecessor().map(CapturePlan.Predecessor::offsetName).orElse(null);
+    if (name == null) {
+      offsets = all;
+      settings = Optional.empty();
+      areSettingsStored = true;
+      return;
+    }
+    Map<String, Object> pointer = all.offset(Pointer.partition(Pointer.CATCH_ALL));
+    KeptSettings earlier =
+        KeptSettings.in(pointer)
+            .orElseGet(() -> firstSettings(configured, name, Pointer.parseCatchAll(pointer)));
+    boolean isFirstName = name.continues(earlier.firstName());
+    offsets = isFirstName ? all : new NamedOffsets(all, name);
+    String uneditedLists =
+        configured
+            .patternReading()
+            .map(PatternReading::fingerprint)
+            .filter(earlier.patternLists()::equals)
+            .orElse("");
+    settings =
+        Optional.of(
+            new KeptSettings(
+                isFirstName ? name : earlier.firstName(),
+                earlier.textHeartbeatTopic(),
+                uneditedLists));
+    areSettingsStored = !isFirstName || settings.equals(KeptSettings.in(pointer));
+  }
+
+  /**
+   * @param pointer the pointer of release 1.2 or earlier; null if Millrace has not run the
+   *     connector
+   */
+  private static KeptSettings firstSettings(
+      CapturePlan plan, OffsetName name, Pointer.@Nullable CatchAll pointer) {
+    if (pointer == null) {
+      return new KeptSettings(name, "", "");
+    }
+    return new KeptSettings(
+        name,
+        plan.heartbeat().topic(),
+        plan.patternReading()
+            .filter(it -> it.explains(pointer.scope()))
+            .map(PatternReading::fingerprint)
+            .orElse(""));
+  }
+
+  /** Returns the offsets of the configured {@link OffsetName}. */
+  public OffsetStorageReader offsets() {
+    return offsets;
+  }
+
+  /** Returns the plan with the lists and heartbeats that the connector keeps from its past. */
+  public CapturePlan appliedTo(CapturePlan plan) {
+    CapturePlan.Heartbeat heartbeat = plan.heartbeat();
+    boolean keepsText =
+        settings.filter(it -> it.textHeartbeatTopic().equals(heartbeat.topic())).isPresent();
+    return plan.with(
+        keptPatterns()
+            .map(it -> it.source().with(plan.source().secondaries()))
+            .orElse(plan.source()),
+        keepsText ? heartbeat.asText() : heartbeat);
+  }
+
+  private Optional<PatternReading> keptPatterns() {
+    return settings
+        .filter(it -> !it.patternLists().isEmpty())
+        .flatMap(any -> configured.patternReading());
+  }
+
+  /** Returns the collections that count as followed by a catch-all task with this stored scope. */
+  Scope followedBy(Scope stored) {
+    return keptPatterns()
+        .filter(any -> configured.snapshot())
+        .map(it -> it.widened(stored))
+        .orElse(stored);
+  }
+
+  /** Warns if the lists select other collections than the user may expect. */
+  void checkLists() {
+    ListWarnings.of(configured.source(), keptPatterns())
+        .forEach(it -> it.log(ConnectorState.class));
+  }
+
+  /** Whether the catch-all task must store its pointer, even if it continues its run. */
+  boolean hasNewSettings() {
+    return !areSettingsStored;
+  }
+
+  /** Returns what the worker must store for the first entries of a task. */
+  List<Entry> toStore(List<Entry> entries) {
+    return offsets instanceof NamedOffsets named
+        ? named.toStore(entries)
+        : entries.stream().map(this::withSettings).toList();
+  }
+
+  private Entry withSettings(Entry entry) {
+    return settings
+        .filter(any -> entry.partition().equals(Pointer.partition(Pointer.CATCH_ALL)))
+        .map(it -> new Entry(entry.partition(), it.addedTo(entry.offset())))
+        .orElse(entry);
+  }
+}

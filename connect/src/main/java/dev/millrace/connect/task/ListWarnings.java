@@ -1,0 +1,92 @@
+package dev.millrace.connect.task;
+
+import dev.millrace.connect.PatternReading;
+import dev.millrace.internal.log.Warning;
+import dev.millrace.model.CopyState;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.CopySource;
+import dev.millrace.source.internal.NameExpressions;
+import dev.millrace.source.mongo.MongoSourceOpener;
+import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.Scope;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Compares Debezium's include and exclude lists with the collections that MongoDB has. */
+final class ListWarnings {
+  private static final int MAX_NAMES = 20;
+
+  private ListWarnings() {}
+
+  /**
+   * @param source has the lists as regular expressions
+   * @param kept the reading that the connector uses instead, if any
+   */
+  static List<Warning> of(MongoSourceOptions source, Optional<PatternReading> kept) {
+    if (source.scope().expressions().isAll()) {
+      return List.of();
+    }
+    Set<Namespace> selected = collections(source);
+    return kept.map(it -> ofDifferences(selected, collections(it.source(), it.listed())))
+        .orElseGet(() -> ofUnusedExpressions(source.scope().expressions(), selected));
+  }
+
+  private static Set<Namespace> collections(MongoSourceOptions source) {
+    return collections(source, source.scope());
+  }
+
+  private static Set<Namespace> collections(MongoSourceOptions source, Scope wanted) {
+    try (CopySource reader = new MongoSourceOpener(source).copying(CopyState.Edits.NONE)) {
+      return reader.existing().stream().filter(wanted::includes).collect(Collectors.toSet());
+    }
+  }
+
+  private static List<Warning> ofDifferences(Set<Namespace> ofDebezium, Set<Namespace> kept) {
+    List<Warning> warnings = new ArrayList<>();
+    if (!ofDebezium.containsAll(kept)) {
+      warnings.add(
+          difference("publishes " + names(kept, ofDebezium) + ", which Debezium would leave out")
+              .risk(Warning.Risk.EXPOSES));
+    }
+    if (!kept.containsAll(ofDebezium)) {
+      warnings.add(
+          difference("leaves out " + names(ofDebezium, kept) + ", which Debezium would publish"));
+    }
+    return warnings;
+  }
+
+  private static Warning difference(String effect) {
+    return Warning.of(
+            "MR-CONNECT-LISTS",
+            "the connector {}, because it keeps reading its include and exclude lists as Millrace 1.2 did",
+            effect)
+        .advice(
+            "To read them as regular expressions that ignore case, edit one of them, such as `collection.include.list` or `collection.exclude.list`");
+  }
+
+  private static String names(Set<Namespace> all, Set<Namespace> without) {
+    List<String> names =
+        all.stream().filter(it -> !without.contains(it)).sorted().map(Namespace::toString).toList();
+    return names.size() <= MAX_NAMES
+        ? String.join(", ", names)
+        : String.join(", ", names.subList(0, MAX_NAMES))
+            + " and "
+            + (names.size() - MAX_NAMES)
+            + " more";
+  }
+
+  private static List<Warning> ofUnusedExpressions(NameExpressions lists, Set<Namespace> selected) {
+    return lists.collections().stream()
+        .filter(it -> selected.stream().map(Namespace::toString).noneMatch(it.asMatchPredicate()))
+        .map(it ->
+            Warning.of(
+                    "MR-SOURCE-ABSENT",
+                    "`{}` in `collection.include.list` selects no existing collection",
+                    it.pattern())
+                .advice("Check its spelling, and the other lists"))
+        .toList();
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoCursor;
+import com.mongodb.client.model.changestream.ChangeStreamDocument;
+import dev.millrace.connect.debezium.DebeziumSourceConnector;
+import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.NeedsServers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Which collections a connector with a replaced connector's keys publishes, and in how many tasks.
+ */
+@NeedsServers
+@GuardsData
+class SelectionTest extends SwitchFixture {
+  @Test
+  void expressionsSelectSnapshotsChangesAndRenamedCollections() {
+    List.of("items", "items_old", "log1", "staged").forEach(name -> insert(name, 1));
+    Map<String, String> config = debezium("collection.include.list=DB.Items*|DB.log\\d,DB.typo");
+    run(config, 2);
+    run(config, 1);
+    collection("staged").renameCollection(collection("log2").getNamespace());
+    List.of("items_old", "log3").forEach(name -> insert(name, 2));
+    deliver("items", 2);
+    worker.pollUntil(() -> !ids("log2").isEmpty());
+
+    assertThat(Stream.of("items", "items_old", "log1", "log2", "log3").map(this::ids))
+        .containsExactly(List.of(1, 2), List.of(), List.of(1), List.of(1), List.of(2));
+    assertThat(log()).contains("typo` in `collection.include.list` selects no existing collection");
+  }
+
+  @Test
+  void aConnectorOfRelease12KeepsItsListsUntilTheyAreEdited() {
+    List.of("items", "users").forEach(name -> insert(name, 1));
+    Map<String, String> config = debezium("collection.exclude.list=DB.Users");
+    worker.startAsRelease12(new DebeziumSourceConnector(), config);
+    awaitSnapshots(1);
+
+    run(config, 1);
+    deliver("users", 2);
+    assertThat(log()).contains("MR-CONNECT-LISTS: the connector publishes " + database + ".users,");
+    run(config, 2);
+    deliver("users", 3);
+
+    // As a pattern, this means the same as the former list.
+    run(debezium("collection.exclude.list=DB[.]Users"), 1);
+    run(config, 1);
+    insert("users", 4);
+    deliver("items", 2);
+
+    assertThat(ids("users")).containsExactly(1, 2, 3);
+    assertThat(ids("items")).containsExactly(1, 2);
+    assertThat(worker.records())
+        .filteredOn(it -> it.topic().contains("heartbeat"))
+        .isNotEmpty()
+        .allMatch(it -> it.value() instanceof String);
+  }
+
+  @Test
+  void aNewConnectorKeepsDebeziumsHeartbeatsAfterARestart() {
+    run(debezium(""), 1);
+    run(debezium(""), 1);
+    assertThat(worker.records())
+        .map(it -> it.valueSchema().name())
+        .containsOnly("io.debezium.connector.common.Heartbeat");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aSnapshotCanHaveFewerCollectionsThanTheStream(boolean isDebezium) {
+    List.of("items", "users").forEach(name -> insert(name, 1));
+    run(
+        isDebezium
+            ? debezium("snapshot.include.collection.list=DB.Items")
+            : mongoKafka("copy.existing=true copy.existing.namespace.regex=tems$"),
+        1);
+    deliver("users", 2);
+    assertThat(ids("items")).containsExactly(1);
+    assertThat(ids("users")).containsExactly(2);
+  }
+
+  @Test
+  void collectionsOfOneTopicStayInOneTask() {
+    List.of("items", "users", "logs").forEach(name -> insert(name, 1));
+    assertThat(start(mongoKafka(""), 3)).isEqualTo(3);
+    assertThat(start(mongoKafka("topic.namespace.map={'*':'all'}"), 3)).isEqualTo(1);
+  }
+
+  @Test
+  void aFieldThatDebeziumsPipelineRemovesIsInNoSnapshot() {
+    collection("users")
+        .insertOne(new Document("_id", 1).append("hash", "secret").append("name", "Ida"));
+    run(debezium("cursor.pipeline=[{$unset:'fullDocument.hash'}]"), 1);
+    assertThat(records("users").toString()).contains("Ida").doesNotContain("secret");
+  }
+
+  @Test
+  void aConnectorOfOneCollectionDoesNotPublishTheDropOfItsDatabase() {
+    Map<String, String> config = mongoKafka("collection=items");
+    insert("items", 1);
+    run(config, 1);
+    List<String> ofCollectionStream = new ArrayList<>();
+    try (MongoCursor<ChangeStreamDocument<Document>> stream =
+        collection("items").watch().cursor()) {
+      mongo().client().getDatabase(database).drop();
+      stream.forEachRemaining(it -> ofCollectionStream.add(it.getOperationTypeString()));
+    }
+    insert("items", 2);
+    worker.pollUntil(() -> records("items").size() == 2);
+
+    assertThat(ofCollectionStream).containsExactly("drop", "invalidate");
+    assertThat(worker.records().toString()).doesNotContain("dropDatabase");
+  }
+}

@@ -1,0 +1,125 @@
+package dev.millrace.connect;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.connect.debezium.DebeziumSourceConnector;
+import dev.millrace.lab.Lab;
+import dev.millrace.lab.OtherConnector;
+import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.NeedsServers;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import org.apache.kafka.connect.source.SourceRecord;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A connector starts where the replaced one would, also after the user has changed its keys. */
+@NeedsServers
+@GuardsData
+class TakeoverTest extends SwitchFixture {
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void continuesWhereDebezium2Stopped(boolean namesReplicaSet) throws InterruptedException {
+    Map<String, String> config =
+        debezium("heartbeat.interval.ms=0 poll.interval.ms=10 tombstones.on.delete=false");
+    if (!namesReplicaSet) {
+      config.put(
+          "mongodb.connection.string",
+          "mongodb://127.0.0.1:%1$d,localhost:%1$d".formatted(Lab.mongo().port(0)));
+    }
+    insert("items", 1);
+    try (OtherConnector old = OtherConnector.debezium2(config, Map.of())) {
+      old.take(1);
+      insert("items", 2);
+      SourceRecord last = old.take(1).getLast();
+      assertThat(last.sourcePartition().keySet()).containsExactly("rs", "server_id");
+      worker.offsets().put(last.sourcePartition(), last.sourceOffset());
+    }
+    insert("items", 3);
+    insert("others", 1);
+    collection("items").deleteOne(new Document("_id", 1));
+
+    run(config, 3);
+    deliver("items", 4);
+
+    assertThat(ids("items")).containsExactly(3, 1, 4);
+    assertThat(log()).doesNotContain("MR-CONNECT-OFFSET");
+  }
+
+  @Test
+  void aStartWithoutAnOldOffsetSaysSo() {
+    run(debezium("snapshot.mode=never"), 1);
+    assertThat(log()).contains("MR-CONNECT-OFFSET", "publishes no earlier changes", "server_id=a");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"topic.prefix, 1", "offset.partition.name, 2"})
+  void aNewNameStartsFromScratchAndAFormerOneContinues(String key, int tasks) {
+    Map<String, String> first =
+        key.equals("topic.prefix") ? debezium("") : mongoKafka("startup.mode=copy_existing");
+    Map<String, String> renamed = new HashMap<>(first);
+    renamed.put(key, "b");
+    insert("items", 1);
+    insert("others", 1);
+    run(first, tasks);
+
+    run(renamed, tasks);
+    run(renamed, 1);
+    deliver("items", 2);
+    assertThat(ids("items")).containsExactly(1, 1, 2);
+
+    run(first, tasks);
+    deliver("items", 3);
+    assertThat(ids("items")).containsExactly(1, 1, 2, 2, 3);
+    assertThat(ids("others")).containsExactly(1, 1);
+  }
+
+  @Test
+  void aRequestForASnapshotAppliesOnceUnderANewName() {
+    insert("items", 1);
+    run(debezium(""), 1);
+    run(debezium("topic.prefix=b"), 1);
+    worker.offsets().put(Map.of("collection", database + ".items"), Map.of("snapshot", "again"));
+    run(debezium("topic.prefix=b"), 1);
+    run(debezium("topic.prefix=b"), 1);
+    deliver("items", 2);
+    assertThat(ids("items")).containsExactly(1, 1, 1, 2);
+  }
+
+  @Test
+  void anotherHostLosesNoChange() {
+    run(mongoKafka(""), 1);
+    worker.stopTasks();
+    insert("items", 1);
+    run(mongoKafka("connection.uri=" + mongo().uri().replace("127.0.0.1", "localhost")), 1);
+    deliver("items", 2);
+    assertThat(ids("items")).containsExactly(1, 2);
+  }
+
+  @Test
+  void aSnapshotModeHasNoEffectOnceThereIsAnOffset() {
+    insert("items", 1);
+    run(mongoKafka(""), 1);
+    run(mongoKafka("startup.mode=copy_existing"), 1);
+    run(
+        mongoKafka("startup.mode=copy_existing pipeline=[{$match:{'fullDocument._id':{$gt:0}}}]"),
+        1);
+    deliver("items", 2);
+    assertThat(ids("items")).containsExactly(2);
+    assertThat(log()).contains("publishes no existing documents");
+  }
+
+  @Test
+  void theOffsetOfAReplacedConnectorCanBeDeleted() {
+    assertThat(
+            new DebeziumSourceConnector()
+                .alterOffsets(
+                    debezium(""),
+                    Collections.singletonMap(Map.of("rs", "rs0", "server_id", "a"), null)))
+        .isTrue();
+  }
+}
