@@ -5,16 +5,15 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Event;
-import dev.millrace.model.Failure;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.internal.ForwardingSource;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.table.RowKey;
-import java.time.Duration;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Objects;
@@ -73,13 +72,7 @@ public final class ResumedOpener implements SourceOpener {
   private static Checkpoint withFullScope(
       Checkpoint stored, String fullScope, boolean isFromOtherRun) {
     boolean isSame = stored.scope().equals(scope(fullScope)) && !isFromOtherRun;
-    return new Checkpoint(
-        stored.position(),
-        stored.term(),
-        stored.deployment(),
-        isSame ? fullScope : "",
-        stored.mark(),
-        stored.copy());
+    return stored.withScope(isSame ? fullScope : "");
   }
 
   @Override
@@ -87,8 +80,7 @@ public final class ResumedOpener implements SourceOpener {
     return mongo.copying(edits);
   }
 
-  private static final class Resumed implements Source {
-    private final Source source;
+  static final class Resumed extends ForwardingSource {
     private final String scope;
     private final DeliveredChanges delivered;
 
@@ -98,27 +90,12 @@ public final class ResumedOpener implements SourceOpener {
     private volatile boolean isPastEnd;
 
     Resumed(Source source, String scope, DeliveredChanges delivered) {
-      this.source = source;
+      super(source);
       this.scope = scope;
       this.delivered = delivered;
       Position last = delivered.end();
       this.end = last == null ? source.opened() : last;
       this.isPastEnd = last == null;
-    }
-
-    @Override
-    public Position opened() {
-      return source.opened();
-    }
-
-    @Override
-    public Duration idleDelay() {
-      return source.idleDelay();
-    }
-
-    @Override
-    public String deployment() {
-      return source.deployment();
     }
 
     @Override
@@ -128,27 +105,12 @@ public final class ResumedOpener implements SourceOpener {
 
     @Override
     public Batch poll(long waitMillis) {
-      Batch batch = source.poll(waitMillis);
+      Batch batch = super.poll(waitMillis);
       return isPastEnd ? batch : new Remaining(batch);
     }
 
-    @Override
-    public void keepAlive() {
-      source.keepAlive();
-    }
-
-    @Override
-    public Optional<Failure> silence() {
-      return source.silence();
-    }
-
-    @Override
-    public void close() {
-      source.close();
-    }
-
     /** A batch without the changes that earlier tasks delivered. */
-    private final class Remaining implements Batch {
+    final class Remaining implements Batch {
       private final Batch batch;
 
       Remaining(Batch batch) {

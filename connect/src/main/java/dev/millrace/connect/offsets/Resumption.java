@@ -5,6 +5,7 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
+import dev.millrace.model.Landmark;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
@@ -198,9 +199,7 @@ public record Resumption(
             : CopyState.NONE;
     return new Resumption(
         Optional.empty(),
-        Optional.of(
-            new Checkpoint(
-                oldest.position(), merger.term, oldest.deployment(), stored.scope(), "", snapshot)),
+        Optional.of(oldest.in(merger.term).withScope(stored.scope()).with(snapshot)),
         newestDelivered == null || newestDelivered.compareTo(oldest.position()) <= 0
             ? new DeliveredChanges(oldest.position(), Map.of(), null)
             : delivered,
@@ -210,6 +209,9 @@ public record Resumption(
   /** Combines the checkpoints of several runs. */
   private static final class CheckpointMerger {
     private @Nullable Checkpoint oldest;
+
+    /** The latest landmark of the runs. A restore that undoes any of them undoes this one too. */
+    private @Nullable Landmark landmark;
 
     /** The highest term of the runs. */
     private Term term = Term.NONE;
@@ -241,6 +243,10 @@ public record Resumption(
         oldest = it;
       }
       term = it.term().compareTo(term) > 0 ? it.term() : term;
+      Landmark reached = it.landmark();
+      if (reached != null) {
+        landmark = landmark == null ? reached : landmark.orLater(reached);
+      }
       takesSnapshots |= it.copy().active();
       hasListedCollections &= run.hasListedCollections();
       revision = Math.max(revision, it.copy().revision());
@@ -248,11 +254,12 @@ public record Resumption(
       lastConsistentTime = ClusterTime.later(lastConsistentTime, it.copy().committed());
     }
 
+    /** Returns the checkpoint with the oldest position, and with the latest landmark. */
     Checkpoint oldest() {
       if (oldest == null) {
         throw new IllegalStateException("no run to merge");
       }
-      return oldest;
+      return landmark == null ? oldest : oldest.reaching(landmark);
     }
   }
 }
