@@ -15,6 +15,7 @@ import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Span;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
+import dev.millrace.source.mongo.Scope;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -114,7 +115,8 @@ final class CollectionWatch implements AutoCloseable {
     }
     return TaskShare.of(
         new CollectionSpread(sizes, divided, together)
-            .assign(tasks, catchAll == null ? List.of() : groups(offsets, catchAll)),
+            .assign(
+                tasks, catchAll == null ? List.of() : groups(offsets, catchAll, followed.scope())),
         divided);
   }
 
@@ -159,10 +161,12 @@ final class CollectionWatch implements AutoCloseable {
         .isPresent();
   }
 
-  /** Reconstructs from the stored offsets which collections shared a task. */
-  private List<Set<Namespace>> groups(OffsetStorageReader offsets, Pointer.CatchAll catchAll) {
+  /** Reconstructs from the stored offsets which of the followed collections shared a task. */
+  private List<Set<Namespace>> groups(
+      OffsetStorageReader offsets, Pointer.CatchAll catchAll, Scope followed) {
     Set<Namespace> names = new HashSet<>(catchAll.excluded());
     names.removeAll(divided.names());
+    names.removeIf(name -> !followed.includes(name));
     Map<Map<String, String>, Map<String, Object>> found =
         offsets.offsets(names.stream().map(Pointer::partition).toList());
     Map<String, Set<Namespace>> groups = new TreeMap<>();

@@ -25,7 +25,9 @@ class SelectionTest extends SwitchFixture {
   @Test
   void expressionsSelectSnapshotsChangesAndRenamedCollections() {
     List.of("items", "items_old", "log1", "staged").forEach(name -> insert(name, 1));
-    Map<String, String> config = debezium("collection.include.list=DB.Items*|DB.log\\d,DB.typo");
+    Map<String, String> config =
+        debezium(
+            "collection.include.list=DB.Items*|DB.log\\d,DB.typo database.include.list=DB,shpo");
     run(config, 2);
     run(config, 1);
     collection("staged").renameCollection(collection("log2").getNamespace());
@@ -35,7 +37,10 @@ class SelectionTest extends SwitchFixture {
 
     assertThat(Stream.of("items", "items_old", "log1", "log2", "log3").map(this::ids))
         .containsExactly(List.of(1, 2), List.of(), List.of(1), List.of(1), List.of(2));
-    assertThat(log()).contains("typo` in `collection.include.list` selects no existing collection");
+    assertThat(log())
+        .contains(
+            "typo` in `collection.include.list` selects no existing collection",
+            "`shpo` in `database.include.list`");
   }
 
   @Test
@@ -119,5 +124,20 @@ class SelectionTest extends SwitchFixture {
 
     assertThat(ofCollectionStream).containsExactly("drop", "invalidate");
     assertThat(worker.records().toString()).doesNotContain("dropDatabase");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"collection.exclude.list=DB.[a-e]", "collection.include.list=DB.[f-h]"})
+  void noTaskKeepsACollectionThatTheListsNoLongerSelect(String list) {
+    List<String> unwanted = List.of("a", "b", "c", "d", "e");
+    Stream.concat(unwanted.stream(), Stream.of("f", "g", "h")).forEach(name -> insert(name, 1));
+    run(debezium(""), 3);
+    worker.stopTasks();
+    unwanted.forEach(name -> insert(name, 2));
+
+    run(debezium(list), 3);
+    List.of("f", "g", "h").forEach(name -> deliver(name, 2));
+
+    assertThat(unwanted).map(this::ids).containsOnly(List.of(1));
   }
 }

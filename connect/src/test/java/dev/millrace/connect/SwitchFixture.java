@@ -115,7 +115,9 @@ abstract class SwitchFixture {
   }
 
   List<SourceRecord> records(String collection) {
-    return worker.records().stream().filter(it -> it.topic().endsWith("." + collection)).toList();
+    return worker.records().stream()
+        .filter(it -> it.topic().endsWith(database + "." + collection))
+        .toList();
   }
 
   List<Integer> ids(String collection) {

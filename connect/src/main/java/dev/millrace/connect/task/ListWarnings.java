@@ -13,7 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Compares Debezium's include and exclude lists with the collections that MongoDB has. */
 final class ListWarnings {
@@ -79,14 +81,27 @@ final class ListWarnings {
   }
 
   private static List<Warning> ofUnusedExpressions(NameExpressions lists, Set<Namespace> selected) {
-    return lists.collections().stream()
-        .filter(it -> selected.stream().map(Namespace::toString).noneMatch(it.asMatchPredicate()))
+    return Stream.concat(
+            unused(
+                "database.include.list",
+                lists.databases(),
+                selected.stream().map(Namespace::database).toList()),
+            unused(
+                "collection.include.list",
+                lists.collections(),
+                selected.stream().map(Namespace::toString).toList()))
+        .toList();
+  }
+
+  private static Stream<Warning> unused(String key, List<Pattern> list, List<String> names) {
+    return list.stream()
+        .filter(it -> names.stream().noneMatch(it.asMatchPredicate()))
         .map(it ->
             Warning.of(
                     "MR-SOURCE-ABSENT",
-                    "`{}` in `collection.include.list` selects no existing collection",
-                    it.pattern())
-                .advice("Check its spelling, and the other lists"))
-        .toList();
+                    "`{}` in `{setting}` selects no existing collection",
+                    it.pattern(),
+                    key)
+                .advice("Check its spelling, and the other lists"));
   }
 }

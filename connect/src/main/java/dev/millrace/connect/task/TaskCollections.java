@@ -10,6 +10,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The collections that are assigned to a task. The last task is the catch-all task: it follows all
@@ -57,6 +58,14 @@ public record TaskCollections(boolean isCatchAll, Set<Namespace> names) implemen
       changed.removeAll(divided);
     }
     return new TaskCollections(isCatchAll, changed);
+  }
+
+  /** Returns this assignment without the collections that the connector does not follow. */
+  TaskCollections within(Scope scope) {
+    return isCatchAll
+        ? this
+        : new TaskCollections(
+            false, names.stream().filter(scope::includes).collect(Collectors.toSet()));
   }
 
   @Override

@@ -62,7 +62,7 @@ public record TaskShare(
     Set<Namespace> names =
         effective.names().stream().filter(scope::includes).collect(Collectors.toSet());
     List<PipelineScope> pipelines = new ArrayList<>();
-    TaskCollections whole = collections.without(names);
+    TaskCollections whole = collections.without(names).within(scope);
     if (whole.isCatchAll() || !whole.names().isEmpty()) {
       pipelines.add(whole);
     }
