@@ -12,17 +12,24 @@ public final class ConnectAdvice {
   private static final String RESTART = "send `POST /connectors/NAME/restart?includeTasks=true`";
 
   private static final String RESET =
-      "To start from scratch, stop the connector, send `DELETE /connectors/NAME/offsets`, and resume it. Consumers then miss the changes in between, and get the present documents only if the connector takes a snapshot.";
+      "To start from scratch, stop the connector, send `DELETE /connectors/NAME/offsets`, and resume it. Consumers then miss the changes in between, and get the present documents only if the connector takes a snapshot."
+          + " If Millrace 1.2 or older has run it with Debezium's keys, read the upgrade guide first: its lists and heartbeats change.";
 
   private static final Map<String, String> ACTIONS =
       Map.ofEntries(
-          Map.entry("MR-HISTORY-LOST", RESET + " Then make the oplog larger."),
+          Map.entry("MR-HISTORY-LOST", "Make the oplog larger. " + RESET),
           Map.entry("MR-SOURCE-RESTORED", RESET),
           Map.entry("MR-POSITION-INVALID", RESET),
           Map.entry("MR-STATE-UNREADABLE", RESET),
           Map.entry("MR-POSITION-FOREIGN", "Correct the URI, or restore MongoDB. " + RESET),
           Map.entry("MR-POSITION-FUTURE", "Correct the URI or the start time. " + RESET),
           Map.entry("MR-SOURCE-UNINITIATED", "Run `rs.initiate()` in mongosh."),
+          Map.entry(
+              "MR-OUT-OF-MEMORY",
+              "Restart the worker with more, for example `KAFKA_HEAP_OPTS=-Xmx4g`."),
+          Map.entry(
+              "MR-INTERNAL",
+              "Report it with the stack trace from the worker's log. Then " + RESTART + "."),
           Map.entry("MR-SOURCE-VERSION", "Upgrade MongoDB."),
           Map.entry("MR-EVENT-TOO-LARGE", "Upgrade to MongoDB 6.0.9 or newer."),
           Map.entry(
@@ -33,11 +40,12 @@ public final class ConnectAdvice {
       Map.of(
           "run `millrace restart`", RESTART,
           "`millrace check --initiate`, or ", "",
-          "set `snapshot: initial`", "switch the connector's snapshot on, and delete its offsets",
+          "set `snapshot: initial`",
+              "switch the connector's snapshot on, and request one in its offsets",
           "`source.secondary_reads` to snapshots or all (in Kafka Connect: `secondary.reads`)",
               "`secondary.reads` to snapshots or all",
           "`secondary_reads`", "`secondary.reads`",
-          "`secondary_reads: snapshots`", "`secondary.reads=snapshots`",
+          "`secondary_reads: ", "`secondary.reads=",
           "`scan_limit`", "`scan.limit.*`",
           "`full_document` or `pre_images`", "the connector",
           ", and set `full_document: post_image_when_available`",

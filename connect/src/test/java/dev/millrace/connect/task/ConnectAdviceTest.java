@@ -24,6 +24,8 @@ class ConnectAdviceTest {
     "MR-SOURCE-STANDALONE, --replSet",
     "MR-SOURCE-IMAGE-MISSING, collMod",
     "MR-SOURCE-EVENT, Report it",
+    "MR-OUT-OF-MEMORY, KAFKA_HEAP_OPTS",
+    "MR-INTERNAL, POST /connectors/NAME/restart",
   })
   void anErrorAdvisesOnlyWhatConnectHas(String code, String advice) {
     assertThat(ConnectAdvice.explain(Failure.fatal(code, "it failed").failure()))
