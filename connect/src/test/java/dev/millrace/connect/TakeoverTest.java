@@ -9,6 +9,7 @@ import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.bson.Document;
@@ -121,5 +122,28 @@ class TakeoverTest extends SwitchFixture {
                     debezium(""),
                     Collections.singletonMap(Map.of("rs", "rs0", "server_id", "a"), null)))
         .isTrue();
+  }
+
+  @Test
+  void aRequestForSnapshotsLosesNoDeleteOfAnyTask() {
+    List<String> names = List.of("a", "b", "c");
+    names.forEach(name -> insert(name, 1));
+    Map<String, String> config = mongoKafka("startup.mode=copy_existing");
+    run(config, 3);
+    // Releases up to 1.2 stored no copies of pointers, so a start must add them.
+    worker.offsets().keySet().removeIf(partition -> partition.containsKey("copy_of"));
+    run(config, 3);
+    worker.stopTasks();
+    for (String name : names) {
+      collection(name).deleteMany(new Document());
+      worker
+          .offsets()
+          .put(Map.of("collection", database + "." + name), Map.of("snapshot", "again"));
+    }
+
+    run(config, 3);
+    names.forEach(name -> deliver(name, 2));
+
+    assertThat(names).map(this::ids).containsOnly(List.of(1, 1, 2));
   }
 }

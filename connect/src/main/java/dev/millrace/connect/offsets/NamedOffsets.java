@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class NamedOffsets implements OffsetStorageReader {
   private static final String SEPARATOR = "@";
-  private static final Set<String> POINTERS = Set.of(Pointer.COLLECTION, Pointer.MOVED);
+  private static final Set<String> POINTERS =
+      Set.of(Pointer.COLLECTION, Pointer.MOVED, Pointer.COPY);
 
   /** Replaces a request for a snapshot. Every real pointer is later. */
   private static final Pointer ANSWERED = new Pointer("", 0);

@@ -10,13 +10,15 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /** Validates the offsets that a user sends with {@code PATCH /connectors/NAME/offsets}. */
 public final class OffsetRequest {
-  private static final String EXAMPLE =
+  /** An entry that requests a snapshot. */
+  public static final String EXAMPLE =
       "{\"partition\": {\"collection\": \"shop.orders\"}, \"offset\": {\"snapshot\": \"again\"}}";
 
   /** Source partition keys that a user sends only to restore a backup of the offsets. */
   private static final Set<String> RESTORED =
       Set.of(
           Pointer.MOVED,
+          Pointer.COPY,
           RunEntries.SNAPSHOTS,
           RunEntries.DELIVERED,
           TaskNames.TASK,

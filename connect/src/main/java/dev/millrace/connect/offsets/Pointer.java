@@ -31,6 +31,7 @@ public record Pointer(String run, long since) {
 
   static final String COLLECTION = "collection";
   static final String MOVED = "moved";
+  static final String COPY = "copy_of";
   static final String RUN = "run";
   static final String SNAPSHOT = "snapshot";
   static final String SINCE = "since";
@@ -89,6 +90,15 @@ public record Pointer(String run, long since) {
    */
   public static Map<String, String> movedPartition(Namespace namespace) {
     return Map.of(MOVED, namespace.toString());
+  }
+
+  /**
+   * Returns the source partition with a copy of a collection's pointer. A request for a snapshot
+   * overwrites the original, but the task still needs the position, because a snapshot has no
+   * deletes.
+   */
+  public static Map<String, String> copyPartition(Namespace namespace) {
+    return Map.of(COPY, namespace.toString());
   }
 
   /** Returns the later pointer; null if both are null. */

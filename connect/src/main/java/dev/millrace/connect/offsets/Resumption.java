@@ -83,6 +83,7 @@ public record Resumption(
    * @param pointers the pointers that were stored for individual collections
    * @param catchAll the pointer of the last catch-all task
    * @param runs the stored runs, by id
+   * @param copies the {@linkplain Pointer#copyPartition copies} of the pointers
    */
   public record Stored(
       Set<Namespace> names,
@@ -90,12 +91,27 @@ public record Resumption(
       String scope,
       Map<Namespace, Pointer> pointers,
       Pointer.@Nullable CatchAll catchAll,
-      Map<String, Run> runs) {
+      Map<String, Run> runs,
+      Map<Namespace, Pointer> copies) {
+    /** Creates offsets without copies of the pointers. */
+    public Stored(
+        Set<Namespace> names,
+        boolean isCatchAll,
+        String scope,
+        Map<Namespace, Pointer> pointers,
+        Pointer.@Nullable CatchAll catchAll,
+        Map<String, Run> runs) {
+      this(names, isCatchAll, scope, pointers, catchAll, runs, Map.of());
+    }
 
-    /** Returns the newest pointer for a collection; null if it never had a task. */
+    boolean hasSnapshotRequest(Namespace name) {
+      return Pointer.SNAPSHOT_AGAIN.equals(pointers.get(name));
+    }
+
+    /** Returns the newest pointer to a run of a collection; null if there is none. */
     @Nullable Pointer pointer(Namespace name) {
       return Pointer.later(
-          pointers.get(name),
+          Pointer.later(hasSnapshotRequest(name) ? null : pointers.get(name), copies.get(name)),
           catchAll != null && catchAll.scope().includes(name) ? catchAll.pointer() : null);
     }
 
@@ -125,9 +141,10 @@ public record Resumption(
     boolean hasNewCollection = false;
     for (Namespace name : stored.names()) {
       Pointer pointer = stored.pointer(name);
-      if (Pointer.SNAPSHOT_AGAIN.equals(pointer)) {
+      if (stored.hasSnapshotRequest(name)) {
         snapshotRequests.add(name);
-      } else if (pointer == null || !stored.runs().containsKey(pointer.run())) {
+      }
+      if (pointer == null || !stored.runs().containsKey(pointer.run())) {
         hasNewCollection = true;
       } else {
         runIds.add(pointer.run());

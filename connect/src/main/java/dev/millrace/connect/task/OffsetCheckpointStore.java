@@ -109,21 +109,24 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     Pointer.CatchAll catchAll = readCatchAll();
     Set<Namespace> names = names(collections, reader, catchAll);
     Map<Namespace, Pointer> pointers = pointers(names);
+    Map<Namespace, Pointer> copies = copies(names);
     readSchemas(names);
     Set<String> runs = new HashSet<>();
     pointers.values().forEach(each -> runs.add(each.run()));
+    copies.values().forEach(each -> runs.add(each.run()));
     if (catchAll != null) {
       runs.add(catchAll.pointer().run());
     }
-    Resumption stored =
-        Resumption.of(
-            new Resumption.Stored(
-                names,
-                collections.isCatchAll(),
-                scopeText,
-                pointers,
-                catchAll,
-                RunEntries.read(offsets, runs)));
+    Resumption.Stored all =
+        new Resumption.Stored(
+            names,
+            collections.isCatchAll(),
+            scopeText,
+            pointers,
+            catchAll,
+            RunEntries.read(offsets, runs),
+            copies);
+    Resumption stored = Resumption.of(all);
     boolean isFirst = stored.checkpoint().isEmpty() && pointers.isEmpty() && catchAll == null;
     Resumption found =
         plan.predecessor()
@@ -133,14 +136,26 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     if (collections.isCatchAll()) {
       state.checkLists();
     }
+    List<Entry> updates = found.run().isPresent() ? state.toStore(missingEntries(all)) : List.of();
     begin(found, run -> initialEntries(collections, run, found, names, catchAll, reader.now()));
-    if (collections.isCatchAll()
-        && catchAll != null
-        && found.run().isPresent()
-        && state.hasNewSettings()) {
-      Entry pointer = new Entry(Pointer.partition(Pointer.CATCH_ALL), catchAll.offset());
-      state.toStore(List.of(pointer)).forEach(queue::store);
+    updates.forEach(queue::store);
+  }
+
+  /**
+   * Returns what a run that continues must store too, for example because an older release began
+   * it.
+   */
+  private List<Entry> missingEntries(Resumption.Stored stored) {
+    Pointer.CatchAll catchAll = stored.catchAll();
+    if (stored.isCatchAll()) {
+      return catchAll != null && state.hasNewSettings()
+          ? List.of(new Entry(Pointer.partition(Pointer.CATCH_ALL), catchAll.offset()))
+          : List.of();
     }
+    return stored.pointers().entrySet().stream()
+        .filter(it -> !it.getValue().equals(stored.copies().get(it.getKey())))
+        .map(it -> new Entry(Pointer.copyPartition(it.getKey()), it.getValue().offset()))
+        .toList();
   }
 
   private Pointer.@Nullable CatchAll readCatchAll() {
@@ -207,6 +222,17 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     return pointers;
   }
 
+  private Map<Namespace, Pointer> copies(Set<Namespace> names) {
+    Map<Map<String, String>, Map<String, Object>> found =
+        offsets.offsets(names.stream().map(Pointer::copyPartition).toList());
+    Map<Namespace, Pointer> copies = new HashMap<>();
+    for (Namespace name : names) {
+      Optional.ofNullable(Pointer.of(found.get(Pointer.copyPartition(name))))
+          .ifPresent(it -> copies.put(name, it));
+    }
+    return copies;
+  }
+
   /**
    * Prefetches the stored schemas of these collections in one call, because the worker reads its
    * offsets topic to the end for each call.
@@ -235,6 +261,7 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     Set<Namespace> named = collections.isCatchAll() ? found.snapshotRequests() : names;
     for (Namespace name : new TreeSet<>(named)) {
       entries.add(new Entry(Pointer.partition(name), pointer.offset()));
+      entries.add(new Entry(Pointer.copyPartition(name), pointer.offset()));
     }
     if (!collections.isCatchAll()) {
       entries.add(TaskNames.of(task, named, before, offsets));

@@ -1,6 +1,7 @@
 package dev.millrace.connect.task;
 
 import dev.millrace.connect.CapturePlan;
+import dev.millrace.connect.offsets.OffsetRequest;
 import dev.millrace.connect.offsets.Resumption;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -91,7 +92,8 @@ record Takeover(CapturePlan plan, CapturePlan.Predecessor predecessor, CopySourc
             "MR-CONNECT-OFFSET",
             "the connector publishes no existing documents for its new mode, because that applies only to a start without an offset")
         .advice(
-            "To take a snapshot, stop the connector, send `DELETE /connectors/NAME/offsets`, and resume it")
+            "To take a snapshot of a collection, stop the connector, send `PATCH /connectors/NAME/offsets` with an entry such as {}, and resume it",
+            OffsetRequest.EXAMPLE)
         .log(Takeover.class);
     return new Resumption(
         stored.run(),
