@@ -139,5 +139,10 @@ class SelectionTest extends SwitchFixture {
     List.of("f", "g", "h").forEach(name -> deliver(name, 2));
 
     assertThat(unwanted).map(this::ids).containsOnly(List.of(1));
+
+    // As with the originals, the changes of the time without the collections stay unpublished.
+    run(debezium("snapshot.mode=no_data"), 1);
+    unwanted.forEach(name -> deliver(name, 3));
+    assertThat(unwanted).map(this::ids).containsOnly(List.of(1, 3));
   }
 }

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * task writes a pointer with that id for its collections. A task that later takes over a collection
  * follows the pointer to find the position.
  *
- * @param run the run's id; empty if the user has requested a new snapshot
+ * @param run the run's id; empty if there is none, as in a request for a new snapshot
  * @param since the 64-bit cluster time at which the run began. If a collection has two pointers,
  *     the later one applies
  */

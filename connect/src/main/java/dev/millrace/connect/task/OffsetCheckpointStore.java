@@ -271,12 +271,28 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
           entries.add(new Entry(Pointer.movedPartition(name), before.pointer().offset()));
         }
       }
+      if (before != null && plan.predecessor().isPresent()) {
+        entries.addAll(forgetUnfollowed(before, now));
+      }
       entries.add(
           new Entry(
               Pointer.partition(Pointer.CATCH_ALL),
               new Pointer.CatchAll(pointer, source.scope()).offset()));
     }
     return entries;
+  }
+
+  /**
+   * Returns pointers without a run for the collections of other tasks that the user no longer
+   * selects. If the user selects one again, the replaced connectors do not publish its changes in
+   * between.
+   */
+  private List<Entry> forgetUnfollowed(Pointer.CatchAll before, long now) {
+    return TaskNames.read(offsets).stream()
+        .filter(before.excluded()::contains)
+        .filter(name -> !plan.source().scope().includes(name))
+        .map(name -> new Entry(Pointer.partition(name), new Pointer("", now).offset()))
+        .toList();
   }
 
   @Override
