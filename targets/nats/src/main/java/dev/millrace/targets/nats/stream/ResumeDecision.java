@@ -124,17 +124,13 @@ public final class ResumeDecision {
   }
 
   /**
-   * Builds a checkpoint from a message's position and term. The id of the source ({@code
-   * deployment}) and the fingerprint of the replicated collections ({@code scope}) come from the
-   * stored checkpoint.
+   * Moves the stored checkpoint to a message's position and term. The message does not show whether
+   * the target is exact there.
    */
   private Checkpoint checkpointAt(Position position, Term term) {
-    return new Checkpoint(
-        position,
-        term,
-        stored.map(Checkpoint::deployment).orElse(""),
-        stored.map(Checkpoint::scope).orElse(""),
-        "");
+    return stored
+        .map(it -> it.at(position).in(term).withExactness(null))
+        .orElseGet(() -> new Checkpoint(position, term, "", "", ""));
   }
 
   /**

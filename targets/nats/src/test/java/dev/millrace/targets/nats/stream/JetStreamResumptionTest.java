@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Landmark;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
 import dev.millrace.targets.nats.JetStreamFixture;
@@ -62,6 +63,17 @@ class JetStreamResumptionTest {
     Checkpoint found = decide(checkpoint(9, 4, PRESENT.at(16)), tail).orElseThrow();
     assertThat(found.position()).isEqualTo(Samples.position(3));
     assertThat(found.mark()).isEqualTo(PRESENT.toText());
+  }
+
+  @Test
+  void keepsTheStoredSettingsAndLandmarkAfterAPartialBatch() {
+    Checkpoint stored =
+        checkpoint(2, 2, PRESENT.at(9))
+            .withSettings("sink.json=plain")
+            .reaching(new Landmark(1, "shop"));
+    LastMessage.Partial tail = new LastMessage.Partial(10, Samples.position(3), new Term(2));
+    assertThat(decide(stored, tail))
+        .contains(stored.at(Samples.position(3)).marked(PRESENT.toText()));
   }
 
   @Test
