@@ -170,6 +170,20 @@
                   </oldVersion>
                 </configuration>
               </execution>
+              <execution>
+                <id>callers-b59a5f04</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${project.basedir}/src/api/millrace-core-b59a5f04.jar</path>
+                    </file>
+                  </oldVersion>
+                </configuration>
+              </execution>
               <!-- These are implemented by others too, so a new method needs a default. -->
               <execution>
                 <id>implementers-53cccbb</id>
@@ -518,6 +532,73 @@
                   <oldVersion>
                     <file>
                       <path>${project.basedir}/src/api/millrace-core-1fc6525d.jar</path>
+                    </file>
+                  </oldVersion>
+                  <parameter>
+                    <includes>
+                      <include>dev.millrace.checkpoint.AuditStore</include>
+                      <include>dev.millrace.checkpoint.CheckpointStore</include>
+                      <include>dev.millrace.codes.CodeSection</include>
+                      <include>dev.millrace.deadletters.DeadLetterStore</include>
+                      <include>dev.millrace.deadletters.RetriedDocuments$Pages</include>
+                      <include>dev.millrace.embedded.BatchHandler</include>
+                      <include>dev.millrace.ha.Leadership</include>
+                      <include>dev.millrace.ha.Leadership$Lead</include>
+                      <include>dev.millrace.ha.RosterStore</include>
+                      <include>dev.millrace.model.Batch</include>
+                      <include>dev.millrace.model.Probe</include>
+                      <include>dev.millrace.sink.BufferingSink</include>
+                      <include>dev.millrace.sink.CountingParcel</include>
+                      <include>dev.millrace.sink.DeadLetterSink</include>
+                      <include>dev.millrace.sink.Delivery</include>
+                      <include>dev.millrace.sink.Parcel</include>
+                      <include>dev.millrace.sink.Sink</include>
+                      <include>dev.millrace.sink.SinkDefaults</include>
+                      <include>dev.millrace.sink.SuspendingSink</include>
+                      <include>dev.millrace.sink.TableSink</include>
+                      <include>dev.millrace.source.CopySource</include>
+                      <include>dev.millrace.source.Source</include>
+                      <include>dev.millrace.source.SourceOpener</include>
+                      <include>dev.millrace.source.SourceOpener$Connecting</include>
+                      <include>dev.millrace.source.Tables</include>
+                      <include>dev.millrace.source.Tables$Ordered</include>
+                      <include>dev.millrace.table.DeclaredTypes</include>
+                      <include>dev.millrace.table.DocumentJson</include>
+                      <include>dev.millrace.table.Proofs</include>
+                      <include>dev.millrace.table.Proofs$Changes</include>
+                      <include>dev.millrace.table.Proofs$Doubts</include>
+                      <include>dev.millrace.table.RowBatches$Reader</include>
+                      <include>dev.millrace.table.TableUpgrade</include>
+                      <include>dev.millrace.table.TableView</include>
+                      <include>dev.millrace.table.TableView$Shown</include>
+                      <include>dev.millrace.targets.ColumnTarget</include>
+                      <include>dev.millrace.targets.Cutover</include>
+                      <include>dev.millrace.targets.Cutover$WriteBlock</include>
+                      <include>dev.millrace.targets.DeadLetterTarget</include>
+                      <include>dev.millrace.targets.MovableTarget</include>
+                      <include>dev.millrace.targets.PositionFile</include>
+                      <include>dev.millrace.targets.RebuildableTarget</include>
+                      <include>dev.millrace.targets.RebuildableTarget$Rebuild</include>
+                      <include>dev.millrace.targets.Target</include>
+                      <include>dev.millrace.targets.TargetDefaults</include>
+                      <include>dev.millrace.targets.TargetType</include>
+                      <include>dev.millrace.targets.TransactionalTarget</include>
+                      <include>dev.millrace.targets.VerifiableTarget</include>
+                    </includes>
+                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  </parameter>
+                </configuration>
+              </execution>
+              <execution>
+                <id>implementers-b59a5f04</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${project.basedir}/src/api/millrace-core-b59a5f04.jar</path>
                     </file>
                   </oldVersion>
                   <parameter>

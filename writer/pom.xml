@@ -114,6 +114,28 @@
                   </parameter>
                 </configuration>
               </execution>
+              <execution>
+                <id>callers-b59a5f04</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${project.basedir}/src/api/millrace-writer-b59a5f04.jar</path>
+                    </file>
+                  </oldVersion>
+                  <parameter>
+                    <includes>
+                      <include>dev.millrace.writer.storage.Blame</include>
+                      <include>dev.millrace.writer.storage.RowBatch</include>
+                      <include>dev.millrace.writer.storage.StaleRows</include>
+                      <include>dev.millrace.writer.storage.Turns</include>
+                    </includes>
+                  </parameter>
+                </configuration>
+              </execution>
               <!-- Plugins implement these, so a new method also needs a default. -->
               <execution>
                 <id>implementers-c7fd6c4b</id>
@@ -171,6 +193,29 @@
                   <oldVersion>
                     <file>
                       <path>${project.basedir}/src/api/millrace-writer-1fc6525d.jar</path>
+                    </file>
+                  </oldVersion>
+                  <parameter>
+                    <includes>
+                      <include>dev.millrace.writer.TableTarget</include>
+                      <include>dev.millrace.writer.TargetWithTables</include>
+                      <include>dev.millrace.writer.storage.TableStorage</include>
+                      <include>dev.millrace.writer.storage.UserTables</include>
+                    </includes>
+                    <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                  </parameter>
+                </configuration>
+              </execution>
+              <execution>
+                <id>implementers-b59a5f04</id>
+                <phase>verify</phase>
+                <goals>
+                  <goal>cmp</goal>
+                </goals>
+                <configuration>
+                  <oldVersion>
+                    <file>
+                      <path>${project.basedir}/src/api/millrace-writer-b59a5f04.jar</path>
                     </file>
                   </oldVersion>
                   <parameter>
