@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
@@ -16,6 +17,7 @@ import com.tngtech.archunit.lang.ArchRule;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
+import dev.millrace.testing.Forwarding;
 import dev.millrace.testing.Repository;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -172,6 +174,22 @@ class ArchitectureTest {
           .ignoreDependency(
               resideInAPackage("dev.millrace.source.mongo"),
               resideInAPackage("dev.millrace.source.mongo.internal.."));
+
+  /** The tests of wrappers cannot demand a side interface that {@link Forwarding} does not list. */
+  @ArchTest
+  static void everySideInterfaceIsListed(JavaClasses program) {
+    List<String> unlisted = new ArrayList<>();
+    Forwarding.SIDES.forEach((type, sides) ->
+        program.get(type).getAllSubclasses().stream()
+            .flatMap(it -> it.getAllRawInterfaces().stream())
+            .filter(it ->
+                it.getPackageName().startsWith("dev.millrace")
+                    && !it.getInstanceofChecksWithTypeOfSelf().isEmpty())
+            .map(JavaClass::reflect)
+            .filter(it -> !it.isAssignableFrom(type) && !sides.contains(it))
+            .forEach(it -> unlisted.add(it.getName() + " of " + type.getSimpleName())));
+    assertThat(unlisted).as("missing in Forwarding.SIDES").isEmpty();
+  }
 
   @ArchTest
   static final ArchRule onlyTheEngineUsesItsInternals =

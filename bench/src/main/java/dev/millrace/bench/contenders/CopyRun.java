@@ -145,7 +145,8 @@ final class CopyRun implements Contender {
   private void run(Scenario scenario, Target target) {
     Lags lags = new Lags();
     boolean marked = scenario.task() == Scenario.Task.COPY_WHILE_WRITING;
-    Supplier<Sink> sink = marked ? () -> new MarkedSink(target.sink().get(), lags) : target.sink();
+    Supplier<Sink> sink =
+        marked ? () -> MarkedSink.around(target.sink().get(), lags) : target.sink();
     long delivered =
         toTheEnd(
             Plans.plan(scenario, sink, target.store(), new StartFrom.Now(), snapshotOnly(readers)));

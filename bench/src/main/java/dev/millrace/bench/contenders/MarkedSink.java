@@ -5,62 +5,42 @@ import dev.millrace.bench.setup.Writer;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
-import dev.millrace.model.Term;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Modifier;
+import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
-import java.util.Optional;
-import java.util.Set;
+import java.util.stream.Stream;
 
 /** Wraps a sink, and records for each marked write how long it took until it was stored. */
-final class MarkedSink implements Sink {
+final class MarkedSink {
   private static final byte[] MARK = Writer.MARK.getBytes(StandardCharsets.US_ASCII);
 
-  private final Sink sink;
-  private final Lags lags;
+  private MarkedSink() {}
 
-  MarkedSink(Sink sink, Lags lags) {
-    this.sink = sink;
-    this.lags = lags;
-  }
-
-  @Override
-  public Optional<Checkpoint> fence(Term term, Optional<Checkpoint> stored) {
-    return sink.fence(term, stored);
-  }
-
-  @Override
-  public boolean keepsCheckpoint() {
-    return sink.keepsCheckpoint();
-  }
-
-  @Override
-  public boolean movesRenamed() {
-    return sink.movesRenamed();
-  }
-
-  @Override
-  public boolean copiesBeside(Namespace namespace) {
-    return sink.copiesBeside(namespace);
-  }
-
-  @Override
-  public Set<Namespace> collections() {
-    return sink.collections();
-  }
-
-  @Override
-  public Parcel newParcel() {
-    return new Marked(sink.newParcel(), lags);
-  }
-
-  @Override
-  public void close() {
-    sink.close();
+  /** The result has the sink's interfaces, so that the engine treats it as it treats the sink. */
+  static Sink around(Sink sink, Lags lags) {
+    Class<?>[] interfaces =
+        Stream.<Class<?>>iterate(sink.getClass(), it -> it != Object.class, Class::getSuperclass)
+            .flatMap(it -> Stream.of(it.getInterfaces()))
+            .filter(it -> Modifier.isPublic(it.getModifiers()))
+            .distinct()
+            .toArray(Class<?>[]::new);
+    InvocationHandler handler =
+        (proxy, method, arguments) -> {
+          try {
+            Object result = method.invoke(sink, arguments);
+            return result instanceof Parcel batch ? new Marked(batch, lags) : result;
+          } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+          }
+        };
+    return (Sink) Proxy.newProxyInstance(sink.getClass().getClassLoader(), interfaces, handler);
   }
 
   private static final class Marked implements Parcel {

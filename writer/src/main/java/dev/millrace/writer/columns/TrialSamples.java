@@ -1,6 +1,7 @@
 package dev.millrace.writer.columns;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.ColumnType;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * Caches a sample of each collection's documents for {@code millrace check}, which tests the target
@@ -82,5 +84,20 @@ public final class TrialSamples implements DeclaredTypes {
   @Override
   public boolean omitsDeletes() {
     return source.omitsDeletes();
+  }
+
+  @Override
+  public Set<String> geoPaths(Namespace namespace) {
+    return source.geoPaths(namespace);
+  }
+
+  @Override
+  public boolean readsDatabase(String name) {
+    return source.readsDatabase(name);
+  }
+
+  @Override
+  public boolean replicates(Namespace namespace, CopyState.Edits edits) {
+    return source.replicates(namespace, edits);
   }
 }

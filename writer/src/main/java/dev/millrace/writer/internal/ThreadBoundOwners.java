@@ -2,9 +2,11 @@ package dev.millrace.writer.internal;
 
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Writer;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.writer.batch.WritingThread;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Runs a store's requests on the sink's writing thread, because calls of a storage must not
@@ -29,6 +31,21 @@ public record ThreadBoundOwners(OwnerStore store, WritingThread thread) implemen
   @Override
   public boolean hasTable(Namespace collection) {
     return thread.call(() -> store.hasTable(collection));
+  }
+
+  @Override
+  public String tableOf(Namespace collection) {
+    return store.tableOf(collection);
+  }
+
+  @Override
+  public Optional<Boolean> isConnected(String otherPipeline) {
+    return thread.call(() -> store.isConnected(otherPipeline));
+  }
+
+  @Override
+  public Optional<Checkpoint> checkpointOf(String otherPipeline) {
+    return thread.call(() -> store.checkpointOf(otherPipeline));
   }
 
   @Override

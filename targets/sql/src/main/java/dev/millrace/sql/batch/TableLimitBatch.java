@@ -80,6 +80,11 @@ public final class TableLimitBatch implements Parcel {
   }
 
   @Override
+  public void sendAhead() {
+    batch.sendAhead();
+  }
+
+  @Override
   public Delivery send(Checkpoint through) {
     return batch.send(through);
   }

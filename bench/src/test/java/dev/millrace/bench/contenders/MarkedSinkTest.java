@@ -1,0 +1,19 @@
+package dev.millrace.bench.contenders;
+
+import dev.millrace.bench.setup.Lags;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sink.Sink;
+import dev.millrace.testing.Forwarding;
+import org.junit.jupiter.api.Test;
+
+class MarkedSinkTest {
+  @Test
+  void forwardsEverything() {
+    Lags lags = new Lags();
+    Forwarding.of(Sink.class, it -> MarkedSink.around(it, lags)).check();
+    Forwarding.of(
+            Parcel.class,
+            it -> MarkedSink.around(Forwarding.stub(Sink.class, it), lags).newParcel())
+        .check();
+  }
+}
