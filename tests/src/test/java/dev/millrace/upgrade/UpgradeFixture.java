@@ -41,7 +41,11 @@ abstract class UpgradeFixture {
   }
 
   void start() {
-    relay = new Relay(released.folder, "upgraded", variables, "run", file("millrace.yaml"));
+    start("millrace.yaml");
+  }
+
+  void start(String configuration) {
+    relay = new Relay(released.folder, "upgraded", variables, "run", file(configuration));
     relay.run();
     variables.put("HTTP_PORT", relay.page().replaceAll(".*:(\\d+)/", "$1"));
   }

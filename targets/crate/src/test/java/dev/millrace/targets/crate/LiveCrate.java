@@ -32,12 +32,18 @@ public final class LiveCrate implements AutoCloseable {
   private static final URI NODE =
       URI.create(Optional.ofNullable(System.getenv("CRATEDB_URL")).orElse("http://localhost:4200"));
 
-  private final String schema = "millrace_" + UUID.randomUUID().toString().replace("-", "");
+  private final String schema;
   private final TcpProxy proxy = TcpProxy.to(NODE.getHost(), NODE.getPort());
   private final CrateClient person;
 
   /** Makes nothing yet. */
   public LiveCrate() {
+    this("millrace_" + UUID.randomUUID().toString().replace("-", ""));
+  }
+
+  /** Uses a schema whose name is fixed. {@link #close} drops its tables too. */
+  public LiveCrate(String schema) {
+    this.schema = schema;
     this.person = new CrateClient(config(NODE, TableOptions.USUAL).settings());
   }
 
