@@ -98,7 +98,10 @@ final class Auditor {
       boolean isNews = !checkpoint.scope().contains(namespace.toString());
       boolean unknown = uuid != null && state == null && !isNews;
       // A newer state of the sink may have ended the suspension that an older one still needs.
-      boolean isOutdated = !checkpoint.equals(durable) && world.sink.wasSuspended(namespace);
+      // It may also have emptied the table for a snapshot.
+      boolean isOutdated =
+          !checkpoint.equals(durable)
+              && (world.sink.wasSuspended(namespace) || world.has(Variation.COPIES_FIRST));
       if (isOutdated || world.sink.isIncomplete(namespace, copy)) {
         continue;
       }
@@ -359,6 +362,12 @@ final class Auditor {
   /** Whether a document's state still was one at some moment after this. */
   private boolean holdsAfter(Doc doc, Namespace namespace, int key, Moment at) {
     if (world.keepsRows() && mongo.at(at).doc(namespace, key) == null) {
+      return true;
+    }
+    // A later rename can bring the rows that another table has kept from a dropped collection.
+    if (world.has(Variation.KEEPS_DROPPED)
+        && !doc.collection.equals(mongo.at(at).uuid(namespace))
+        && isRedefinedAfter(namespace, at)) {
       return true;
     }
     return doc.key == key

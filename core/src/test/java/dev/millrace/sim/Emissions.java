@@ -34,9 +34,9 @@ final class Emissions {
       through = Moment.of(token);
     }
     boolean removes =
-        item instanceof Item.Swept
+        (item instanceof Item.Swept swept && !swept.keepsRows())
             || (item instanceof Item.Row row && row.doc() == null)
-            || (item instanceof Item.Reset && !world.kind.suspends());
+            || (item instanceof Item.Reset reset && !reset.keepsRows() && !world.kind.suspends());
     if (removes && world.isArchive()) {
       throw new Violation(instance + " removes rows of an archive: " + item);
     }
@@ -77,7 +77,9 @@ final class Emissions {
     // Events that the sink left out are emitted again. It checks the order of those that it writes.
     boolean mayRepeat = !row.isCopied() && world.sink.wasSuspended(row.namespace());
     Moment before =
-        row.isCopied() || newest.event.isAfter(newest.copied) ? newest.event : newest.copied;
+        row.isCopied() || world.holdsStream() || newest.event.isAfter(newest.copied)
+            ? newest.event
+            : newest.copied;
     if (!row.version().isAfter(before) && !mayRepeat) {
       throw new Violation("I1: " + instance + " emits " + row + " behind v" + before);
     }
@@ -98,7 +100,10 @@ final class Emissions {
     Doc there = world.mongo.at(place).doc(row.namespace(), row.key());
     Doc doc = row.doc();
     boolean isRightlyAhead =
-        doc != null && doc.from.isAfter(place) && world.readAhead.contains(doc);
+        doc != null
+            && (world.holdsStream()
+                ? doc.to.isAfter(place)
+                : doc.from.isAfter(place) && world.readAhead.contains(doc));
     if (!Objects.equals(there, doc) && !isRightlyAhead) {
       throw new Violation(
           "I2: %s emits %s behind %s, where the source has %s"

@@ -4,6 +4,7 @@ import dev.millrace.model.Change;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +74,11 @@ sealed interface Item {
   }
 
   /** Something that changes no row. */
-  record Told(Namespace namespace, Position token) implements Item {}
+  record Told(Namespace namespace, @Nullable Position token) implements Item {}
 
-  record Reset(Namespace namespace, Generation generation) implements Item {}
+  record Reset(Namespace namespace, Generation generation, boolean keepsRows) implements Item {}
 
-  record Swept(Namespace namespace, Generation generation) implements Item {}
+  record Swept(Namespace namespace, Generation generation, boolean keepsRows) implements Item {}
 
   record Committed(Namespace namespace, CommitPoint point) implements Item {
     @Override
@@ -99,7 +100,8 @@ sealed interface Item {
     };
   }
 
-  static Item of(Change change, SimMongo mongo) {
+  static Item of(Change change, World world) {
+    SimMongo mongo = world.mongo;
     return switch (change) {
       case Change.Upsert it ->
           new Row(
@@ -108,7 +110,8 @@ sealed interface Item {
               doc(Doc.number(it.document()), mongo),
               Moment.of(it.event().position()),
               it.event().position(),
-              null);
+              null,
+              it.event().operation() == Operation.UPDATE && world.has(Variation.ORDERED_SNAPSHOTS));
       case Change.Delete it ->
           new Row(
               it.namespace(),
@@ -138,6 +141,9 @@ sealed interface Item {
       case Change.Renamed it ->
           new Moved(
               it.namespace(), it.to(), Moment.of(it.event().position()), it.event().position());
+      // The engine makes up this event for an empty collection, so it has no place in the stream.
+      case Change.Created it when it.event().collectionUuid().isEmpty() ->
+          new Told(it.namespace(), null);
       case Change.Created it -> new Told(it.namespace(), it.event().position());
       case Change.DatabaseDropped it ->
           new Cleared(it.namespace(), Moment.of(it.event().position()), it.event().position());
@@ -146,8 +152,8 @@ sealed interface Item {
         Op op = mongo.transaction(at.time()).get(at.index());
         yield new Row(it.namespace(), op.key(), op.doc(), at, it.event().position(), null, true);
       }
-      case Change.Reset it -> new Reset(it.namespace(), it.generation());
-      case Change.Swept it -> new Swept(it.namespace(), it.generation());
+      case Change.Reset it -> new Reset(it.namespace(), it.generation(), it.keepsRows());
+      case Change.Swept it -> new Swept(it.namespace(), it.generation(), it.keepsRows());
       case Change.Committed it -> new Committed(it.namespace(), it.point());
     };
   }

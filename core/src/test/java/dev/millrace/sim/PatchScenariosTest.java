@@ -129,6 +129,24 @@ class PatchScenariosTest {
   }
 
   @Test
+  void anOrderedSnapshotDeliversADocumentThatWasUpdatedDuringItsPause() {
+    Scenario.play(
+        LOG_WITH_STATE,
+        s -> {
+          s.world.variations.add(Variation.ORDERED_SNAPSHOTS);
+          s.given(A, 0, 1);
+          Hold read = s.holdReader("have read", A);
+          s.start();
+          s.untilHeld(read);
+          s.demand(new CopyRequest.Pause(List.of()));
+          s.untilStored(s.update(A, 0));
+          s.demand(new CopyRequest.Resume(List.of()));
+          s.settle();
+          assertThat(s.witness.copied(A, 0)).hasSize(1);
+        });
+  }
+
+  @Test
   void refreshesADocumentThatIsPatchedDuringTheRequest() {
     Scenario.play(
         LOG_WITH_STATE,

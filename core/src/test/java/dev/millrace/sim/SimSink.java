@@ -25,6 +25,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 
 /** One connection to the simulated sink, with everything that can go wrong with one. */
@@ -85,6 +86,70 @@ class SimSink implements Sink, SweepingSink {
   }
 
   @Override
+  public boolean needsOrderedSnapshots() {
+    return world.has(Variation.ORDERED_SNAPSHOTS);
+  }
+
+  @Override
+  public boolean copiesBeside(Namespace namespace) {
+    return !world.has(Variation.COPIES_FIRST);
+  }
+
+  @Override
+  public boolean needsSnapshotMarkers() {
+    return world.has(Variation.SNAPSHOT_MARKERS);
+  }
+
+  @Override
+  public boolean needsEmptyCollections() {
+    return world.has(Variation.EMPTY_COLLECTIONS);
+  }
+
+  @Override
+  public Map<Namespace, Set<Namespace>> parents(Set<Namespace> collections) {
+    return world.has(Variation.FOREIGN_KEYS)
+        ? Map.of(World.A, Set.of(World.B), World.B, Set.of(World.C))
+        : Map.of();
+  }
+
+  @Override
+  public Duration batchInterval() {
+    return Duration.ofMillis(world.has(Variation.BATCH_INTERVAL) ? 150 : 0);
+  }
+
+  @Override
+  public boolean needsParcel() {
+    return world.has(Variation.EMPTY_BATCHES) && world.random.nextInt(20) == 0;
+  }
+
+  @Override
+  public boolean movesRenamed() {
+    return keepsCheckpoint() && !world.has(Variation.COPIES_RENAMED);
+  }
+
+  @Override
+  public boolean keepsDropped() {
+    return world.has(Variation.KEEPS_DROPPED);
+  }
+
+  @Override
+  public boolean handlesKeptRows() {
+    return world.has(Variation.HANDLES_KEPT_ROWS);
+  }
+
+  @Override
+  public long deadLetters() {
+    return world.has(Variation.DEAD_LETTERS) ? 1 : 0;
+  }
+
+  @Override
+  public Map<Namespace, List<BsonValue>> rejected() {
+    return world.has(Variation.DEAD_LETTERS)
+        ? Map.of(World.A, List.of(world.mongo.keys.anySpelling(0, world.random)))
+        : Map.of();
+  }
+
+  @Override
   public Set<Namespace> collections() {
     return world.kind.isLog() ? Set.of() : server.view.collections();
   }
@@ -140,7 +205,7 @@ class SimSink implements Sink, SweepingSink {
 
     @Override
     public void add(Change change) {
-      Item item = Item.of(change, world.mongo);
+      Item item = Item.of(change, world);
       // A stage of an attempt that is over may still fill a parcel, which nobody can send.
       if (!closed) {
         emissions.check(item);
@@ -256,6 +321,8 @@ class SimSink implements Sink, SweepingSink {
         || world.mutant != Mutant.NONE
         || request.items().isEmpty()
         || !(request.items().getLast() instanceof Item.Swept swept)
+        || swept.keepsRows()
+        || world.has(Variation.COPIES_FIRST)
         || server.suspended().containsKey(swept.namespace())
         || request.items().stream().filter(it -> !(it instanceof Item.Row)).count() > 1) {
       return;

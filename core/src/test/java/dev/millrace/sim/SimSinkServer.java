@@ -63,7 +63,7 @@ final class SimSinkServer {
     this.world = world;
     this.kind = kind;
     this.sides = new SimSideWrites(world);
-    this.view = new View(kind, world.mongo.keys.count());
+    this.view = new View(world);
   }
 
   @Nullable Checkpoint state() {

@@ -74,6 +74,15 @@ class SimulatorTest {
     runSeeds(List.of(SinkKind.values()), world -> world.variations.add(Variation.DELTA));
   }
 
+  /** As for Kafka Connect, whose topics cannot be renamed. */
+  @Test
+  void holdsEveryInvariantIfTheStreamWaitsForOrderedSnapshots() {
+    runSeeds(
+        Stream.of(SinkKind.values()).filter(SinkKind::isLog).toList(),
+        world ->
+            world.variations.addAll(Set.of(Variation.ORDERED_SNAPSHOTS, Variation.COPIES_RENAMED)));
+  }
+
   @Test
   void removesNoRowOfAnArchive() {
     runSeeds(

@@ -25,13 +25,15 @@ final class View {
     int resets;
   }
 
+  private final World world;
   private final SinkKind kind;
   private final int keys;
   private final Map<Namespace, Rows> collections = new HashMap<>();
 
-  View(SinkKind kind, int keys) {
-    this.kind = kind;
-    this.keys = keys;
+  View(World world) {
+    this.world = world;
+    this.kind = world.kind;
+    this.keys = world.mongo.keys.count();
   }
 
   Set<Namespace> collections() {
@@ -59,6 +61,9 @@ final class View {
   void apply(Item item, String scope) {
     switch (item) {
       case Item.Row row -> write(row);
+      case Item.Cleared kept when world.has(Variation.KEEPS_DROPPED) -> {}
+      case Item.Reset reset when world.has(Variation.COPIES_FIRST) -> empty(reset.namespace());
+      case Item.Swept swept when swept.keepsRows() || world.has(Variation.COPIES_FIRST) -> {}
       case Item.Cleared cleared -> {
         if (cleared.namespace().collection().isEmpty()) {
           World.NAMES.forEach(name -> clear(name, cleared.version()));
@@ -66,7 +71,9 @@ final class View {
           clear(cleared.namespace(), cleared.version());
         }
       }
-      case Item.Moved moved -> move(moved, scope.contains(moved.to().toString()));
+      case Item.Moved moved ->
+          move(
+              moved, scope.contains(moved.to().toString()) && !world.has(Variation.COPIES_RENAMED));
       case Item.Reset reset -> {
         Rows rows = rows(reset.namespace());
         if (!rows.generation.equals(reset.generation().id())) {
@@ -115,13 +122,15 @@ final class View {
     clear(moved.to(), moved.version());
     clear(moved.namespace(), moved.version());
     Rows to = rows(moved.to());
+    // These rows can be ahead of the stream, and such a sink never gets a rename twice.
+    boolean movesNewerRows = world.holdsStream() && kind.keepsCheckpoint;
     for (int key = 0; key < keys; key++) {
       Cell cell = from[key];
       boolean goesAlong =
           isFollowed
               && cell != null
               && to.cells[key] == null
-              && !cell.version().isAfter(moved.version());
+              && (movesNewerRows || !cell.version().isAfter(moved.version()));
       if (goesAlong && cell != null) {
         to.cells[key] = new Cell(cell.doc(), cell.version(), to.resets);
       }

@@ -202,9 +202,13 @@ final class World {
     this.witness.watch();
   }
 
-  /** Only PostgreSQL has side connections, and it takes no patches. */
   boolean has(Variation variation) {
-    return variations.contains(variation) && !hasSideConnections;
+    return variations.contains(variation) && variation.fits(this);
+  }
+
+  /** Whether rows do not wait for the stream, and so can be ahead of it. */
+  boolean holdsStream() {
+    return has(Variation.ORDERED_SNAPSHOTS) || has(Variation.COPIES_FIRST);
   }
 
   /** Who does what is going on, for traces. */
@@ -243,7 +247,7 @@ final class World {
 
   /** Whether the sink may have rows of documents that no longer exist. */
   boolean keepsRows() {
-    return operations.size() < Operation.values().length;
+    return operations.size() < Operation.values().length || has(Variation.KEEPS_DROPPED);
   }
 
   /** Whether no row may ever be removed. */

@@ -76,6 +76,11 @@ record HookedOpener(Hooks hooks, SourceOpener inner) implements SourceOpener, Or
     }
 
     @Override
+    public Optional<Duration> scanEvery() {
+      return inner.scanEvery();
+    }
+
+    @Override
     public boolean isOfViews() {
       return inner.isOfViews();
     }

@@ -192,7 +192,8 @@ public final class Hooks {
         it.span(),
         it.at(),
         it.exact(),
-        Math.min(it.rows(), rowsPerChunk));
+        Math.min(it.rows(), rowsPerChunk),
+        it.replaces());
   }
 
   CopySource.Entry entry(CopySource.Entry entry) {

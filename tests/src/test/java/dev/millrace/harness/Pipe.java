@@ -181,7 +181,7 @@ public final class Pipe implements AutoCloseable {
     return this;
   }
 
-  Pipe softDeletes() {
+  public Pipe softDeletes() {
     softDeletes = true;
     return this;
   }

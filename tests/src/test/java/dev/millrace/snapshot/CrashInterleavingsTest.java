@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.DisplayName;
+import org.junit.jupiter.api.Test;
 
 /** What dies, breaks, or comes too late in mid-copy, on real servers. */
 @GuardsData
@@ -43,6 +44,24 @@ class CrashInterleavingsTest extends Scenario {
     assertThat(done(pipe, "b")).isGreaterThanOrEqualTo(14);
     assertNothingReadAgain(pipe, "a");
     assertNothingReadAgain(pipe, "b");
+  }
+
+  @Test
+  void softDeletesSurviveChangesAndAKillDuringTheSnapshot() {
+    Origin origin = origin().fill("a", 0, 20);
+    Pipe pipe = pipe(Pipe.Target.SQLITE).softDeletes();
+    pipe.hooks.rowsPerChunk(5);
+    try (Gate second = pipe.hooks.hold(Point.AFTER_CHUNK, Moment.after(1, Moment.any()))) {
+      pipe.start();
+      second.awaitReached();
+      origin.delete("a", 1).delete("a", 6).update("a", 7, "changed");
+      pipe.awaitDelivered(Change.Upsert.class, "a", 1);
+      pipe.kill();
+    }
+
+    pipe.start().awaitCommit(origin.time());
+
+    pipe.judge();
   }
 
   @OnEveryTarget

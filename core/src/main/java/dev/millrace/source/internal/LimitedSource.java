@@ -118,7 +118,13 @@ final class LimitedSource implements CopySource, Leeway.InSource {
       List<BsonValue> part = left.subList(0, granted.documents());
       Outcome outcome =
           source.find(
-              new Wanted(wanted.namespace(), part, wanted.at(), wanted.exact(), wanted.idsAlone()));
+              new Wanted(
+                  wanted.namespace(),
+                  part,
+                  wanted.at(),
+                  wanted.exact(),
+                  wanted.idsAlone(),
+                  wanted.ofEvents()));
       if (!(outcome instanceof Outcome.Rows rows)) {
         budget.settle(granted, 0, 0);
         return outcome;

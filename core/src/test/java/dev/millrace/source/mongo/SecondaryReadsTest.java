@@ -31,6 +31,7 @@ import dev.millrace.testing.Patience;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -113,6 +114,25 @@ class SecondaryReadsTest {
 
       assertThat(Copying.keys(read)).hasSize(2);
       assertThat(((Outcome.Rows) read).readAt()).isGreaterThanOrEqualTo(time);
+    }
+  }
+
+  @Test
+  void theStreamDoesNotWaitForTheLaggingSecondaryOfSnapshots() {
+    insertEverywhere(1);
+    Secondaries ofSnapshots = new Secondaries(Reads.SNAPSHOTS, tagged.tagSets());
+    try (CopySource source =
+        new MongoSourceOpener(r.options().with(ofSnapshots)).copying(CopyState.Edits.NONE)) {
+      UUID uuid = source.list(source.now()).copyable().get(r.named("orders")).uuid();
+      servers.holdReplication(member);
+      orders.insertOne(doc("{_id: 2}"));
+
+      Outcome found =
+          source.find(
+              new CopySource.Wanted(
+                  r.named("orders"), List.of(new BsonInt32(2)), source.now(), true, false, uuid));
+
+      assertThat(Copying.keys(found)).hasSize(1);
     }
   }
 
