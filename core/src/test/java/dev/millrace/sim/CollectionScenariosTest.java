@@ -37,6 +37,30 @@ class CollectionScenariosTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"LOG_WITH_STATE", "TABLE_WITH_STATE"})
+  void doesNotMoveRowsThatWereReadAheadWithAnEarlierCollectionOfTheirName(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          s.world.variations.add(
+              kind.isLog() ? Variation.ORDERED_SNAPSHOTS : Variation.COPIES_FIRST);
+          Hold stream = s.hold("read", "poll");
+          Hold clock = s.hold("errands", "now");
+          s.start();
+          s.untilHeld(clock);
+          s.given(A, 0);
+          s.rename(A, B);
+          s.given(A, 1);
+          clock.release();
+          s.untilCopied(A);
+          s.untilCopied(B);
+          stream.release();
+          s.settle();
+          assertThat(s.inSink(B, 1)).isNull();
+        });
+  }
+
+  @ParameterizedTest
   @EnumSource
   void reachesNoCommitPointUntilAnAddedCollectionIsComplete(SinkKind kind) {
     Scenario.play(

@@ -2,6 +2,7 @@ package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Change;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Event;
@@ -185,7 +186,7 @@ final class CatalogEvents {
   private void createdEmpty(Namespace name, Event event) {
     UUID uuid = event.collectionUuid().orElse(null);
     CollectionSnapshot it = progress.find(name);
-    if (uuid == null || !followed.test(name)) {
+    if (uuid == null || !followed.test(name) || (it != null && hasRowsOfLater(it, uuid, event))) {
       return;
     }
     if (it != null && (it.copy().status() == Status.LEFT || isMissingUnexplained(it))) {
@@ -196,6 +197,19 @@ final class CatalogEvents {
     } else if (it.copy().uuid() != null && !uuid.equals(it.copy().uuid())) {
       restartSnapshot(it, uuid, event);
     }
+  }
+
+  /**
+   * Whether a snapshot that held the stream may have delivered a later collection of this name. The
+   * progress must keep that collection's UUID, or a rename of the created one would take those rows
+   * along without a new snapshot.
+   */
+  private boolean hasRowsOfLater(CollectionSnapshot it, UUID created, Event event) {
+    return it.copy().status() == Status.DONE
+        && it.copy().uuid() != null
+        && !created.equals(it.copy().uuid())
+        && ClusterTime.isAfter(progress.barrier(), event.clusterTime())
+        && context.sink().needsSnapshotFirst(it.namespace);
   }
 
   /**
