@@ -67,12 +67,12 @@ public final class RetriedDocuments {
 
   /**
    * Stops expecting a retry of this document. Call it for every change of a document: if a change
-   * event arrives first, the engine never delivers the retry.
+   * event other than a patch arrives first, the engine never delivers the retry.
    *
    * @return whether the change is the expected retry
    */
   public boolean arrived(Change.OnDocument change) {
-    if (expected.isEmpty()) {
+    if (expected.isEmpty() || change instanceof Change.Patch) {
       return false;
     }
     Set<String> keys = expected.get(change.namespace());

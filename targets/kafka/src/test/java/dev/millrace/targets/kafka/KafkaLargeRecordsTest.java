@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
+import dev.millrace.targets.kafka.settings.ValueForm;
 import dev.millrace.testing.SystemTest;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
@@ -72,6 +75,18 @@ class KafkaLargeRecordsTest extends PipelineFixture {
     administrator.set(topic, "max.message.bytes", "9000");
     assertThat(sink.rejected()).containsOnlyKeys(users);
     assertThat(sink.rejected()).isEmpty();
+  }
+
+  @Test
+  void keepsADeadLetterUntilTheWholeDocumentArrives() {
+    config = config(ValueForm.EVENT);
+    start();
+    deliver(source.insert(users, document(1, 1_100_000)));
+    deliver(source.patch(users, new BsonInt32(1), BsonDocument.parse("{views: 1}")));
+    assertThat(sink.deadLetters()).isEqualTo(1);
+
+    deliver(source.update(users, document(1, 10)));
+    assertThat(sink.deadLetters()).isZero();
   }
 
   @Test

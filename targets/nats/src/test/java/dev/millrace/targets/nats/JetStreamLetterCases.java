@@ -105,6 +105,30 @@ abstract class JetStreamLetterCases extends JetStreamFixture {
   }
 
   @Test
+  void staysUntilTheWholeDocumentArrives() {
+    put(large(1));
+    put(Samples.patch(2, new BsonInt32(1)));
+    assertThat(sink.deadLetters()).isEqualTo(1);
+    assertThat(ids()).containsExactly("1");
+
+    put(renewed(1, "small"), Samples.patch(3, new BsonInt32(1)));
+    assertThat(ids()).isEmpty();
+  }
+
+  @Test
+  void isResolvedByAWholeDocumentAmongPatchesEvenIfNotDeleted() throws Exception {
+    put(large(1), large(2));
+    StreamReader reader = reader();
+    reader.publish(stream + ".docs.read.1", new Headers(), "{}");
+    reader.publish(stream + ".docs.update.1", new Headers(), "{\"updateDescription\": {}}");
+    reader.publish(
+        stream + ".docs.update.2",
+        new Headers(),
+        "{\"updateDescription\": {}, \"fullDocument\": {\"at\": {\"$date\": true}}}");
+    assertThat(ids()).isEmpty();
+  }
+
+  @Test
   void isStoredInPlaceOfTheChangeWithoutTheDocument() throws Exception {
     put(Samples.insert(1), large(2), Samples.insert(3));
     StreamReader reader = reader();

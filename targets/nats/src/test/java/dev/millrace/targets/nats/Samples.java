@@ -88,6 +88,17 @@ public final class Samples {
     return new Change.Renamed(event, new Namespace("samp", "other"));
   }
 
+  /** An update without its document. Its fields look like those of an event that has one. */
+  static Change.Streamed patch(int n, BsonValue id) {
+    BsonDocument event =
+        event(n, Operation.UPDATE, "docs")
+            .append("documentKey", new BsonDocument("_id", id))
+            .append(
+                "updateDescription",
+                BsonDocument.parse("{updatedFields: {text: '\"}}', fullDocument: {}}}"));
+    return new Change.Patch(event(event, Operation.UPDATE, "docs"), value(id));
+  }
+
   static Change.Streamed delete(int n, BsonValue id) {
     BsonDocument event =
         event(n, Operation.DELETE, "docs").append("documentKey", new BsonDocument("_id", id));

@@ -37,7 +37,12 @@ public sealed interface Outgoing {
     OfDocument asRetry() {
       DocumentChange retry =
           new DocumentChange(
-              document.namespace(), document.id(), document.time(), document.operation(), true);
+              document.namespace(),
+              document.id(),
+              document.time(),
+              document.operation(),
+              true,
+              document.isPatch());
       return new OfDocument(topic, key, value, headers, retry);
     }
 
@@ -99,9 +104,15 @@ public sealed interface Outgoing {
    * @param time the cluster time of the change
    * @param operation such as {@code insert}
    * @param isRetry whether this is the automatic retry of a dead letter
+   * @param isPatch whether the record has only changed fields, and so resolves no dead letter
    */
   record DocumentChange(
-      Namespace namespace, String id, long time, String operation, boolean isRetry) {}
+      Namespace namespace,
+      String id,
+      long time,
+      String operation,
+      boolean isRetry,
+      boolean isPatch) {}
 
   /** A change that affects all documents of a collection. */
   sealed interface CollectionChange {

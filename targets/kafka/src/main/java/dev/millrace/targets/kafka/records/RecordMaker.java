@@ -117,7 +117,7 @@ public abstract class RecordMaker {
         utf8(key),
         value,
         headers.of(operation, namespace, id, version),
-        new DocumentChange(namespace, id, time, operation, false));
+        new DocumentChange(namespace, id, time, operation, false, change instanceof Change.Patch));
   }
 
   private String topic(Namespace namespace) {

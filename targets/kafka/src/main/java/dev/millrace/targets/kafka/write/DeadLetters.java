@@ -53,6 +53,7 @@ final class DeadLetters extends DeadLetterRules<DeadLetters.Changes, RuntimeExce
     Changes changes = new Changes();
     for (Outgoing record : records) {
       switch (record) {
+        case Outgoing.OfDocument it when it.document().isPatch() -> {}
         case Outgoing.OfDocument it ->
             accepted(changes, it.document().namespace(), List.of(it.document().id()));
         case Outgoing.OfCollection it -> applyCollectionChange(changes, it.collection());

@@ -14,6 +14,7 @@ import java.util.OptionalLong;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -21,8 +22,9 @@ import org.bson.BsonString;
 
 /**
  * Reads the dead letters of a stream: the last message of each subject below {@code $dead}. A dead
- * letter counts as resolved if the stream has a later message of the same document, or a later drop
- * of its collection. Resolved dead letters are ignored, even if they are still in the stream.
+ * letter counts as resolved if the stream has a later message of the same document other than a
+ * patch, or a later drop of its collection. Resolved dead letters are ignored, even if they are
+ * still in the stream.
  */
 public final class DeadLetterMessages {
   private static final BsonInt32 ZERO = new BsonInt32(0);
@@ -71,22 +73,34 @@ public final class DeadLetterMessages {
   private boolean isResolved(Stored it) {
     Namespace namespace = it.letter().namespace();
     return isFollowedBy(it, () -> subjects.ofDrop(namespace))
-        || it.letter()
-            .key()
-            .filter(key -> isFollowedBy(it, () -> subjects.ofAny(namespace, RawValue.of(key))))
-            .isPresent();
+        || it.letter().key().filter(key -> isReplaced(it, RawValue.of(key))).isPresent();
+  }
+
+  /** Asks for each operation, because a busy document can have too many patches to read them. */
+  private boolean isReplaced(Stored it, RawValue id) {
+    Namespace namespace = it.letter().namespace();
+    return isFollowedBy(it, () -> subjects.ofAny(namespace, id))
+        && Stream.of("update", "read", "delete", "replace", "insert")
+            .anyMatch(operation ->
+                later(it, () -> subjects.ofOperation(namespace, operation, id))
+                    .filter(message -> !PatchMessages.isPatch(body(message)))
+                    .isPresent());
   }
 
   private boolean isFollowedBy(Stored it, Supplier<String> subject) {
+    return later(it, subject).isPresent();
+  }
+
+  private Optional<BsonDocument> later(Stored it, Supplier<String> subject) {
     String encoded;
     try {
       encoded = subject.get();
     } catch (IllegalArgumentException e) {
-      return false;
+      return Optional.empty();
     }
     Optional<BsonDocument> last = admin.last(encoded).filter(one -> sequence(one) > it.sequence());
     if (last.filter(LastMessage::isByServer).isEmpty()) {
-      return last.isPresent();
+      return last;
     }
     // The NATS server itself wrote the last message, for example to mark an expiry. That does not
     // count, so look for another message after the dead letter.
@@ -94,7 +108,11 @@ public final class DeadLetterMessages {
     while (next.filter(LastMessage::isByServer).isPresent()) {
       next = admin.next(encoded, sequence(next.get()) + 1);
     }
-    return next.isPresent();
+    return next;
+  }
+
+  private static byte[] body(BsonDocument message) {
+    return Base64.getDecoder().decode(message.getString("data", EMPTY).getValue());
   }
 
   private static long sequence(BsonDocument message) {
@@ -103,8 +121,7 @@ public final class DeadLetterMessages {
 
   private static Optional<Stored> read(BsonDocument message) {
     long sequence = sequence(message);
-    byte[] data = Base64.getDecoder().decode(message.getString("data", EMPTY).getValue());
-    return LoggedDeadLetters.parse(data, sequence, "the stream")
+    return LoggedDeadLetters.parse(body(message), sequence, "the stream")
         .map(letter -> new Stored(sequence, letter));
   }
 

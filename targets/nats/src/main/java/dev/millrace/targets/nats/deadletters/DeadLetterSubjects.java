@@ -18,9 +18,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Tracks the subjects of the stream's dead letters, and deletes resolved ones once the batch that
- * resolves them is stored. A later message of the same document, or a drop of its collection,
- * resolves a dead letter. If deleting fails, {@link DeadLetterMessages} still recognizes them as
- * resolved. Any thread may call {@link #count}; all other methods belong to the delivering thread.
+ * resolves them is stored. A later message of the same document other than a patch, or a drop of
+ * its collection, resolves a dead letter. If deleting fails, {@link DeadLetterMessages} still
+ * recognizes them as resolved. Any thread may call {@link #count}; all other methods belong to the
+ * delivering thread.
  */
 public final class DeadLetterSubjects {
   private static final Logger LOG = LoggerFactory.getLogger(DeadLetterSubjects.class);

@@ -141,7 +141,12 @@ public final class Subjects {
    * @throws IllegalArgumentException for a name or id that cannot be encoded
    */
   public String ofAny(Namespace namespace, RawValue id) {
-    return prefix(namespace) + "*." + SubjectToken.encode(CanonicalKey.of(id));
+    return ofOperation(namespace, "*", id);
+  }
+
+  /** As {@link #ofAny}, for one operation, such as {@code insert} or {@code read}. */
+  public String ofOperation(Namespace namespace, String operation, RawValue id) {
+    return prefix(namespace) + operation + '.' + SubjectToken.encode(CanonicalKey.of(id));
   }
 
   /**

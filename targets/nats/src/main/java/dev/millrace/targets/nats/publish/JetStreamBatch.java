@@ -125,6 +125,8 @@ public final class JetStreamBatch extends CountingParcel {
       deadLetters.add(message.subject());
     } else if (deadLetters.hasUnresolved()) {
       switch (change) {
+        // Consumers still lack the document or the change that was rejected.
+        case Change.Patch it -> {}
         case Change.OnDocument it ->
             deadLetters.resolve(
                 subjects.deadLetter(it.namespace(), LoggedDeadLetters.ID.apply(it.id())));
