@@ -53,6 +53,15 @@ public interface SinkDefaults {
   }
 
   /**
+   * With {@link #needsOrderedSnapshots}: whether the stream also waits for a snapshot that follows
+   * earlier records, as after a rename. If not, an update can precede its document, but never takes
+   * its place.
+   */
+  default boolean awaitsLaterSnapshots() {
+    return true;
+  }
+
+  /**
    * Whether every snapshot begins with {@link Change.Reset} and ends with {@link Change.Swept}. If
    * false, only a snapshot that replaces existing rows does.
    */

@@ -86,6 +86,11 @@ class SimSink implements Sink, SweepingSink {
   }
 
   @Override
+  public boolean awaitsLaterSnapshots() {
+    return !world.has(Variation.STREAMS_DURING_LATER_SNAPSHOTS);
+  }
+
+  @Override
   public boolean needsOrderedSnapshots() {
     return world.has(Variation.ORDERED_SNAPSHOTS);
   }

@@ -84,6 +84,18 @@ class SimulatorTest {
   }
 
   @Test
+  void holdsEveryInvariantIfTheStreamWaitsOnlyForFirstSnapshots() {
+    runSeeds(
+        Stream.of(SinkKind.values()).filter(SinkKind::isLog).toList(),
+        world ->
+            world.variations.addAll(
+                Set.of(
+                    Variation.ORDERED_SNAPSHOTS,
+                    Variation.COPIES_RENAMED,
+                    Variation.STREAMS_DURING_LATER_SNAPSHOTS)));
+  }
+
+  @Test
   void removesNoRowOfAnArchive() {
     runSeeds(
         List.of(SinkKind.values()),

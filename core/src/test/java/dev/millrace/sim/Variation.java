@@ -28,7 +28,10 @@ enum Variation {
   KEEPS_DROPPED,
   HANDLES_KEPT_ROWS,
   /** The sink always has a dead letter to retry. */
-  DEAD_LETTERS;
+  DEAD_LETTERS,
+
+  /** With ordered snapshots, the stream waits only for the first ones. */
+  STREAMS_DURING_LATER_SNAPSHOTS;
 
   /** Whether a target like this world's can have it. */
   boolean fits(World world) {

@@ -56,6 +56,12 @@ record MongoKafkaFormat(
     return contents == Contents.EVENTS;
   }
 
+  /** MongoDB's connector lets changes wait only at its first start. */
+  @Override
+  public boolean awaitsLaterSnapshots() {
+    return false;
+  }
+
   @Override
   public String topic(Namespace collection) {
     return topics.of(collection);

@@ -43,6 +43,11 @@ public interface RecordFormat {
     return false;
   }
 
+  /** See {@link dev.millrace.sink.Sink#awaitsLaterSnapshots}. */
+  default boolean awaitsLaterSnapshots() {
+    return true;
+  }
+
   /** The topic of a collection's records, before transforms. */
   String topic(Namespace collection);
 }

@@ -74,6 +74,11 @@ final class RecordSink implements Sink {
   }
 
   @Override
+  public boolean awaitsLaterSnapshots() {
+    return format.awaitsLaterSnapshots();
+  }
+
+  @Override
   public Parcel newParcel() {
     return new RecordBatch();
   }

@@ -56,9 +56,17 @@ public final class SinkTraits {
     return needsOrderedSnapshots;
   }
 
-  /** Whether the stream must wait for a snapshot of this collection. */
+  /** Whether the stream may have to wait for a snapshot of this collection. */
   boolean needsSnapshotFirst(Namespace namespace) {
     return needsOrderedSnapshots || !copiesBeside(namespace);
+  }
+
+  /**
+   * As {@link #needsSnapshotFirst}, but false for a later snapshot that the sink does not await.
+   */
+  boolean awaits(CollectionSnapshot snapshot) {
+    return (needsOrderedSnapshots && (sink.awaitsLaterSnapshots() || !snapshot.copy().replaces()))
+        || !copiesBeside(snapshot.namespace);
   }
 
   boolean needsSnapshotMarkers() {

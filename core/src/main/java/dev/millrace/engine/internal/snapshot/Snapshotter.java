@@ -310,7 +310,7 @@ final class Snapshotter {
           && !each.isMissing()
           && !progress.isPaused(each.namespace)
           && !suspended.isWaiting(each.namespace)) {
-        if (sink.needsSnapshotFirst(each.namespace)) {
+        if (sink.awaits(each)) {
           return true;
         }
         all.remove();
@@ -391,7 +391,7 @@ final class Snapshotter {
 
   /**
    * Consumers of ordered snapshots can ignore updates of documents that they lack. Such an update
-   * gets ahead of its row while the snapshot is paused or cannot read.
+   * gets ahead of its row if the snapshot is paused, cannot read, or is not awaited.
    */
   private boolean standsForRow(Change.OnDocument change) {
     boolean mayBeIgnored =

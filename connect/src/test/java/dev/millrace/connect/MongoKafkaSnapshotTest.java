@@ -15,13 +15,14 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.bson.Document;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Takes a snapshot with the keys of MongoDB's connector, under updates and with a kill. */
 @NeedsServers
 @GuardsData
-class BusySnapshotTest extends SwitchFixture {
+class MongoKafkaSnapshotTest extends SwitchFixture {
   private static final int DOCUMENTS = 1_500;
 
   private void snapshotUnderUpdates(String settings) throws InterruptedException {
@@ -80,6 +81,22 @@ class BusySnapshotTest extends SwitchFixture {
     snapshotUnderUpdates(
         "pipeline=[{$match:{operationType:'insert'}}] publish.full.document.only=" + documentsOnly);
     assertThat(ids("items")).hasSize(DOCUMENTS + 1).doesNotHaveDuplicates();
+  }
+
+  @Test
+  void aLaterSnapshotDelaysNoChangeOfAnotherCollection() {
+    collection("staged")
+        .insertMany(IntStream.range(0, DOCUMENTS).mapToObj(id -> new Document("_id", id)).toList());
+    run(
+        mongoKafka(
+            "startup.mode=copy_existing scan.limit.documents.per.second=1 pipeline=[{$match:{'ns.coll':{$in:['items','report']},operationType:'insert'}}]"),
+        1);
+    collection("staged").aggregate(List.of(new Document("$out", "report"))).toCollection();
+    worker.pollUntil(() -> !records("report").isEmpty());
+
+    deliver("items", 1);
+
+    assertThat(records("report")).hasSizeLessThan(DOCUMENTS);
   }
 
   private List<Document> documents(String name) {
