@@ -6,6 +6,7 @@ import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.targets.nats.message.LastMessage;
+import dev.millrace.targets.nats.message.StoredMessage;
 import dev.millrace.targets.nats.message.Subjects;
 import dev.millrace.targets.nats.stream.StreamAdmin;
 import java.util.Base64;
@@ -83,7 +84,7 @@ public final class DeadLetterMessages {
         && Stream.of("update", "read", "delete", "replace", "insert")
             .anyMatch(operation ->
                 later(it, () -> subjects.ofOperation(namespace, operation, id))
-                    .filter(message -> !PatchMessages.isPatch(body(message)))
+                    .filter(message -> !StoredMessage.of(message).isPatch())
                     .isPresent());
   }
 
@@ -111,17 +112,14 @@ public final class DeadLetterMessages {
     return next;
   }
 
-  private static byte[] body(BsonDocument message) {
-    return Base64.getDecoder().decode(message.getString("data", EMPTY).getValue());
-  }
-
   private static long sequence(BsonDocument message) {
     return message.getNumber("seq").longValue();
   }
 
   private static Optional<Stored> read(BsonDocument message) {
     long sequence = sequence(message);
-    return LoggedDeadLetters.parse(body(message), sequence, "the stream")
+    byte[] data = Base64.getDecoder().decode(message.getString("data", EMPTY).getValue());
+    return LoggedDeadLetters.parse(data, sequence, "the stream")
         .map(letter -> new Stored(sequence, letter));
   }
 

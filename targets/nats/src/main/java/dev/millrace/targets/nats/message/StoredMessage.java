@@ -55,6 +55,12 @@ public record StoredMessage(
         .filter(Operation::isOnDocument);
   }
 
+  /** Whether the message is an update without its document. */
+  public boolean isPatch() {
+    JsonNode event = json();
+    return event.path("updateDescription").isObject() && !event.path("fullDocument").isObject();
+  }
+
   private JsonNode json() {
     try {
       return JsonMapper.shared().readTree(body);
