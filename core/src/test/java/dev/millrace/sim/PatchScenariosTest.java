@@ -4,8 +4,10 @@ import static dev.millrace.sim.SinkKind.LOG_WITH_STATE;
 import static dev.millrace.sim.World.A;
 import static dev.millrace.sim.World.B;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.engine.CopyRequest;
+import dev.millrace.model.Failure;
 import dev.millrace.sim.Scenario.Hold;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -15,6 +17,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Updates without their documents, which arrive between the read of a row and its delivery. */
 class PatchScenariosTest {
+  private static final Failure THROTTLED = new Failure.Transient("MR-SOURCE-BUSY", "too busy");
+
   /** Returns when the first rows were read, and wait. */
   private static Hold startAndRead(Scenario s) {
     s.world.variations.add(Variation.DELTA);
@@ -128,6 +132,47 @@ class PatchScenariosTest {
         });
   }
 
+  @ParameterizedTest
+  @EnumSource
+  void repeatsAFailedSecondReadWithoutARestart(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          Hold again = patchAndHoldSecondRead(s, false);
+          Hold stopping = s.hold("main", "stopping");
+          s.world.chaos.failNext("find", THROTTLED);
+          again.release();
+          s.until("the end, or a restart", () -> s.isCopied(A, 2) || stopping.isHeld());
+          assertThat(stopping.isHeld()).isFalse();
+          stopping.release();
+        });
+  }
+
+  @Test
+  void aFailedSecondReadOfARefreshFailsOnlyTheRequest() {
+    Scenario.play(
+        LOG_WITH_STATE,
+        s -> {
+          Hold found = patchDuringRefresh(s);
+          s.world.chaos.failNext("find", THROTTLED);
+          found.release();
+          s.until("the answer", () -> s.answer().isDone());
+          assertThatThrownBy(s.answer()::join).hasMessageContaining(THROTTLED.message());
+        });
+  }
+
+  /** Returns when a document was read for a refresh and then patched, and the reply is held. */
+  private static Hold patchDuringRefresh(Scenario s) {
+    s.given(A, 0, 1);
+    startAndRead(s).release();
+    s.untilCommitted();
+    Hold found = s.hold("errands", "found");
+    s.ask(new CopyRequest.Renew(A, List.of(s.mongo.keys.anySpelling(0, s.world.random))));
+    s.untilHeld(found);
+    s.untilStored(s.update(A, 0));
+    return found;
+  }
+
   @Test
   void anOrderedSnapshotDeliversADocumentThatWasUpdatedDuringItsPause() {
     Scenario.play(
@@ -151,12 +196,7 @@ class PatchScenariosTest {
     Scenario.play(
         LOG_WITH_STATE,
         s -> {
-          s.given(A, 0, 1);
-          startAndRead(s).release();
-          s.untilCommitted();
-          Hold found = s.hold("errands", "found");
-          s.ask(new CopyRequest.Renew(A, List.of(s.mongo.keys.anySpelling(0, s.world.random))));
-          s.untilHeld(found);
+          Hold found = patchDuringRefresh(s);
           Op patch = s.update(A, 0);
           s.untilStored(patch);
           // A further round would stay held, as a document that changes all the time would cause

@@ -4,6 +4,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.ExactBson;
+import dev.millrace.model.MillraceException;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import java.util.Iterator;
@@ -31,7 +32,14 @@ final class ChunkRows {
   private int passed;
 
   private @Nullable Row lastPassed;
-  private @Nullable Outcome obstacle;
+  private @Nullable Obstacle obstacle;
+
+  /** Why an outdated row could not be read again, so that the chunk ends before it. */
+  sealed interface Obstacle {
+    record NoRows(Outcome outcome) implements Obstacle {}
+
+    record Failed(MillraceException failure) implements Obstacle {}
+  }
 
   ChunkRows(SnapshotContext context, ReadRequests reads, ChunkWindow window) {
     this.context = context;
@@ -68,11 +76,7 @@ final class ChunkRows {
     return obstacle == null && rows.hasNext();
   }
 
-  /**
-   * Returns the next row; null at the end, or at an {@link #obstacle}.
-   *
-   * @throws dev.millrace.model.MillraceException if MongoDB cannot be reached; do not call it again
-   */
+  /** Returns the next row; null at the end, or at an {@link #obstacle}. */
   Change.@Nullable Read next() {
     while (hasMore()) {
       Row row = rows.next();
@@ -91,12 +95,10 @@ final class ChunkRows {
   private Change.@Nullable Read current(Row row) {
     String key = CanonicalKey.of(row.id());
     if (patched.isUnread(key)) {
-      Outcome outcome = patched.readNext();
-      if (!(outcome instanceof Outcome.Rows reply)) {
-        obstacle = outcome;
+      obstacle = readAgain();
+      if (obstacle != null) {
         return null;
       }
-      context.progress().raiseBarrier(reply.readAt());
     }
     if (patched.isAnswered(key)) {
       Row again = patched.answer(key);
@@ -105,13 +107,26 @@ final class ChunkRows {
     return isSuperseded(key) ? null : toRead(row, window.openedAt);
   }
 
+  private @Nullable Obstacle readAgain() {
+    Outcome outcome;
+    try {
+      outcome = patched.readNext();
+    } catch (MillraceException failure) {
+      return new Obstacle.Failed(failure);
+    }
+    if (!(outcome instanceof Outcome.Rows reply)) {
+      return new Obstacle.NoRows(outcome);
+    }
+    context.progress().raiseBarrier(reply.readAt());
+    return null;
+  }
+
   private Change.Read toRead(Row row, long version) {
     return new Change.Read(
         window.collection.namespace, row.id(), row.document(), window.generation, version);
   }
 
-  /** Why an outdated row could not be read again, so that the chunk ends before it; or null. */
-  @Nullable Outcome obstacle() {
+  @Nullable Obstacle obstacle() {
     return obstacle;
   }
 

@@ -169,12 +169,28 @@ final class DocumentRefreshes {
     if (!outdated.isEmpty() && uuid != null) {
       PatchedDocuments patched =
           new PatchedDocuments(reads, it.namespace(), uuid, rules.readFrom(watermarks), outdated);
-      // After any other outcome the ids remain, and the request's next read reports the problem.
-      if (patched.readNext() instanceof Outcome.Rows reply) {
-        changes.addAll(it.takePatched(patched, reply.readAt() != patched.at()));
-      }
+      changes.addAll(readAgain(it, patched));
     }
     return changes;
+  }
+
+  private List<Change.Renewed> readAgain(DocumentRefresh it, PatchedDocuments patched) {
+    Outcome outcome;
+    try {
+      outcome = patched.readNext();
+    } catch (MillraceException failure) {
+      fail(it, failure);
+      return List.of();
+    }
+    if (!(outcome instanceof Outcome.Rows reply)) {
+      // The ids remain, and the request's next read reports the problem.
+      return List.of();
+    }
+    boolean isAhead = reply.readAt() != patched.at();
+    if (isAhead) {
+      progress.raiseBarrier(reply.readAt());
+    }
+    return it.takePatched(patched, isAhead);
   }
 
   /**
@@ -182,6 +198,10 @@ final class DocumentRefreshes {
    * documents that did not fit into that reply.
    */
   void emitted(DocumentRefresh it) {
+    if (running != it) {
+      // The request has failed while patched documents were read again.
+      return;
+    }
     if (it.ids().isEmpty()) {
       running = null;
       completeWhenStored.accept(it.answer());

@@ -76,6 +76,12 @@ final class Prefetch {
 
   private int consecutiveFailures;
 
+  /**
+   * How many chunks in a row have ended because a row could not be read again. Each of them was
+   * read well at first, so {@link #consecutiveFailures} would never reach its limit.
+   */
+  private int consecutiveFailedEnds;
+
   /** The collection of the last requested chunk. The round-robin continues after it. */
   private Namespace requestedLast = Namespace.NONE;
 
@@ -139,8 +145,20 @@ final class Prefetch {
     apply(window, outcome);
   }
 
+  /** Arranges another read of the rows that an obstacle has kept from being emitted. */
+  void ended(ChunkWindow window, ChunkRows.@Nullable Obstacle obstacle) {
+    switch (obstacle) {
+      case null -> consecutiveFailedEnds = 0;
+      case ChunkRows.Obstacle.NoRows it -> apply(window, it.outcome());
+      case ChunkRows.Obstacle.Failed it -> {
+        retryLater(window, it.failure());
+        throwAtLimit(++consecutiveFailedEnds, it.failure());
+      }
+    }
+  }
+
   /** Keeps the rows of a read, or arranges another attempt if the outcome has none. */
-  void apply(ChunkWindow window, Outcome outcome) {
+  private void apply(ChunkWindow window, Outcome outcome) {
     CollectionSnapshot collection = window.collection;
     RangeSnapshot range = window.range;
     switch (outcome) {
@@ -195,19 +213,30 @@ final class Prefetch {
    * load.
    */
   private void onReadFailed(List<Read> chunkReads, MillraceException failure) {
-    boolean isThrottled = Throttling.isCode(failure.failure().code());
     for (Read each : chunkReads) {
       ChunkWindow window = each.window();
       releaseReadSlot(window);
       if (isWanted(window)) {
-        window.range.rewind();
-        window.collection.readFailed();
-        delay(window.collection, isThrottled ? THROTTLED_DELAY : SHORT_DELAY);
+        retryLater(window, failure);
       }
     }
-    if (++consecutiveFailures >= (isThrottled ? MAX_THROTTLED_FAILURES : MAX_FAILURES)) {
-      throw failure;
+    throwAtLimit(++consecutiveFailures, failure);
+  }
+
+  private void retryLater(ChunkWindow window, MillraceException failure) {
+    window.range.rewind();
+    window.collection.readFailed();
+    delay(window.collection, isThrottled(failure) ? THROTTLED_DELAY : SHORT_DELAY);
+  }
+
+  private static void throwAtLimit(int failures, MillraceException last) {
+    if (failures >= (isThrottled(last) ? MAX_THROTTLED_FAILURES : MAX_FAILURES)) {
+      throw last;
     }
+  }
+
+  private static boolean isThrottled(MillraceException failure) {
+    return Throttling.isCode(failure.failure().code());
   }
 
   private void releaseReadSlot(ChunkWindow window) {

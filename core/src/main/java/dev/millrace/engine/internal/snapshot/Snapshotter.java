@@ -243,10 +243,7 @@ final class Snapshotter {
   /** Closes a window that has no further row to emit. Rows after an obstacle need a new window. */
   void ended(ChunkWindow window, ChunkRows rows, int count) {
     emitted(window, rows.finishedPart(), count);
-    Outcome obstacle = rows.obstacle();
-    if (obstacle != null) {
-      prefetch.apply(window, obstacle);
-    }
+    prefetch.ended(window, rows.obstacle());
   }
 
   private void emitted(ChunkWindow window, Outcome.Rows read, int rows) {
