@@ -7,6 +7,7 @@ import dev.millrace.harness.Pipe;
 import dev.millrace.harness.PublishedPoints;
 import dev.millrace.harness.ReadOnce;
 import dev.millrace.harness.Scenario;
+import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -15,6 +16,10 @@ import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.Hooks.Point;
 import dev.millrace.testing.Moment;
 import dev.millrace.testing.Origin;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
@@ -61,6 +66,36 @@ class CrashInterleavingsTest extends Scenario {
 
     pipe.start().awaitCommit(origin.time());
 
+    pipe.judge();
+  }
+
+  @Test
+  void eachRejectedDocumentOfAKilledSnapshotIsADeadLetter() throws SQLException {
+    Origin origin = origin().fill("a", 0, 20);
+    Pipe pipe = pipe(Pipe.Target.POSTGRES).readers(1);
+    pipe.hooks.rowsPerChunk(5);
+    try (Gate second = pipe.hooks.hold(Point.AFTER_CHUNK, Moment.after(1, Moment.any()));
+        Connection postgres = DriverManager.getConnection(Lab.postgres().url());
+        Statement statement = postgres.createStatement()) {
+      pipe.start();
+      second.awaitReached();
+      pipe.awaitDelivered(Change.Read.class, "a", 5);
+      postgres.setSchema(pipe.database);
+      statement.execute(
+          "ALTER TABLE a ADD CHECK (document ->> 'text' NOT IN ('bad', 'as it was 17'))");
+      // The first event takes the place of a row that was read, and the second precedes its row.
+      origin.update("a", 7, "bad").update("a", 12, "bad");
+      pipe.awaitDelivered(Change.Upsert.class, "a", 2);
+      pipe.kill();
+    }
+
+    pipe.start().awaitCommit(origin.time());
+
+    assertThat(pipe.compare().missing()).isEqualTo(3);
+    pipe.until("three dead letters", () -> pipe.supervisor().deadLetters() == 3);
+    List.of(7, 12, 17).forEach(id -> origin.update("a", id, "good"));
+    pipe.awaitCommit(origin.time());
+    pipe.until("no dead letter", () -> pipe.supervisor().deadLetters() == 0);
     pipe.judge();
   }
 
