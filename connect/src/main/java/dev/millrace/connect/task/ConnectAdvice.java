@@ -30,6 +30,12 @@ public final class ConnectAdvice {
           Map.entry(
               "MR-INTERNAL",
               "Report it with the stack trace from the worker's log. Then " + RESTART + "."),
+          Map.entry(
+              "MR-SOURCE-BUSY",
+              "If it lasts, set `scan.limit.*`, or give the server more capacity."),
+          Map.entry(
+              "MR-SOURCE-SECONDARY-OPLOG",
+              "Set `secondary.reads=snapshots`. Set it back when the connector has caught up."),
           Map.entry("MR-SOURCE-VERSION", "Upgrade MongoDB."),
           Map.entry("MR-EVENT-TOO-LARGE", "Upgrade to MongoDB 6.0.9 or newer."),
           Map.entry(
@@ -55,9 +61,12 @@ public final class ConnectAdvice {
       Pattern.compile(
           "`(millrace |source\\.|sink\\.|snapshot: |full_document|pre_images)| --(scan|views|overwrite)");
 
-  /** A sentence or a clause, with the punctuation before it. Text in backticks ends neither. */
+  /**
+   * A sentence or a clause, with the punctuation before it. Text in backticks ends neither, but the
+   * end of the brackets around it does.
+   */
   private static final Pattern CLAUSE =
-      Pattern.compile("(?s)[.:;] (?:`[^`]*+`|(?![.:;] |\\.$).)*+");
+      Pattern.compile("(?s)[.:;] (?:`[^`]*+`|\\([^().:;]*+\\)|(?![.:;] |\\.$)[^)])*+");
 
   private ConnectAdvice() {}
 
@@ -79,6 +88,7 @@ public final class ConnectAdvice {
     }
     return CLAUSE
         .matcher(text)
-        .replaceAll(it -> PIPELINE_ADVICE.matcher(it.group()).find() ? "" : "$0");
+        .replaceAll(it -> PIPELINE_ADVICE.matcher(it.group()).find() ? "" : "$0")
+        .replace(". What to do.", ".");
   }
 }

@@ -24,6 +24,8 @@ class ConnectAdviceTest {
     "MR-SOURCE-STANDALONE, --replSet",
     "MR-SOURCE-IMAGE-MISSING, collMod",
     "MR-SOURCE-EVENT, Report it",
+    "MR-SOURCE-BUSY, `scan.limit.*`",
+    "MR-SOURCE-SECONDARY-OPLOG, `secondary.reads=snapshots`",
     "MR-OUT-OF-MEMORY, KAFKA_HEAP_OPTS",
     "MR-INTERNAL, POST /connectors/NAME/restart",
   })
@@ -32,6 +34,18 @@ class ConnectAdviceTest {
         .startsWith(code + ": it failed. What to do: ")
         .contains(advice)
         .doesNotContain("`millrace", "`snapshot", "`source.", "--overwrite", "full_document");
+  }
+
+  @Test
+  void adviceInBracketsTakesNoOtherTextAlong() {
+    assertThat(ConnectAdvice.reword("MR-X", "it leaves out a (a series: add --scan), b (a view)"))
+        .isEqualTo("it leaves out a (a series), b (a view)");
+  }
+
+  @Test
+  void anErrorWithoutAdviceForConnectAnnouncesNone() {
+    assertThat(ConnectAdvice.explain(Failure.fatal("MR-SOURCE-REMOVED", "it failed").failure()))
+        .isEqualTo("MR-SOURCE-REMOVED: it failed.");
   }
 
   @Test
