@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.ConfigValue;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,6 +92,42 @@ class SelectionTest extends SwitchFixture {
     deliver("users", 2);
     assertThat(ids("items")).containsExactly(1);
     assertThat(ids("users")).containsExactly(2);
+    assertThat(log()).doesNotContain("MR-CONNECT-NO-SNAPSHOT");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aLaterSnapshotNamesTheCollectionsThatItLeavesOut(boolean isDebezium) {
+    List<String> names = List.of("items", "users");
+    names.forEach(name -> insert(name, 1));
+    Map<String, String> config =
+        isDebezium
+            ? debezium("snapshot.include.collection.list=DB.items")
+            : mongoKafka("copy.existing=true copy.existing.namespace.regex=items");
+    run(config, 1);
+    for (String name : names) {
+      worker
+          .offsets()
+          .put(Map.of("collection", database + "." + name), Map.of("snapshot", "again"));
+    }
+
+    run(config, 1);
+
+    assertThat(ids("items")).containsExactly(1, 1);
+    assertThat(log())
+        .containsOnlyOnce("MR-CONNECT-NO-SNAPSHOT")
+        .contains("consumers of " + database + ".users can lack");
+  }
+
+  @Test
+  void aListedCollectionMayBeInADatabaseThatIsCreatedLater() {
+    insert("items", 1);
+    Map<String, String> config =
+        debezium(
+            "database.include.list=later capture.scope=database capture.target=later collection.include.list=later.invoices");
+    assertThat(new DebeziumSourceConnector().validate(config).configValues())
+        .flatMap(ConfigValue::errorMessages)
+        .isEmpty();
   }
 
   @Test

@@ -114,6 +114,70 @@ class TakeoverTest extends SwitchFixture {
     assertThat(log()).contains("publishes no existing documents");
   }
 
+  /** Without heartbeats, the originals store their first offset with their first record. */
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, false", "false, true"})
+  void aSnapshotModeHasEffectUntilTheFirstRecord(boolean isDebezium, boolean publishes) {
+    insert("items", 1);
+    String quiet = "heartbeat.interval.ms=0 ";
+    run(isDebezium ? debezium(quiet + "snapshot.mode=no_data") : mongoKafka(quiet), 1);
+    if (publishes) {
+      deliver("items", 2);
+    }
+
+    run(isDebezium ? debezium("") : mongoKafka("startup.mode=copy_existing"), 1);
+    deliver("items", 3);
+
+    assertThat(ids("items")).containsExactly(publishes ? 2 : 1, 3);
+  }
+
+  @Test
+  void aSnapshotModeHasEffectForAnotherCollection() {
+    insert("others", 1);
+    run(mongoKafka("collection=items"), 1);
+    deliver("items", 1);
+    run(mongoKafka("collection=others startup.mode=copy_existing"), 1);
+    assertThat(ids("others")).containsExactly(1);
+  }
+
+  @Test
+  void switchingSnapshotsOffAndOnRepeatsNone() {
+    insert("items", 1);
+    run(debezium(""), 1);
+    run(debezium("heartbeat.interval.ms=0 snapshot.mode=no_data"), 1);
+    run(debezium(""), 1);
+    deliver("items", 2);
+    assertThat(ids("items")).containsExactly(1, 2);
+  }
+
+  @Test
+  void aStartTimeThatComesTooLateGetsOneWarning() {
+    run(mongoKafka(""), 1);
+    Map<String, String> timed =
+        mongoKafka("startup.mode=timestamp startup.mode.timestamp.start.at.operation.time=30");
+    run(timed, 1);
+    run(timed, 1);
+    assertThat(log()).containsOnlyOnce("not at its new start time");
+  }
+
+  @Test
+  void aTakeoverNamesTheChangesThatDebeziumSelectsByAPartOfTheDatabasesName()
+      throws InterruptedException {
+    Map<String, String> config = debezium("heartbeat.interval.ms=0 poll.interval.ms=10");
+    insert("items", 1);
+    try (OtherConnector old = OtherConnector.debezium(config, Map.of())) {
+      old.take(1);
+      mongo().client().getDatabase(database + "_eu").getCollection("a").insertOne(new Document());
+      SourceRecord last = old.take(1).getLast();
+      assertThat(last.topic()).endsWith("_eu.a");
+      worker.offsets().put(last.sourcePartition(), last.sourceOffset());
+    }
+
+    run(debezium(""), 1);
+
+    assertThat(log()).contains("MR-CONNECT-LISTS: the connector leaves out " + database + "_eu.a,");
+  }
+
   @Test
   void theOffsetOfAReplacedConnectorCanBeDeleted() {
     assertThat(

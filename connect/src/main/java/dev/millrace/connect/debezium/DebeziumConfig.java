@@ -145,18 +145,15 @@ public final class DebeziumConfig {
   private static EventRules rules(
       Values values, Map<String, String> config, EventMatch match, BsonDocument events) {
     List<String> filtered = list(values, SnapshotFilters.KEY);
-    List<String> included =
-        values.parsed(
-            SnapshotFilters.INCLUDED, list -> CollectionLists.expressions(list, false, true));
     EventRules rules =
-        filtered.isEmpty() && included.isEmpty()
+        filtered.isEmpty() && values.text(SnapshotFilters.INCLUDED).isEmpty()
             ? new EventRules(events, new BsonDocument(), true)
             : new EventRules(
                 events,
                 new BsonDocument(),
                 true,
                 false,
-                SnapshotFilters.of(included, filtered, config));
+                SnapshotFilters.selection(values).limit(SnapshotFilters.of(filtered, config)));
     return values.text(PIPELINE).isBlank()
         ? rules
         : rules.withLaterSnapshots(laterSnapshots(match));
@@ -225,6 +222,7 @@ public final class DebeziumConfig {
         list(values, SKIPPED),
         match,
         pipeline,
+        SnapshotFilters.selection(values),
         headers(values));
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.connect.debezium;
 import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.Fields;
 import dev.millrace.connect.changeover.JsonText;
+import dev.millrace.connect.changeover.SnapshotSelection;
 import dev.millrace.connect.changeover.Stages;
 import dev.millrace.connect.record.OutgoingRecord;
 import dev.millrace.connect.record.RecordFormat;
@@ -58,6 +59,7 @@ final class DebeziumFormat implements RecordFormat {
       List<String> skipped,
       EventMatch match,
       Stages pipeline,
+      SnapshotSelection snapshots,
       Headers headers) {}
 
   DebeziumFormat(Options options, InstantSource clock) {
@@ -86,6 +88,7 @@ final class DebeziumFormat implements RecordFormat {
       case Change.Upsert upsert -> writeEvent(upsert.event(), upsert.id(), records);
       case Change.Patch patch -> writeEvent(patch.event(), patch.id(), records);
       case Change.Delete delete -> writeEvent(delete.event(), delete.id(), records);
+      case Change.Reset reset -> options.snapshots().warnIfLeftOut(reset);
       default -> {
         // Debezium writes no records for events about whole collections or databases.
       }

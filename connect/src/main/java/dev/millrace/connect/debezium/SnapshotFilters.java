@@ -1,9 +1,10 @@
 package dev.millrace.connect.debezium;
 
 import dev.millrace.connect.changeover.InvalidKeyException;
+import dev.millrace.connect.changeover.SnapshotSelection;
+import dev.millrace.connect.changeover.Values;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.internal.NameExpressions;
-import dev.millrace.source.mongo.EventRules;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,15 +21,21 @@ final class SnapshotFilters {
 
   private SnapshotFilters() {}
 
+  static SnapshotSelection selection(Values values) {
+    List<String> included =
+        values.parsed(INCLUDED, list -> CollectionLists.expressions(list, false, true));
+    return new SnapshotSelection(
+        INCLUDED, new NameExpressions(List.of(), List.of(), included, List.of())::includes);
+  }
+
   /**
    * Reads the query of each collection.
    *
-   * @param included regular expressions for the collections that get a snapshot; empty for all
    * @param collections the collections that have a query
    * @throws ConfigException if a query is missing or is not a JSON object
    */
   static Function<Namespace, BsonDocument> of(
-      List<String> included, List<String> collections, Map<String, String> config) {
+      List<String> collections, Map<String, String> config) {
     Map<String, BsonDocument> queries = new HashMap<>();
     for (String name : collections) {
       String key = KEY + "." + name;
@@ -39,10 +46,6 @@ final class SnapshotFilters {
             KEY, "`%s` has %s, so `%s` must be a query in JSON.".formatted(KEY, name, key));
       }
     }
-    NameExpressions names = new NameExpressions(List.of(), List.of(), included, List.of());
-    return name ->
-        names.includes(name)
-            ? queries.getOrDefault(name.toString(), new BsonDocument())
-            : EventRules.NO_DOCUMENT;
+    return name -> queries.getOrDefault(name.toString(), new BsonDocument());
   }
 }

@@ -6,6 +6,7 @@ import dev.millrace.connect.changeover.EventMatch;
 import dev.millrace.connect.changeover.InvalidKeyException;
 import dev.millrace.connect.changeover.JsonText;
 import dev.millrace.connect.changeover.KnownKeys;
+import dev.millrace.connect.changeover.SnapshotSelection;
 import dev.millrace.connect.changeover.Stages;
 import dev.millrace.connect.changeover.Values;
 import dev.millrace.connect.mongokafka.MongoKafkaFormat.Contents;
@@ -137,7 +138,14 @@ public final class MongoKafkaConfig {
         values.parsed(
             setOrElse(values, COPY_PIPELINE, OLD_COPY_PIPELINE),
             text -> new Stages(text).before(pipeline)),
+        snapshotSelection(values),
         !values.text(COLLECTION).isEmpty());
+  }
+
+  private static SnapshotSelection snapshotSelection(Values values) {
+    String key = setOrElse(values, COPY_NAMES, OLD_COPY_NAMES);
+    Predicate<String> names = values.parsed(key, text -> Pattern.compile(text).asPredicate());
+    return new SnapshotSelection(key, name -> names.test(name.toString()));
   }
 
   private static String setOrElse(Values values, String key, String olderKey) {
@@ -236,21 +244,15 @@ public final class MongoKafkaConfig {
     BsonDocument query =
         snapshot && values.is(DOCUMENTS_ONLY) ? match.eventsOfOperations() : match.events();
     BsonDocument copied = snapshot ? events.ofSnapshots().query() : new BsonDocument();
-    String names = setOrElse(values, COPY_NAMES, OLD_COPY_NAMES);
     // Set keepsDeletes: deliver the delete event of a document that has only moved to another
     // shard. That is safe, because a record's key includes the shard key, so the delete affects
     // only the document's previous key.
-    if (!snapshot || (values.text(PIPELINE).isEmpty() && values.text(names).isEmpty())) {
+    if (!snapshot
+        || (values.text(PIPELINE).isEmpty() && values.text(events.snapshots().key()).isEmpty())) {
       return new EventRules(query, copied, true, true);
     }
-    Predicate<String> isCopied = values.parsed(names, text -> Pattern.compile(text).asPredicate());
     Function<Namespace, BsonDocument> inserts = values.parsed(PIPELINE, text -> match.inserts());
-    return new EventRules(
-        query,
-        copied,
-        true,
-        true,
-        name -> isCopied.test(name.toString()) ? inserts.apply(name) : EventRules.NO_DOCUMENT);
+    return new EventRules(query, copied, true, true, events.snapshots().limit(inserts));
   }
 
   private static MongoKafkaFormat format(Values values, MongoKafkaEvents events) {

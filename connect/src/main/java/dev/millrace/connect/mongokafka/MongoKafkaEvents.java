@@ -1,6 +1,7 @@
 package dev.millrace.connect.mongokafka;
 
 import dev.millrace.connect.changeover.EventMatch;
+import dev.millrace.connect.changeover.SnapshotSelection;
 import dev.millrace.connect.changeover.Stages;
 import dev.millrace.model.Change;
 import dev.millrace.model.RawValue;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.Nullable;
  * @param isOfOneCollection whether that connector would watch a collection, not a database
  */
 record MongoKafkaEvents(
-    EventMatch match, Stages pipeline, Stages ofSnapshots, boolean isOfOneCollection) {
+    EventMatch match,
+    Stages pipeline,
+    Stages ofSnapshots,
+    SnapshotSelection snapshots,
+    boolean isOfOneCollection) {
   private static final String ID = "_id";
   private static final String NAMESPACE = "ns";
 
@@ -34,7 +39,10 @@ record MongoKafkaEvents(
               : null;
       case Change.Read read -> snapshotEvent(read, read.document());
       case Change.Renewed renewed -> snapshotEvent(renewed, renewed.document());
-      case Change.Reset reset -> null;
+      case Change.Reset reset -> {
+        snapshots.warnIfLeftOut(reset);
+        yield null;
+      }
       case Change.Swept swept -> null;
       case Change.Committed committed -> null;
     };

@@ -17,12 +17,15 @@ import org.jspecify.annotations.Nullable;
  *     be empty
  * @param patternLists the fingerprint of the lists that such a release has read as patterns; empty
  *     if there are none, or the user has edited them
+ * @param startTime the configured cluster time to start at; may be empty
  */
-public record KeptSettings(OffsetName firstName, String textHeartbeatTopic, String patternLists) {
+public record KeptSettings(
+    OffsetName firstName, String textHeartbeatTopic, String patternLists, String startTime) {
   private static final String NAME = "name";
   private static final String IS_DERIVED = "name_is_derived";
   private static final String TEXT_HEARTBEATS = "text_heartbeats";
   private static final String PATTERN_LISTS = "pattern_lists";
+  private static final String START_TIME = "start_time";
 
   /** Reads the fields of a pointer's offset; empty if it lacks them. */
   public static Optional<KeptSettings> in(@Nullable Map<String, ?> offset) {
@@ -33,7 +36,8 @@ public record KeptSettings(OffsetName firstName, String textHeartbeatTopic, Stri
         new KeptSettings(
             new OffsetName(name, "true".equals(offset.get(IS_DERIVED))),
             Objects.toString(offset.get(TEXT_HEARTBEATS), ""),
-            Objects.toString(offset.get(PATTERN_LISTS), "")));
+            Objects.toString(offset.get(PATTERN_LISTS), ""),
+            Objects.toString(offset.get(START_TIME), "")));
   }
 
   /** Returns the offset of a pointer with these settings. */
@@ -43,6 +47,7 @@ public record KeptSettings(OffsetName firstName, String textHeartbeatTopic, Stri
     offset.put(IS_DERIVED, Boolean.toString(firstName.isDerived()));
     offset.put(TEXT_HEARTBEATS, textHeartbeatTopic);
     offset.put(PATTERN_LISTS, patternLists);
+    offset.put(START_TIME, startTime);
     return offset;
   }
 }

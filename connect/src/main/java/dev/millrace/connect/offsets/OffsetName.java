@@ -1,5 +1,7 @@
 package dev.millrace.connect.offsets;
 
+import java.util.Map;
+
 /**
  * The name under which a replaced connector keeps its offset. Users change it to start from
  * scratch.
@@ -7,6 +9,13 @@ package dev.millrace.connect.offsets;
  * @param isDerived whether the user has set no name, so that it comes from MongoDB's address
  */
 public record OffsetName(String text, boolean isDerived) {
+  public static final String USED = "name_in_use";
+
+  /** Returns the source partition that exists if the replaced connector would have this offset. */
+  public Map<String, String> usedPartition() {
+    return Map.of(USED, text);
+  }
+
   /** All derived names count as one, because a new host in the address must not lose changes. */
   public boolean continues(OffsetName earlier) {
     return text.equals(earlier.text) || (isDerived && earlier.isDerived);

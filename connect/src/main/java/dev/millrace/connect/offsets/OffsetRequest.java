@@ -10,15 +10,21 @@ import org.apache.kafka.connect.errors.ConnectException;
 
 /** Validates the offsets that a user sends with {@code PATCH /connectors/NAME/offsets}. */
 public final class OffsetRequest {
-  /** An entry that requests a snapshot. */
-  public static final String EXAMPLE =
+  private static final String EXAMPLE =
       "{\"partition\": {\"collection\": \"shop.orders\"}, \"offset\": {\"snapshot\": \"again\"}}";
+
+  /** How a user requests a snapshot, as the end of a sentence. */
+  public static final String STEPS =
+      "stop the connector, send `PATCH /connectors/NAME/offsets` with an entry such as "
+          + EXAMPLE
+          + ", and resume it";
 
   /** Source partition keys that a user sends only to restore a backup of the offsets. */
   private static final Set<String> RESTORED =
       Set.of(
           Pointer.MOVED,
           Pointer.COPY,
+          OffsetName.USED,
           RunEntries.SNAPSHOTS,
           RunEntries.DELIVERED,
           TaskNames.TASK,

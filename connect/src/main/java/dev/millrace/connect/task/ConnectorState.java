@@ -7,6 +7,8 @@ import dev.millrace.connect.offsets.KeptSettings;
 import dev.millrace.connect.offsets.NamedOffsets;
 import dev.millrace.connect.offsets.OffsetName;
 import dev.millrace.connect.offsets.Pointer;
+import dev.millrace.internal.log.Warning;
+import dev.millrace.source.StartFrom;
 import dev.millrace.source.mongo.Scope;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +28,7 @@ public final class ConnectorState {
   private final Optional<KeptSettings> settings;
 
   private final boolean areSettingsStored;
+  private final boolean hasNewStartTime;
 
   public ConnectorState(CapturePlan configured, OffsetStorageReader all) {
     this.configured = configured;
@@ -35,6 +38,7 @@ public final class ConnectorState {
       offsets = all;
       settings = Optional.empty();
       areSettingsStored = true;
+      hasNewStartTime = false;
       return;
     }
     Map<String, Object> pointer = all.offset(Pointer.partition(Pointer.CATCH_ALL));
@@ -49,12 +53,15 @@ public final class ConnectorState {
             .map(PatternReading::fingerprint)
             .filter(earlier.patternLists()::equals)
             .orElse("");
+    String startTime = startTime(configured);
+    hasNewStartTime = isFirstName && !startTime.isEmpty() && !startTime.equals(earlier.startTime());
     settings =
         Optional.of(
             new KeptSettings(
                 isFirstName ? name : earlier.firstName(),
                 earlier.textHeartbeatTopic(),
-                uneditedLists));
+                uneditedLists,
+                startTime));
     areSettingsStored = !isFirstName || settings.equals(KeptSettings.in(pointer));
   }
 
@@ -65,7 +72,7 @@ public final class ConnectorState {
   private static KeptSettings firstSettings(
       CapturePlan plan, OffsetName name, Pointer.@Nullable CatchAll pointer) {
     if (pointer == null) {
-      return new KeptSettings(name, "", "");
+      return new KeptSettings(name, "", "", startTime(plan));
     }
     return new KeptSettings(
         name,
@@ -73,7 +80,12 @@ public final class ConnectorState {
         plan.patternReading()
             .filter(it -> it.explains(pointer.scope()))
             .map(PatternReading::fingerprint)
-            .orElse(""));
+            .orElse(""),
+        startTime(plan));
+  }
+
+  private static String startTime(CapturePlan plan) {
+    return plan.first() instanceof StartFrom.At at ? Long.toString(at.time().getValue()) : "";
   }
 
   /** Returns the offsets of the configured {@link OffsetName}. */
@@ -107,10 +119,26 @@ public final class ConnectorState {
         .orElse(stored);
   }
 
-  /** Warns if the lists select other collections than the user may expect. */
-  void checkLists() {
+  /**
+   * Warns of settings that have another effect than the user may expect.
+   *
+   * @param isTakeover whether the connector starts at the offset of a replaced one
+   */
+  void warnOfSettings(boolean isTakeover) {
     ListWarnings.of(configured.source(), keptPatterns())
         .forEach(it -> it.log(ConnectorState.class));
+    if (isTakeover) {
+      ListWarnings.ofPartialMatches(configured.source())
+          .ifPresent(it -> it.log(ConnectorState.class));
+    }
+    if (hasNewStartTime) {
+      Warning.of(
+              "MR-CONNECT-OFFSET",
+              "the connector resumes from its position, not at its new start time, because that applies only to a start without offsets")
+          .advice(
+              "To start at that time, stop the connector, send `DELETE /connectors/NAME/offsets`, and resume it")
+          .log(ConnectorState.class);
+    }
   }
 
   /** Whether the catch-all task must store its pointer, even if it continues its run. */

@@ -36,6 +36,40 @@ final class ListWarnings {
         .orElseGet(() -> ofUnusedExpressions(source.scope().expressions(), selected));
   }
 
+  /**
+   * Debezium's manual and its snapshot match the whole name of a database, but its change stream
+   * ({@code ChangeStreamPipelineFactory}) is content with a part. Consumers may rely on that.
+   */
+  static Optional<Warning> ofPartialMatches(MongoSourceOptions source) {
+    Scope scope = source.scope();
+    NameExpressions lists = scope.expressions();
+    if (lists.databases().isEmpty()) {
+      return Optional.empty();
+    }
+    Scope wider =
+        scope.selecting(
+            new NameExpressions(
+                lists.databases().stream().map(it -> ".*(?:" + it.pattern() + ").*").toList(),
+                texts(lists.excludedDatabases()),
+                texts(lists.collections()),
+                texts(lists.excludedCollections())));
+    Set<Namespace> ofDebezium = collections(source.with(wider, source.range()));
+    Set<Namespace> selected =
+        ofDebezium.stream().filter(scope::includes).collect(Collectors.toSet());
+    return selected.equals(ofDebezium)
+        ? Optional.empty()
+        : Optional.of(
+            Warning.of(
+                    "MR-CONNECT-LISTS",
+                    "the connector leaves out {}, whose changes Debezium may have published, because `database.include.list` matches only a part of the database's name",
+                    names(ofDebezium, selected))
+                .advice("If consumers need them, add the database to that list"));
+  }
+
+  private static List<String> texts(List<Pattern> expressions) {
+    return expressions.stream().map(Pattern::pattern).toList();
+  }
+
   private static Set<Namespace> collections(MongoSourceOptions source) {
     return collections(source, source.scope());
   }

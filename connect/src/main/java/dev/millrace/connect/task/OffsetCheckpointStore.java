@@ -130,15 +130,16 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     boolean isFirst = stored.checkpoint().isEmpty() && pointers.isEmpty() && catchAll == null;
     Resumption found =
         plan.predecessor()
-            .map(it -> new Takeover(plan, it, reader))
-            .map(it -> isFirst ? it.firstStart(offsets, scopeText) : it.laterStart(stored))
+            .map(it -> new Takeover(plan, it, offsets, reader))
+            .map(it -> isFirst ? it.firstStart(scopeText) : it.laterStart(stored))
             .orElse(stored);
     if (collections.isCatchAll()) {
-      state.checkLists();
+      state.warnOfSettings(isFirst && found.checkpoint().isPresent());
     }
     List<Entry> updates = found.run().isPresent() ? state.toStore(missingEntries(all)) : List.of();
     begin(found, run -> initialEntries(collections, run, found, names, catchAll, reader.now()));
     updates.forEach(queue::store);
+    plan.predecessor().ifPresent(it -> new OriginalOffset(plan, it, offsets).markIn(queue, found));
   }
 
   /**

@@ -50,6 +50,9 @@ final class RecordQueue {
   /** The entries to store before the next change record. */
   private final List<Entry> pendingEntries = new ArrayList<>();
 
+  /** The entries that no heartbeat may store before there is a change record. */
+  private final List<Entry> entriesOfNextChange = new ArrayList<>();
+
   /** Converts checkpoints to entries; null before {@code begin}. */
   private @Nullable RunEntries runEntries;
 
@@ -105,6 +108,11 @@ final class RecordQueue {
     pendingEntries.add(entry);
   }
 
+  /** As {@link #store}, but only with the next batch that has records. */
+  synchronized void storeWithNextChange(Entry entry) {
+    entriesOfNextChange.add(entry);
+  }
+
   /** Returns the checkpoint from which the pipeline resumes after a restart. */
   synchronized Optional<Checkpoint> last() {
     return Optional.ofNullable(last);
@@ -138,6 +146,8 @@ final class RecordQueue {
     Entry previousOffset = Objects.requireNonNull(lastAttached);
     last = through;
     hasAdvanced = false;
+    pendingEntries.addAll(entriesOfNextChange);
+    entriesOfNextChange.clear();
     List<Entry> entries = takePendingEntries();
     entries.addAll(entries(through));
     List<SourceRecord> batch = new ArrayList<>(records.size() + entries.size() - 1);

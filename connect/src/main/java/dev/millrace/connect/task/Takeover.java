@@ -26,13 +26,17 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  *
  * @param reader lists the task's collections
  */
-record Takeover(CapturePlan plan, CapturePlan.Predecessor predecessor, CopySource reader) {
+record Takeover(
+    CapturePlan plan,
+    CapturePlan.Predecessor predecessor,
+    OffsetStorageReader offsets,
+    CopySource reader) {
   /**
    * Returns the start of a connector that has no offsets of Millrace.
    *
    * @param scope the scope of the task's checkpoints
    */
-  Resumption firstStart(OffsetStorageReader offsets, String scope) {
+  Resumption firstStart(String scope) {
     List<Map<String, Object>> found = predecessor.find(offsets, plan.source().uri());
     List<Position> positions =
         found.stream().flatMap(it -> predecessor.position(it).stream()).toList();
@@ -83,17 +87,20 @@ record Takeover(CapturePlan plan, CapturePlan.Predecessor predecessor, CopySourc
     }
   }
 
-  /** Returns a start at Millrace's own offsets, at which a changed mode causes no snapshot. */
+  /**
+   * Returns a start at Millrace's own offsets. A changed mode causes a snapshot only without an
+   * {@link OriginalOffset}.
+   */
   Resumption laterStart(Resumption stored) {
-    if (!plan.snapshot() || stored.checkpoint().filter(it -> !it.copy().active()).isEmpty()) {
+    boolean isSwitchedOn =
+        plan.snapshot() && stored.checkpoint().filter(it -> !it.copy().active()).isPresent();
+    if (!isSwitchedOn || !new OriginalOffset(plan, predecessor, offsets).exists()) {
       return stored;
     }
     Warning.of(
             "MR-CONNECT-OFFSET",
             "the connector publishes no existing documents for its new mode, because that applies only to a start without an offset")
-        .advice(
-            "To take a snapshot of a collection, stop the connector, send `PATCH /connectors/NAME/offsets` with an entry such as {}, and resume it",
-            OffsetRequest.EXAMPLE)
+        .advice("To take a snapshot of a collection, {}", OffsetRequest.STEPS)
         .log(Takeover.class);
     return new Resumption(
         stored.run(),

@@ -227,7 +227,10 @@ public final class Preflight {
     others.removeIf(Scope::isSystemDatabase);
     Optional<String> near = Nearest.to(wanted, others);
     String absent = "database %s %s".formatted(wanted, "does not exist, or has no collections");
-    if (near.isPresent() || (!others.isEmpty() && options.scope().named().isEmpty())) {
+    boolean namesCollections =
+        !options.scope().named().isEmpty()
+            || !options.scope().expressions().collections().isEmpty();
+    if (near.isPresent() || (!others.isEmpty() && !namesCollections)) {
       findings.add(
           Finding.fault(
               "MR-SOURCE-DATABASE",

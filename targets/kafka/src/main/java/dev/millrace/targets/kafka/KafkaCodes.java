@@ -139,13 +139,18 @@ public final class KafkaCodes implements CodeSection {
         new Code(
             "MR-CONNECT-LISTS",
             Reaction.CONTINUES,
-            "The connector selects other collections than Debezium would. Millrace 1.2 or older has run it, so it keeps reading its include and exclude lists as case-sensitive names.",
-            "Edit one of the lists. All of them are then regular expressions that ignore case."),
+            "The connector selects other collections than Debezium would. If Millrace 1.2 or older has run it, it keeps reading its include and exclude lists as case-sensitive names. Or `database.include.list` matches only a part of a database's name, which Debezium accepts for changes.",
+            "Edit the lists, so that they match the whole names that you need. After any edit, all lists are regular expressions that ignore case."),
+        new Code(
+            "MR-CONNECT-NO-SNAPSHOT",
+            Reaction.CONTINUES,
+            "Consumers of a collection can lack documents or changes. It needs a new snapshot, for example after a restore or a lost position, but `snapshot.include.collection.list` or `copy.existing.namespace.regex` leaves it out.",
+            "Nothing, if consumers need only further changes. Otherwise add the collection to that key, and request its snapshot in the connector's offsets."),
         new Code(
             "MR-CONNECT-OFFSET",
             Reaction.CONTINUES,
-            "The connector may start elsewhere than you expect. It found no usable offset of a replaced connector, or one for each shard, or it has an offset and so takes no first snapshot.",
-            "Nothing, if the connector is new. Otherwise give it the name and the settings under which the old offset is stored."),
+            "The connector may start elsewhere than you expect. It found no usable offset of a replaced connector, or one for each shard, or it has an offset and so ignores a new snapshot mode or start time.",
+            "Nothing, if the connector is new. Otherwise follow the message. To find an old offset, the connector needs the name and the settings under which it is stored."),
         new Code(
             "MR-CONNECT-SNAPSHOT",
             Reaction.RETRIES,
