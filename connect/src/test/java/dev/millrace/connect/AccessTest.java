@@ -7,6 +7,8 @@ import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
 import ch.qos.logback.core.read.ListAppender;
+import com.mongodb.client.MongoChangeStreamCursor;
+import com.mongodb.client.MongoCollection;
 import dev.millrace.connect.debezium.DebeziumSourceConnector;
 import dev.millrace.connect.mongokafka.MongoKafkaSourceConnector;
 import dev.millrace.lab.Lab;
@@ -14,6 +16,7 @@ import dev.millrace.lab.MongoServers;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.apache.kafka.common.config.ConfigValue;
@@ -103,6 +106,48 @@ class AccessTest {
       worker.start(new DebeziumSourceConnector(), config);
       worker.pollUntil(() -> worker.records().toString().contains("while stopped"));
       assertThat(worker.records().toString()).doesNotContain("excluded", SECRET);
+    }
+  }
+
+  /** Only warnings concern the other database: one at a takeover, one for lists of 1.2. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aDatabaseThatIsNotFollowedNeedsNoRole(boolean isTakeover) {
+    String name = Lab.freshName("few");
+    mongo.runOnPrimary(
+        Document.parse(
+            """
+            {createRole: 'NAME', roles: [{role: 'read', db: 'NAME_'}], privileges: [
+              {resource: {cluster: true}, actions: ['listDatabases']},
+              {resource: {db: '', collection: ''}, actions: ['find', 'changeStream']}]}
+            """
+                .replace("NAME", name)));
+    mongo.runOnPrimary(
+        Document.parse("{createUser: '%1$s', pwd: 'p', roles: ['%1$s']}".formatted(name)));
+    mongo.client().getDatabase(name + "__").createCollection("unlistable");
+    MongoCollection<Document> items = mongo.client().getDatabase(name + "_").getCollection("items");
+    String inOtherCase = isTakeover ? "" : "," + name.toUpperCase(Locale.ROOT) + "__";
+    Map<String, String> config =
+        WorkerSteps.settings(
+            "mongodb.connection.string=%s topic.prefix=a database.include.list=%s_%s"
+                .formatted(mongo.uri(name, "p", ""), name, inOtherCase));
+    try (SimulatedWorker worker = new SimulatedWorker()) {
+      if (isTakeover) {
+        try (MongoChangeStreamCursor<?> stream = items.watch().cursor()) {
+          stream.tryNext();
+          String token = stream.getResumeToken().getString("_data").getValue();
+          worker.offsets().put(Map.of("server_id", "a"), Map.of("resume_token", token));
+        }
+      } else {
+        worker.startAsRelease12(new DebeziumSourceConnector(), config);
+        worker.pollUntil(() -> !worker.offsets().isEmpty());
+        worker.stopTasks();
+      }
+      items.insertOne(new Document("_id", "while stopped"));
+
+      worker.start(new DebeziumSourceConnector(), config);
+
+      worker.pollUntil(() -> worker.records().toString().contains("while stopped"));
     }
   }
 

@@ -150,11 +150,14 @@ class TakeoverTest extends SwitchFixture {
     assertThat(ids("items")).containsExactly(1, 2);
   }
 
-  @Test
-  void aStartTimeThatComesTooLateGetsOneWarning() {
+  @ParameterizedTest
+  @ValueSource(strings = {"", "offset.partition.name=b"})
+  void aStartTimeThatComesTooLateGetsOneWarning(String name) {
     run(mongoKafka(""), 1);
+    run(mongoKafka(name), 1);
     Map<String, String> timed =
-        mongoKafka("startup.mode=timestamp startup.mode.timestamp.start.at.operation.time=30");
+        mongoKafka(
+            "startup.mode=timestamp startup.mode.timestamp.start.at.operation.time=30 " + name);
     run(timed, 1);
     run(timed, 1);
     assertThat(log()).containsOnlyOnce("not at its new start time");

@@ -54,7 +54,11 @@ public final class ConnectorState {
             .filter(earlier.patternLists()::equals)
             .orElse("");
     String startTime = startTime(configured);
-    hasNewStartTime = isFirstName && !startTime.isEmpty() && !startTime.equals(earlier.startTime());
+    Optional<KeptSettings> stored =
+        KeptSettings.in(
+            isFirstName ? pointer : offsets.offset(Pointer.partition(Pointer.CATCH_ALL)));
+    hasNewStartTime =
+        !startTime.isEmpty() && stored.filter(it -> !it.startTime().equals(startTime)).isPresent();
     settings =
         Optional.of(
             new KeptSettings(
@@ -62,7 +66,7 @@ public final class ConnectorState {
                 earlier.textHeartbeatTopic(),
                 uneditedLists,
                 startTime));
-    areSettingsStored = !isFirstName || settings.equals(KeptSettings.in(pointer));
+    areSettingsStored = settings.equals(stored);
   }
 
   /**
@@ -72,7 +76,7 @@ public final class ConnectorState {
   private static KeptSettings firstSettings(
       CapturePlan plan, OffsetName name, Pointer.@Nullable CatchAll pointer) {
     if (pointer == null) {
-      return new KeptSettings(name, "", "", startTime(plan));
+      return new KeptSettings(name, "", "", "");
     }
     return new KeptSettings(
         name,
@@ -81,7 +85,7 @@ public final class ConnectorState {
             .filter(it -> it.explains(pointer.scope()))
             .map(PatternReading::fingerprint)
             .orElse(""),
-        startTime(plan));
+        "");
   }
 
   private static String startTime(CapturePlan plan) {
@@ -125,12 +129,8 @@ public final class ConnectorState {
    * @param isTakeover whether the connector starts at the offset of a replaced one
    */
   void warnOfSettings(boolean isTakeover) {
-    ListWarnings.of(configured.source(), keptPatterns())
+    ListWarnings.of(configured.source(), keptPatterns(), isTakeover)
         .forEach(it -> it.log(ConnectorState.class));
-    if (isTakeover) {
-      ListWarnings.ofPartialMatches(configured.source())
-          .ifPresent(it -> it.log(ConnectorState.class));
-    }
     if (hasNewStartTime) {
       Warning.of(
               "MR-CONNECT-OFFSET",
@@ -148,9 +148,8 @@ public final class ConnectorState {
 
   /** Returns what the worker must store for the first entries of a task. */
   List<Entry> toStore(List<Entry> entries) {
-    return offsets instanceof NamedOffsets named
-        ? named.toStore(entries)
-        : entries.stream().map(this::withSettings).toList();
+    List<Entry> complete = entries.stream().map(this::withSettings).toList();
+    return offsets instanceof NamedOffsets named ? named.toStore(complete) : complete;
   }
 
   private Entry withSettings(Entry entry) {

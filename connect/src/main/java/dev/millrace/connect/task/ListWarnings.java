@@ -3,6 +3,7 @@ package dev.millrace.connect.task;
 import dev.millrace.connect.PatternReading;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.internal.NameExpressions;
@@ -26,21 +27,42 @@ final class ListWarnings {
   /**
    * @param source has the lists as regular expressions
    * @param kept the reading that the connector uses instead, if any
+   * @param isTakeover whether the connector starts at Debezium's offset
    */
-  static List<Warning> of(MongoSourceOptions source, Optional<PatternReading> kept) {
+  static List<Warning> of(
+      MongoSourceOptions source, Optional<PatternReading> kept, boolean isTakeover) {
+    List<Warning> warnings = new ArrayList<>();
     if (source.scope().expressions().isAll()) {
-      return List.of();
+      return warnings;
     }
-    Set<Namespace> selected = collections(source);
-    return kept.map(it -> ofDifferences(selected, collections(it.source(), it.listed())))
-        .orElseGet(() -> ofUnusedExpressions(source.scope().expressions(), selected));
+    try {
+      Set<Namespace> selected = collections(source);
+      warnings.addAll(
+          kept.map(it -> ofDifferences(selected, collections(it.source(), it.listed())))
+              .orElseGet(() -> ofUnusedExpressions(source.scope().expressions(), selected)));
+      if (isTakeover) {
+        ofPartialMatches(source).ifPresent(warnings::add);
+      }
+    } catch (MillraceException e) {
+      if (!e.failure().code().equals("MR-SOURCE-PRIVILEGE")) {
+        throw e;
+      }
+      // The comparison also lists databases that the connector does not follow, and needs no role
+      // for.
+      warnings.add(
+          Warning.of(
+                  "MR-CONNECT-LISTS",
+                  "the connector may select other collections than Debezium would: the MongoDB user may not list all databases that Debezium's reading of the lists selects")
+              .advice("To let the connector compare them, grant the role `readAnyDatabase`"));
+    }
+    return warnings;
   }
 
   /**
    * Debezium's manual and its snapshot match the whole name of a database, but its change stream
    * ({@code ChangeStreamPipelineFactory}) is content with a part. Consumers may rely on that.
    */
-  static Optional<Warning> ofPartialMatches(MongoSourceOptions source) {
+  private static Optional<Warning> ofPartialMatches(MongoSourceOptions source) {
     Scope scope = source.scope();
     NameExpressions lists = scope.expressions();
     if (lists.databases().isEmpty()) {
@@ -61,7 +83,7 @@ final class ListWarnings {
         : Optional.of(
             Warning.of(
                     "MR-CONNECT-LISTS",
-                    "the connector leaves out {}, whose changes Debezium may have published, because `database.include.list` matches only a part of the database's name",
+                    "the connector leaves out {}, because `database.include.list` matches only a part of the database's name. Debezium publishes those changes, unless `filters.match.mode` is literal",
                     names(ofDebezium, selected))
                 .advice("If consumers need them, add the database to that list"));
   }
