@@ -141,6 +141,15 @@ class TakeoverTest extends SwitchFixture {
   }
 
   @Test
+  void theSnapshotOfAFormerCollectionDoesNotCountForAnother() {
+    List.of("items", "others").forEach(name -> insert(name, 1));
+    run(mongoKafka("collection=items startup.mode=copy_existing"), 1);
+    run(mongoKafka("collection=others heartbeat.interval.ms=0"), 1);
+    run(mongoKafka("collection=others startup.mode=copy_existing"), 1);
+    assertThat(ids("others")).containsExactly(1);
+  }
+
+  @Test
   void switchingSnapshotsOffAndOnRepeatsNone() {
     insert("items", 1);
     run(debezium(""), 1);

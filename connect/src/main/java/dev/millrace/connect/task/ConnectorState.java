@@ -29,6 +29,7 @@ public final class ConnectorState {
 
   private final boolean areSettingsStored;
   private final boolean hasNewStartTime;
+  private final boolean hasNewDerivedName;
 
   public ConnectorState(CapturePlan configured, OffsetStorageReader all) {
     this.configured = configured;
@@ -39,6 +40,7 @@ public final class ConnectorState {
       settings = Optional.empty();
       areSettingsStored = true;
       hasNewStartTime = false;
+      hasNewDerivedName = false;
       return;
     }
     Map<String, Object> pointer = all.offset(Pointer.partition(Pointer.CATCH_ALL));
@@ -47,6 +49,7 @@ public final class ConnectorState {
             .orElseGet(() -> firstSettings(configured, name, Pointer.parseCatchAll(pointer)));
     boolean isFirstName = name.continues(earlier.firstName());
     offsets = isFirstName ? all : new NamedOffsets(all, name);
+    hasNewDerivedName = isFirstName && !name.text().equals(earlier.firstName().text());
     String uneditedLists =
         configured
             .patternReading()
@@ -139,6 +142,14 @@ public final class ConnectorState {
               "To start at that time, stop the connector, send `DELETE /connectors/NAME/offsets`, and resume it")
           .log(ConnectorState.class);
     }
+  }
+
+  /**
+   * Whether the host, database or collection has changed since the last start. Millrace keeps its
+   * position then, but the replaced connector would have no offset under the new name.
+   */
+  boolean hasNewDerivedName() {
+    return hasNewDerivedName;
   }
 
   /** Whether the catch-all task must store its pointer, even if it continues its run. */

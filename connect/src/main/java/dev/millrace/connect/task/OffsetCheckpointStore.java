@@ -139,7 +139,11 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     List<Entry> updates = found.run().isPresent() ? state.toStore(missingEntries(all)) : List.of();
     begin(found, run -> initialEntries(collections, run, found, names, catchAll, reader.now()));
     updates.forEach(queue::store);
-    plan.predecessor().ifPresent(it -> new OriginalOffset(plan, it, offsets).markIn(queue, found));
+    boolean tookSnapshots =
+        !state.hasNewDerivedName()
+            && found.checkpoint().filter(it -> it.copy().active()).isPresent();
+    plan.predecessor()
+        .ifPresent(it -> new OriginalOffset(plan, it, offsets).markIn(queue, tookSnapshots));
   }
 
   /**

@@ -3,7 +3,6 @@ package dev.millrace.connect.task;
 import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.offsets.Entry;
 import dev.millrace.connect.offsets.OffsetName;
-import dev.millrace.connect.offsets.Resumption;
 import java.util.Map;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
@@ -25,13 +24,12 @@ record OriginalOffset(
    * Lets the queue store a mark when the replaced connector would store its offset. A task that
    * takes snapshots stores none, or a task that starts after it would skip its snapshots.
    *
-   * @param start where the queue has begun
+   * @param tookSnapshots whether the connector has taken snapshots under its present offset name
    */
-  void markIn(RecordQueue queue, Resumption start) {
+  void markIn(RecordQueue queue, boolean tookSnapshots) {
     if (plan.snapshot() || isMarked()) {
       return;
     }
-    boolean tookSnapshots = start.checkpoint().filter(it -> it.copy().active()).isPresent();
     if (tookSnapshots || plan.heartbeat().everyMillis() > 0) {
       queue.store(mark());
     } else {
