@@ -15,7 +15,10 @@ import org.bson.BsonDocument;
  * @param key the replaced connector's key that selects them
  */
 public record SnapshotSelection(String key, Predicate<Namespace> includes) {
-  /** Returns these queries for the selected collections, and one without a match for the others. */
+  /**
+   * Returns each collection's snapshot query. A selected collection keeps its query, and any other
+   * gets {@link EventRules#NO_DOCUMENT}.
+   */
   public Function<Namespace, BsonDocument> limit(Function<Namespace, BsonDocument> queries) {
     return name -> includes.test(name) ? queries.apply(name) : EventRules.NO_DOCUMENT;
   }

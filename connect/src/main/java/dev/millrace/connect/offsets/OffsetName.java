@@ -11,7 +11,10 @@ import java.util.Map;
 public record OffsetName(String text, boolean isDerived) {
   public static final String USED = "name_in_use";
 
-  /** Returns the source partition that exists if the replaced connector would have this offset. */
+  /**
+   * Returns the source partition of a mark. Millrace stores that mark when the replaced connector
+   * would store its first offset under this name.
+   */
   public Map<String, String> usedPartition() {
     return Map.of(USED, text);
   }

@@ -13,7 +13,7 @@ public final class OffsetRequest {
   private static final String EXAMPLE =
       "{\"partition\": {\"collection\": \"shop.orders\"}, \"offset\": {\"snapshot\": \"again\"}}";
 
-  /** How a user requests a snapshot, as the end of a sentence. */
+  /** The steps to request a snapshot. Warnings append them to words such as "Then". */
   public static final String STEPS =
       "stop the connector, send `PATCH /connectors/NAME/offsets` with an entry such as "
           + EXAMPLE

@@ -47,8 +47,8 @@ final class ListWarnings {
       if (!e.failure().code().equals("MR-SOURCE-PRIVILEGE")) {
         throw e;
       }
-      // The comparison also lists databases that the connector does not follow, and needs no role
-      // for.
+      // The comparison also lists databases that the connector does not follow. The user needs no
+      // role for these, so a refusal must not stop the task.
       warnings.add(
           Warning.of(
                   "MR-CONNECT-LISTS",
@@ -60,7 +60,7 @@ final class ListWarnings {
 
   /**
    * Debezium's manual and its snapshot match the whole name of a database, but its change stream
-   * ({@code ChangeStreamPipelineFactory}) is content with a part. Consumers may rely on that.
+   * ({@code ChangeStreamPipelineFactory}) also accepts a part. Consumers may rely on that.
    */
   private static Optional<Warning> ofPartialMatches(MongoSourceOptions source) {
     Scope scope = source.scope();

@@ -50,7 +50,10 @@ final class RecordQueue {
   /** The entries to store before the next change record. */
   private final List<Entry> pendingEntries = new ArrayList<>();
 
-  /** The entries that no heartbeat may store before there is a change record. */
+  /**
+   * These entries show that a change was published, so the heartbeats of an idle task must not
+   * store them.
+   */
   private final List<Entry> entriesOfNextChange = new ArrayList<>();
 
   /** Converts checkpoints to entries; null before {@code begin}. */
@@ -108,7 +111,9 @@ final class RecordQueue {
     pendingEntries.add(entry);
   }
 
-  /** As {@link #store}, but only with the next batch that has records. */
+  /**
+   * Stores an additional entry when the next change is published, and not while the task is idle.
+   */
   synchronized void storeWithNextChange(Entry entry) {
     entriesOfNextChange.add(entry);
   }

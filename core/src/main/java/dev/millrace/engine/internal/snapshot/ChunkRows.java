@@ -34,7 +34,10 @@ final class ChunkRows {
   private @Nullable Row lastPassed;
   private @Nullable Obstacle obstacle;
 
-  /** Why an outdated row could not be read again, so that the chunk ends before it. */
+  /**
+   * The reason why the second read of a patched document gave no answer. The chunk then ends before
+   * that row, so that the stored progress does not pass it.
+   */
   sealed interface Obstacle {
     record NoRows(Outcome outcome) implements Obstacle {}
 
@@ -76,7 +79,10 @@ final class ChunkRows {
     return obstacle == null && rows.hasNext();
   }
 
-  /** Returns the next row; null at the end, or at an {@link #obstacle}. */
+  /**
+   * Returns the next row. Returns null after the last one, or if a second read has met an {@link
+   * Obstacle}.
+   */
   Change.@Nullable Read next() {
     while (hasMore()) {
       Row row = rows.next();

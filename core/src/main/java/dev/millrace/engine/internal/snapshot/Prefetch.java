@@ -77,8 +77,8 @@ final class Prefetch {
   private int consecutiveFailures;
 
   /**
-   * How many chunks in a row have ended because a row could not be read again. Each of them was
-   * read well at first, so {@link #consecutiveFailures} would never reach its limit.
+   * How many chunks in a row have ended because a row could not be read again. The first read of
+   * each succeeded, so {@link #consecutiveFailures} would never reach its limit.
    */
   private int consecutiveFailedEnds;
 
@@ -145,7 +145,10 @@ final class Prefetch {
     apply(window, outcome);
   }
 
-  /** Arranges another read of the rows that an obstacle has kept from being emitted. */
+  /**
+   * Call it when a chunk has no further row to emit. If an obstacle has ended it early, its
+   * remaining rows are read again.
+   */
   void ended(ChunkWindow window, ChunkRows.@Nullable Obstacle obstacle) {
     switch (obstacle) {
       case null -> consecutiveFailedEnds = 0;
