@@ -3,8 +3,10 @@ package dev.millrace.internal;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Subset;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.SequencedMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -24,12 +26,23 @@ public final class FilterFingerprints {
         .filter(it -> it.isFiltering() && it.isProjecting())
         .map(it ->
             new LastingSetting(
-                PREFIX + it.fingerprint(),
-                new Subset(it.filter(), new BsonDocument()).fingerprint(),
-                LastingSetting.Effect.AT_ONCE,
-                ""))
+                PREFIX + it.fingerprint(), ofFilter(it), LastingSetting.Effect.AT_ONCE, ""))
         .distinct()
         .toList();
+  }
+
+  /**
+   * Returns the fingerprints of the filters alone, as the text of {@link DocumentFingerprints}. It
+   * is empty if no collection has a filter.
+   */
+  public static String textOf(Subset subset) {
+    SequencedMap<String, String> byPattern = new LinkedHashMap<>();
+    subset.rules().forEach(it -> byPattern.putIfAbsent(it.collections(), ofFilter(it.subset())));
+    return subset.filtersAny() ? new DocumentFingerprints(ofFilter(subset), byPattern).text() : "";
+  }
+
+  private static String ofFilter(Subset subset) {
+    return new Subset(subset.filter(), new BsonDocument()).fingerprint();
   }
 
   /**

@@ -83,9 +83,15 @@ public record PrivateFingerprints(
 
   /** Whether these rules hide every field of the collection that the others do, in any way. */
   boolean hidesAllOf(PrivateFingerprints other, Namespace collection) {
+    return shownOf(other, collection).isEmpty();
+  }
+
+  /** Returns the paths in the collection that the other rules hide, and these do not. */
+  public List<String> shownOf(PrivateFingerprints other, Namespace collection) {
     List<String> own = pathsIn(collection);
     return other.pathsIn(collection).stream()
-        .allMatch(path -> own.stream().anyMatch(it -> covers(it, path)));
+        .filter(path -> own.stream().noneMatch(it -> covers(it, path)))
+        .toList();
   }
 
   private static boolean covers(String outer, String path) {

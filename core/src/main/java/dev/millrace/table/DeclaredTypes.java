@@ -30,6 +30,16 @@ public interface DeclaredTypes extends AutoCloseable {
     return List.of();
   }
 
+  /**
+   * Returns those of the fields in which some document has a number with a fraction. The search
+   * ends after a few seconds, so it can miss some in a large collection. Never throws.
+   *
+   * @param paths dotted paths
+   */
+  default Set<String> withFractions(Namespace namespace, Set<String> paths) {
+    return Set.of();
+  }
+
   /** The paths of the fields with a 2dsphere index; empty if none are known. Never throws. */
   default Set<String> geoPaths(Namespace namespace) {
     return Set.of();

@@ -116,6 +116,11 @@ public final class TableCodes implements CodeSection {
             "`--overwrite` takes a table from another pipeline. Unless both keep rows, it DELETES those that this pipeline does not have.",
             "Exclude the collection from the other pipeline, or stop that."),
         new Code(
+            "MR-TABLE-NARROWED",
+            Reaction.CONTINUES,
+            "A pipeline takes over a table whose former owner had another filter or view. Its snapshot DELETES the rows that it does not select.",
+            "If that is not intended, stop the pipeline, and give it tables of its own or exclude the collection. Then start the former owner with that collection, and its snapshot restores the rows."),
+        new Code(
             "MR-TABLE-INCOMPLETE",
             Reaction.CONTINUES,
             "Rows lack values, because `snapshot: never` forbids the snapshot that they need, or `millrace tables upgrade` was interrupted.",

@@ -24,6 +24,7 @@ public final class Guards {
             new OwnSource(Writer.named(store.pipeline()), Optional::empty),
             any -> true,
             true,
+            false,
             Optional.empty());
     ownership.register();
     owning.guardWith(ownership.guard());

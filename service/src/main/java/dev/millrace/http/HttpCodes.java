@@ -61,6 +61,14 @@ public final class HttpCodes implements CodeSection {
             "There is no pipeline of this name.",
             "`millrace status` lists the names."),
         new Code(
+            "MR-RELOAD-HANDOVER",
+            Reaction.REFUSES,
+            "The reload would take a collection from one pipeline, and the pipeline that includes it"
+                + " instead would be refused its table. Nothing was changed.",
+            "The message names the reason. Usually the new pipeline lacks the private fields of the"
+                + " old one: add them to its `source.private`. To hand the table over without them,"
+                + " stop Millrace, and start that pipeline once with `run --pipeline NAME --overwrite`."),
+        new Code(
             "MR-RELOAD-RESTART",
             Reaction.REFUSES,
             "Changes of `http`, `log` and `cluster` require a restart of Millrace.",

@@ -10,7 +10,8 @@ public interface Reload {
    * Re-reads the configuration, and restarts the pipelines whose settings have changed.
    *
    * @param pipeline the pipeline to reload; empty for all
-   * @return completes with a message about what has changed
+   * @return completes with a message about what has changed, or exceptionally with {@code
+   *     MR-RELOAD-HANDOVER} if a table would be left without a writer
    * @throws MillraceException {@code MR-CONFIG} with all configuration errors, or {@code
    *     MR-RELOAD-RESTART} if all pipelines are reloaded and a change requires a restart of the
    *     process; nothing is changed then

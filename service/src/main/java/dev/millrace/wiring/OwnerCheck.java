@@ -2,8 +2,10 @@ package dev.millrace.wiring;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.internal.owner.Claim;
 import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.ExclusiveTarget;
+import dev.millrace.internal.owner.FirstClaim;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.internal.owner.OwnSource;
 import dev.millrace.internal.owner.OwnedTables;
@@ -11,6 +13,7 @@ import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.internal.owner.Owners;
 import dev.millrace.internal.owner.PipelineIdentity;
+import dev.millrace.internal.owner.Refusals;
 import dev.millrace.internal.owner.Succession;
 import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Checkpoint;
@@ -31,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -52,7 +56,7 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     return withStore(
             store -> {
               Owners owners = Owners.read(store, stored);
-              return owners.hasOthers()
+              return owners.hasOthers() || owners.hasPrivateNeighbour()
                   ? findings(store, owners, stored.map(Checkpoint::copy).orElse(CopyState.NONE))
                   : List.<Finding>of();
             })
@@ -74,6 +78,51 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
                           it -> it, it -> OwnerMessages.described(owners.othersOf(it))));
             })
         .orElse(Map.of());
+  }
+
+  /**
+   * A table that its owner will no longer write.
+   *
+   * @param refusal why this pipeline would not get it; empty if it would
+   */
+  record Handover(String owner, Namespace collection, Optional<String> refusal) {}
+
+  /**
+   * Finds out which tables this pipeline would get after a change of their owners.
+   *
+   * @param departures returns for an owner and a collection how that owner stops writing the table;
+   *     empty if the table is of no interest
+   */
+  List<Handover> handovers(
+      BiFunction<String, Namespace, Optional<Succession.Departure>> departures) {
+    return withStore(store -> handovers(store, Owners.read(store), departures)).orElse(List.of());
+  }
+
+  private List<Handover> handovers(
+      OwnerStore store,
+      Owners owners,
+      BiFunction<String, Namespace, Optional<Succession.Departure>> departures) {
+    List<Claim> released =
+        owners.foreign().stream()
+            .filter(it -> !it.isShared())
+            .filter(it -> departures.apply(it.pipelines().getFirst(), it.collection()).isPresent())
+            .toList();
+    if (released.isEmpty()) {
+      return List.of();
+    }
+    Map<Namespace, UUID> listed = OwnSource.uuidsIn(wiring.list(pipeline, CopyState.Edits.NONE));
+    Succession succession = succession(store, owners, CopyState.NONE, listed);
+    List<Handover> handovers = new ArrayList<>();
+    for (Claim each : released) {
+      String owner = each.pipelines().getFirst();
+      Namespace name = each.collection();
+      if (listed.containsKey(name)) {
+        Optional<Succession.Obstacle> obstacle =
+            succession.obstacle(name, listed.get(name), departures.apply(owner, name).orElse(null));
+        handovers.add(new Handover(owner, name, obstacle.map(it -> succession.refusal(name, it))));
+      }
+    }
+    return handovers;
   }
 
   private void refuseOtherPipeline() {
@@ -104,33 +153,41 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     Map<Namespace, UUID> listed = OwnSource.uuidsIn(wiring.list(pipeline, progress.edits()));
     Map<Namespace, UUID> contested = new TreeMap<>(listed);
     contested.keySet().removeIf(it -> owners.othersOf(it).isEmpty());
-    if (contested.isEmpty()) {
+    if (contested.isEmpty() && !owners.hasPrivateNeighbour()) {
       return List.of();
     }
-    Succession succession =
-        new Succession(
-            store, owners, new OwnSource(self(progress.edits()), () -> Optional.of(listed)));
+    Succession succession = succession(store, owners, progress, listed);
     Map<Namespace, String> refused = new TreeMap<>();
+    FirstClaim firstClaim = succession.firstClaim();
+    for (Namespace name : listed.keySet()) {
+      firstClaim.holderOf(name).ifPresent(it -> refused.put(name, firstClaim.refusal(it)));
+    }
+    Map<Namespace, String> narrowed = new TreeMap<>();
     Map<Namespace, String> shared = new TreeMap<>();
     Map<Namespace, String> passing = new TreeMap<>();
     contested.forEach((name, uuid) -> {
       List<Writer> others = owners.othersOf(name);
       if (owners.isShared(name)) {
         shared.put(name, OwnerMessages.sharing(others));
-      } else {
-        succession
-            .obstacle(name, uuid)
-            .ifPresentOrElse(
-                it -> refused.put(name, succession.refusal(name, it)),
-                () ->
-                    passing.put(
-                        name,
-                        "the table passes from %s, which no longer writes it"
-                            .formatted(OwnerMessages.described(others))));
+        return;
+      }
+      Optional<Succession.Obstacle> obstacle = succession.obstacle(name, uuid);
+      if (obstacle.isPresent()) {
+        refused.put(name, succession.refusal(name, obstacle.get()));
+        return;
+      }
+      passing.put(
+          name,
+          "the table passes from %s, which no longer writes it"
+              .formatted(OwnerMessages.described(others)));
+      if (pipeline.copy().isOn()) {
+        succession.lossOfRows(name).ifPresent(it -> narrowed.put(name, it));
       }
     });
     List<Finding> findings = new ArrayList<>();
     OwnerMessages.grouped(passing).forEach(it -> findings.add(Finding.ok(it)));
+    OwnerMessages.grouped(narrowed)
+        .forEach(it -> findings.add(Finding.warning(OwnerMessages.NARROWED, it)));
     OwnerMessages.grouped(shared)
         .forEach(it -> findings.add(Finding.warning(OwnerMessages.SHARED, it)));
     OwnerMessages.grouped(refused)
@@ -138,15 +195,18 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     return findings;
   }
 
-  private Writer self(CopyState.Edits edits) {
+  private Succession succession(
+      OwnerStore store, Owners owners, CopyState progress, Map<Namespace, UUID> listed) {
     SourceOpener opener = wiring.changes(pipeline);
-    try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), edits)) {
-      return Writer.starting(
-          pipeline.name(),
-          source,
-          Origin.of(opener, edits),
-          pipeline.target().softDeletes() || pipeline.keptRows().any(),
-          "");
+    Origin origin = Origin.of(opener, progress.edits());
+    boolean keepsRows = pipeline.target().softDeletes() || pipeline.keptRows().any();
+    try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), progress.edits())) {
+      Writer self = Writer.starting(store, source, origin, keepsRows, "");
+      return new Succession(
+          store,
+          owners,
+          new OwnSource(self, origin.subset(), () -> Optional.of(listed)),
+          Refusals.stored(owners, progress));
     }
   }
 }

@@ -171,7 +171,9 @@ final class StorageTables implements Tables<RuntimeException> {
     }
     BatchSteps<Records, RuntimeException> batch =
         new BatchSteps<>(options, books, records, this, checkpoint, guard);
-    batch.apply(guard.admit(steps, checkpoint));
+    List<TableStep> admitted = guard.admit(steps, checkpoint);
+    catalog.reviewInherited(guard.inherited());
+    batch.apply(admitted);
     // A request for a snapshot is stored as a suspension. Make it only after the batch's steps,
     // because the step that ends a snapshot removes the collection's suspension.
     refusedSweeps.forEach((name, reason) -> suspensions.requestSnapshot(name, reason, checkpoint));

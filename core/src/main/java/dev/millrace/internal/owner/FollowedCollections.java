@@ -45,8 +45,13 @@ record FollowedCollections(List<Pattern> patterns) {
     return it -> named.includes(it) && !leftOut.includes(it);
   }
 
+  /** Returns the scope without its rules. The other methods accept the result as a scope. */
+  static String textIn(String scope) {
+    return scope.substring(Writer.rulesIn(scope).length()).strip();
+  }
+
   private static String[] partsOf(String scope) {
-    return scope.substring(Writer.rulesIn(scope).length()).strip().split("/", -1);
+    return textIn(scope).split("/", -1);
   }
 
   /** In the scope of a whole deployment, each pattern begins with its database. */

@@ -8,6 +8,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.source.Subset;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
@@ -23,6 +24,7 @@ import java.util.stream.Collectors;
  */
 public final class OwnSource {
   private final Writer self;
+  private final Subset subset;
   private final Supplier<Optional<Map<Namespace, UUID>>> lister;
   private boolean hasListed;
   private Optional<Map<Namespace, UUID>> listed = Optional.empty();
@@ -30,12 +32,19 @@ public final class OwnSource {
   /** An answer stays, because its evidence disappears when the tables pass. */
   private final Map<Writer, Boolean> answers = new HashMap<>();
 
+  /** Describes a source without projections. */
+  public OwnSource(Writer self, Supplier<Optional<Map<Namespace, UUID>>> lister) {
+    this(self, Subset.ALL, lister);
+  }
+
   /**
+   * @param subset the pipeline's filters and projections
    * @param lister returns the UUIDs of the followed collections; empty if the user may not list
    *     them
    */
-  public OwnSource(Writer self, Supplier<Optional<Map<Namespace, UUID>>> lister) {
+  public OwnSource(Writer self, Subset subset, Supplier<Optional<Map<Namespace, UUID>>> lister) {
     this.self = self;
+    this.subset = subset;
     this.lister = lister;
   }
 
@@ -63,6 +72,10 @@ public final class OwnSource {
     return self;
   }
 
+  Subset subset() {
+    return subset;
+  }
+
   /** The collections as of the first call. Most starts never need them. */
   Optional<Map<Namespace, UUID>> collections() {
     if (!hasListed) {
@@ -76,7 +89,8 @@ public final class OwnSource {
    * @param its the UUIDs that the other pipeline has recorded for its collections
    */
   boolean isReadBy(Writer other, Supplier<Map<Namespace, UUID>> its) {
-    return answers.computeIfAbsent(other.stopped(), any -> compare(other, its.get()));
+    return answers.computeIfAbsent(
+        other.stopped().with(WriterDetails.NONE), any -> compare(other, its.get()));
   }
 
   /**

@@ -13,6 +13,7 @@ import java.util.stream.Collectors;
 public final class OwnerMessages {
   public static final String FOREIGN = "MR-TABLE-FOREIGN";
   public static final String SHARED = "MR-TABLE-SHARED";
+  public static final String NARROWED = "MR-TABLE-NARROWED";
   public static final String LOST = "MR-TABLE-LOST";
 
   private static final int MOST_NAMES = 10;
@@ -45,6 +46,10 @@ public final class OwnerMessages {
               owners.stream().allMatch(it -> it.rules().isComplete())
                   ? "whose private fields this pipeline would show. If they must stay hidden, add them to `source.private`"
                   : "which has other settings for its rows, and may hide private fields. To let Millrace compare them, start and stop it once with this release";
+          case OTHER_FILTER ->
+              "whose rows this pipeline's filter may leave out, so a stop of that pipeline does not hand the table over";
+          case MAY_RESTART ->
+              "which has stopped, but may only be restarting. The table passes in about 15 s, unless that pipeline returns";
           case RUNNING ->
               "which has not stopped. If this pipeline replaces it, stop it. If it was killed or could not reach the target, start and stop it again";
         };
@@ -56,6 +61,20 @@ public final class OwnerMessages {
             keepsRows
                 ? "with its kept rows"
                 : "and DELETE the rows that this pipeline does not have");
+  }
+
+  /**
+   * Explains, without naming the table, that a takeover removes rows.
+   *
+   * @param rule "filter" or "view"
+   */
+  static String narrowing(OwnerStore store, List<Writer> owners, String rule, boolean keepsRows) {
+    return "this pipeline takes the table of %s, and its snapshot %s the rows that its own %s does not have. If that is not intended, stop this pipeline, give it %s or exclude the collection, and start the former owner with that collection"
+        .formatted(
+            described(owners),
+            keepsRows ? "can mark as deleted" : "will DELETE",
+            rule,
+            store.otherPlace());
   }
 
   /** Returns one message for each distinct text, after the collections that it concerns. */

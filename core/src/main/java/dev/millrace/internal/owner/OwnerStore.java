@@ -52,6 +52,11 @@ public interface OwnerStore {
     return collection.toString();
   }
 
+  /** Pipelines with equal texts here get equal results from {@link #tableOf}. Sends no request. */
+  default String naming() {
+    return "";
+  }
+
   /** What gives a pipeline tables of its own, such as "another `sink.schema`". */
   String otherPlace();
 
@@ -80,10 +85,13 @@ public interface OwnerStore {
    */
   void register(Writer self);
 
-  /**
-   * Stores {@link Writer#stopped}, unless the pipeline's record has another run. Needs no fence.
-   */
-  void release(Writer self);
+  /** Replaces the pipeline's record, unless that has another {@link Writer#run}. Needs no fence. */
+  void amend(String run, Writer next);
+
+  /** Records the pipeline's stop. */
+  default void release(Writer self) {
+    amend(self.run(), self.stopped());
+  }
 
   /**
    * Replaces each claim that still equals {@link Transfer#before}. The losers may be idle or

@@ -227,7 +227,7 @@ public final class Owners {
   }
 
   /** The claims of other pipelines on tables that this one would use for the same collections. */
-  List<Claim> foreign() {
+  public List<Claim> foreign() {
     return claims.entrySet().stream()
         .filter(it -> store.tableOf(it.getValue().collection()).equals(it.getKey()))
         .map(Map.Entry::getValue)
@@ -240,6 +240,22 @@ public final class Owners {
     Map<String, Claim> own = new TreeMap<>(claims);
     own.values().removeIf(it -> !it.includes(store.pipeline()));
     return own;
+  }
+
+  /** This pipeline as the target has recorded it. */
+  Writer self() {
+    return writer(store.pipeline());
+  }
+
+  /** Whether another pipeline has a table whose collection it still includes. */
+  boolean hasTables(Writer other) {
+    return claims.values().stream()
+        .anyMatch(it -> it.includes(other.pipeline()) && it.state() != Claim.State.LEFT);
+  }
+
+  /** Whether another pipeline with private fields can have the {@link FirstClaim} on a table. */
+  public boolean hasPrivateNeighbour() {
+    return neighbours().stream().anyMatch(it -> !it.details().collections().isEmpty());
   }
 
   Writer writer(String pipeline) {

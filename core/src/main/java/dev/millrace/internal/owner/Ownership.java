@@ -9,6 +9,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.table.TableStep;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -36,7 +37,13 @@ public final class Ownership {
   private final StoredClaims claims;
   private final Waits waits = new Waits();
   private final DroppedCollections dropped = new DroppedCollections();
-  private final Map<Namespace, Succession.Obstacle> refusals = new HashMap<>();
+  private final Refusals refusals;
+
+  /** Whether the user has consented with {@code --overwrite} to what this start takes. */
+  private final boolean overwrites;
+
+  /** The tables that have passed to this pipeline, until its next batch is stored. */
+  private final Set<Namespace> inherited = new HashSet<>();
 
   /**
    * What a batch asks for.
@@ -56,18 +63,24 @@ public final class Ownership {
       OwnSource source,
       Predicate<Namespace> follows,
       boolean takesSnapshots,
+      boolean overwrites,
       Optional<Checkpoint> stored) {
     this.store = store;
     this.source = source;
     this.self = source.self();
     this.follows = follows;
     this.takesSnapshots = takesSnapshots;
+    this.overwrites = overwrites;
     this.claims = new StoredClaims(store, stored);
+    CopyState progress = stored.map(Checkpoint::copy).orElse(CopyState.NONE);
+    this.refusals =
+        new Refusals(
+            Refusals.stored(owners(), progress).stream()
+                .filter(it -> follows.test(it) && !overwrites)
+                .collect(Collectors.toSet()));
     if (takesSnapshots) {
       // A pipeline that has waited before its restart continues to wait.
-      stored
-          .map(Checkpoint::copy)
-          .orElse(CopyState.NONE)
+      progress
           .collections()
           .forEach((name, it) -> {
             if (it.isPending() && follows.test(name) && owners().isForeign(name)) {
@@ -79,7 +92,7 @@ public final class Ownership {
 
   /** Records that the pipeline runs, and which of its tables it still follows. */
   public void register() {
-    self = new Registration(store, claims, source, follows, takesSnapshots).run();
+    self = new Registration(store, claims, source, follows, takesSnapshots).run(withRefusals());
     Map<Namespace, String> shared = new TreeMap<>();
     claimed().stream()
         .filter(owners()::isShared)
@@ -148,7 +161,7 @@ public final class Ownership {
   public Set<Namespace> checkWaits() {
     reread();
     Set<Namespace> over = waits.check(succession());
-    over.removeIf(it -> !refusals.containsKey(it) && !store.hasTable(it));
+    over.removeIf(it -> refusals.obstacleOf(it).isEmpty() && !store.hasTable(it));
     return over;
   }
 
@@ -206,6 +219,7 @@ public final class Ownership {
       return next;
     });
     collections.keySet().forEach(waits::end);
+    inherited.addAll(collections.keySet());
     if (!takesSnapshots) {
       // No snapshot will remove the former rows, and a seized table cannot follow a rename.
       markCleared(collections.keySet());
@@ -213,36 +227,82 @@ public final class Ownership {
   }
 
   /**
-   * Claims those of the tables that the pipeline may have. An outdated view of a free table only
+   * Claims those of the tables that the pipeline may have. An outdated view of a table's claim only
    * costs a second attempt.
    */
   void claim(Map<Namespace, Request> requests) {
     Map<Namespace, Succession.Obstacle> refused = new HashMap<>();
+    Map<Namespace, String> losses = new TreeMap<>();
+    Set<Namespace> taken = new HashSet<>();
     claims.change(() -> {
       refused.clear();
+      losses.clear();
+      taken.clear();
       Succession succession = succession();
+      FirstClaim firstClaim = succession.firstClaim();
       Map<String, Optional<Claim>> next = new HashMap<>();
-      requests.forEach((name, request) ->
-          granted(name, request, succession, refused)
-              .ifPresent(it -> next.put(store.tableOf(name), Optional.of(it))));
+      requests.forEach((name, request) -> {
+        Optional<Claim> claim =
+            leftToAnother(name, request, firstClaim, refused)
+                .or(() -> granted(name, request, succession, refused));
+        claim.ifPresent(it -> next.put(store.tableOf(name), claim));
+        if (claim.isPresent() && owners().isForeign(name)) {
+          taken.add(name);
+          if (takesSnapshots && request.uuid() != null) {
+            succession.lossOfRows(name).ifPresent(it -> losses.put(name, it));
+          }
+        }
+      });
       return next;
     });
+    inherited.addAll(taken);
+    warn(OwnerMessages.NARROWED, losses);
     Map<Namespace, String> news = new TreeMap<>();
     requests.forEach((name, request) -> {
       Succession.Obstacle obstacle = refused.get(name);
       if (obstacle != null
-          && refusals.put(name, obstacle) != obstacle
+          && refusals.add(name, obstacle)
           && request.uuid() != null
           && !PrivateFields.isTemporary(name)) {
         news.put(name, refusal(name));
       }
-      if (obstacle == Succession.Obstacle.RUNNING && takesSnapshots) {
+      if (obstacle != null && obstacle.dependsOnOwner() && takesSnapshots) {
         waits.begin(name, request.uuid());
       } else if (obstacle != null || owners().isOwn(name)) {
         waits.end(name);
       }
     });
+    storeRefusals();
     warn(OwnerMessages.FOREIGN, news);
+  }
+
+  private void storeRefusals() {
+    Writer next = withRefusals();
+    if (!next.equals(self)) {
+      store.amend(self.run(), next);
+      self = next;
+    }
+  }
+
+  private Writer withRefusals() {
+    refusals.retainForeign(owners());
+    WriterDetails details = self.details();
+    return details.hasFilters() ? self.with(details.withRefused(refusals.collections())) : self;
+  }
+
+  /**
+   * Returns a claim on behalf of the pipeline that has the {@link FirstClaim}. The table is then
+   * foreign like any other, however late that pipeline reaches the collection.
+   */
+  private Optional<Claim> leftToAnother(
+      Namespace name,
+      Request request,
+      FirstClaim firstClaim,
+      Map<Namespace, Succession.Obstacle> refused) {
+    Optional<Writer> holder = overwrites ? Optional.empty() : firstClaim.holderOf(name);
+    holder.ifPresent(any -> refused.put(name, Succession.Obstacle.PRIVATE_FIELDS));
+    return holder.map(
+        it -> new Claim(List.of(it.pipeline()), name, request.uuid(), Claim.State.FOLLOWED));
   }
 
   private Optional<Claim> granted(
@@ -268,7 +328,7 @@ public final class Ownership {
     }
     Optional<Succession.Obstacle> obstacle = succession.obstacle(name, request.uuid());
     if (obstacle.isEmpty() && waits.isTooEarly(name, succession)) {
-      obstacle = Optional.of(Succession.Obstacle.RUNNING);
+      obstacle = Optional.of(Succession.Obstacle.MAY_RESTART);
     }
     obstacle.ifPresent(it -> refused.put(name, it));
     if (obstacle.isPresent() || !request.maySucceed()) {
@@ -303,7 +363,8 @@ public final class Ownership {
           || request.uuid() == null
           || Objects.equals(request.uuid(), claim.uuid());
     }
-    return !request.maySucceed() && (request.uuid() == null || refusals.containsKey(name));
+    return !request.maySucceed()
+        && (request.uuid() == null || refusals.obstacleOf(name).isPresent());
   }
 
   /** Records that a snapshot has replaced the former rows of these seized tables. */
@@ -319,7 +380,7 @@ public final class Ownership {
   void tidy(Set<Namespace> ended) {
     List<Namespace> unused = new ArrayList<>();
     for (Namespace name : ended) {
-      refusals.remove(name);
+      refusals.collectionEnded(name);
       if (PrivateFields.isTemporary(name)) {
         waits.end(name);
         unused.add(name);
@@ -344,7 +405,7 @@ public final class Ownership {
   }
 
   private Succession succession() {
-    return new Succession(store, owners(), source);
+    return new Succession(store, owners(), source, refusals.collections());
   }
 
   void reread() {
@@ -363,16 +424,21 @@ public final class Ownership {
 
   /** Why the pipeline does not write a foreign table. */
   String refusal(Namespace name) {
-    Succession.Obstacle obstacle = refusals.get(name);
+    Succession.Obstacle obstacle = refusals.obstacleOf(name).orElse(null);
     return obstacle != null
         ? succession().refusal(name, obstacle)
         : "the table belongs to %s, and passes to this pipeline with its next snapshot"
             .formatted(OwnerMessages.described(owners().othersOf(name)));
   }
 
-  /** Whether the table was refused only because its owner runs. */
-  boolean awaitsStop(Namespace name) {
-    return refusals.get(name) == Succession.Obstacle.RUNNING;
+  /** Whether the table was refused for a reason that its owner can end. */
+  boolean awaitsOwner(Namespace name) {
+    return refusals.obstacleOf(name).filter(Succession.Obstacle::dependsOnOwner).isPresent();
+  }
+
+  /** See {@link TableGuard#inherited}. */
+  Set<Namespace> inherited() {
+    return inherited;
   }
 
   public Owners owners() {

@@ -14,11 +14,14 @@ record Registration(
     OwnSource source,
     Predicate<Namespace> follows,
     boolean takesSnapshots) {
-  /** Returns the stored record. */
-  Writer run() {
+  /**
+   * Returns the stored record.
+   *
+   * @param self the pipeline as of this start
+   */
+  Writer run(Writer self) {
     // The claims come first. Once a pipeline is registered, its checkpoint no longer implies any.
     claims.change(this::reviewedClaims);
-    Writer self = source.self();
     // A collection that moves to another pipeline usually takes its private fields out of this
     // one's settings.
     List<Namespace> left =
@@ -26,8 +29,7 @@ record Registration(
             .filter(it -> it.state() == Claim.State.LEFT)
             .map(Claim::collection)
             .toList();
-    Writer registered =
-        self.with(self.rules().stillHiding(claims.owners().writer(self.pipeline()).rules(), left));
+    Writer registered = self.with(self.rules().stillHiding(claims.owners().self().rules(), left));
     store.register(registered);
     // A table may have been taken before the store began to watch for that.
     claims.reread();

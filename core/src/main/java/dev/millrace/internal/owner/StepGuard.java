@@ -74,6 +74,7 @@ final class StepGuard implements TableGuard {
             .toList();
     boolean mayBeOutdated =
         Stream.concat(unsettled.stream(), missing.stream()).anyMatch(this::isForeignAndFollowed)
+            || unsettled.stream().anyMatch(this::mayHaveFirstClaim)
             || needed.removed().stream().anyMatch(it -> ownership.owners().claimOf(it).isEmpty())
             || needed.endangered().anyMatch(this::mayHaveNewPartner);
     if (mayBeOutdated) {
@@ -99,6 +100,11 @@ final class StepGuard implements TableGuard {
     return ownership.owners().isForeign(name) && ownership.follows(name);
   }
 
+  /** A pipeline gets no notice if another one starts, or gets private fields. */
+  private boolean mayHaveFirstClaim(Namespace name) {
+    return ownership.owners().claimOf(name).isEmpty() && !PrivateFields.isTemporary(name);
+  }
+
   /** A pipeline gets no notice if another one begins to share its table. */
   private boolean mayHaveNewPartner(Namespace name) {
     return ownership.sharesAny() || ownership.owners().mayGetPartner(name);
@@ -106,13 +112,14 @@ final class StepGuard implements TableGuard {
 
   /** Without snapshots, nothing could make up for the changes that a suspension leaves out. */
   private void refuseToSkip(NeededTables needed) {
-    Stream.concat(needed.requests().keySet().stream(), ended.stream().filter(ownership::awaitsStop))
+    Stream.concat(
+            needed.requests().keySet().stream(), ended.stream().filter(ownership::awaitsOwner))
         .filter(this::isForeignAndFollowed)
         .findFirst()
         .ifPresent(name -> {
           String reason = name + ": " + ownership.refusal(name);
           // The owner frees the temporary table of a $out as soon as it has passed its rename.
-          throw ownership.awaitsStop(name) || PrivateFields.isTemporary(name)
+          throw ownership.awaitsOwner(name) || PrivateFields.isTemporary(name)
               ? Failure.transientFailure(OwnerMessages.FOREIGN, reason, null)
               : Failure.fatal(OwnerMessages.FOREIGN, reason);
         });
@@ -296,8 +303,14 @@ final class StepGuard implements TableGuard {
 
   @Override
   public void committed() {
+    ownership.inherited().clear();
     ownership.markCleared(cleared);
     ownership.tidy(ended);
+  }
+
+  @Override
+  public Set<Namespace> inherited() {
+    return Set.copyOf(ownership.inherited());
   }
 
   @Override

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +27,18 @@ public final class Succession {
   private final Owners owners;
   private final OwnSource source;
 
-  /** Whether each owner has stopped, so that one request answers for all its tables. */
-  private final Map<String, Boolean> stops = new HashMap<>();
+  private final Set<Namespace> refused;
+
+  /** Whether each pipeline runs, so that one request answers for all its tables. */
+  private final Map<String, Optional<Boolean>> runs = new HashMap<>();
 
   private final Map<String, Optional<Checkpoint>> checkpoints = new HashMap<>();
 
-  public Succession(OwnerStore store, Owners owners, OwnSource source) {
+  /**
+   * @param refused the collections whose tables this pipeline was refused
+   */
+  public Succession(OwnerStore store, Owners owners, OwnSource source, Set<Namespace> refused) {
+    this.refused = refused;
     this.store = store;
     this.owners = owners;
     this.source = source;
@@ -43,7 +50,22 @@ public final class Succession {
     OTHER_COLLECTION,
     KEPT_ROWS,
     PRIVATE_FIELDS,
-    RUNNING
+    /** This pipeline filters the collection unlike its owner, and was or is refused the table. */
+    OTHER_FILTER,
+    RUNNING,
+    /** The owner has stopped, but the {@link Waits} are not over. */
+    MAY_RESTART;
+
+    /** Whether the owner can end this obstacle by a stop, or by excluding the collection. */
+    boolean dependsOnOwner() {
+      return this == OTHER_FILTER || this == RUNNING || this == MAY_RESTART;
+    }
+  }
+
+  /** How an owner stops writing a table. */
+  public enum Departure {
+    STOPS,
+    EXCLUDES_COLLECTION
   }
 
   /**
@@ -52,20 +74,38 @@ public final class Succession {
    * @param uuid the collection's UUID in this pipeline's source; null if unknown
    */
   public Optional<Obstacle> obstacle(Namespace collection, @Nullable UUID uuid) {
+    return obstacle(collection, uuid, null);
+  }
+
+  /**
+   * As {@link #obstacle(Namespace, UUID)}, for the time after a change of the owner.
+   *
+   * @param assumed null to judge the owner as it is
+   */
+  public Optional<Obstacle> obstacle(
+      Namespace collection, @Nullable UUID uuid, @Nullable Departure assumed) {
     List<Writer> predecessors = new ArrayList<>(owners.othersOf(collection));
     predecessors.removeAll(stayingIn(collection));
     for (Writer owner : predecessors) {
       Claim claim = owners.claimOf(collection).orElseThrow();
       Optional<Obstacle> difference = difference(owner, claim, collection, uuid);
-      boolean isUnused =
-          claim.state() == Claim.State.LEFT
-              || hasChangedKind(owner, claim, collection, uuid)
-              || hasStopped(owner);
-      if (!isUnused) {
-        return Optional.of(difference.orElse(Obstacle.RUNNING));
+      boolean isIncluded =
+          assumed != Departure.EXCLUDES_COLLECTION
+              && claim.state() != Claim.State.LEFT
+              && !hasChangedKind(owner, claim, collection, uuid);
+      boolean hasOtherFilter = isIncluded && source.self().filtersUnlike(owner, collection);
+      // Without evidence of a stop, the owner counts as running.
+      if (isIncluded && assumed == null && runs(owner).orElse(true)) {
+        return Optional.of(
+            difference.orElse(hasOtherFilter ? Obstacle.OTHER_FILTER : Obstacle.RUNNING));
       }
       if (difference.isPresent() && store.hasTable(collection)) {
         return difference;
+      }
+      // A pipeline that has run beside the owner need not be its successor, and no length of a
+      // stop tells a reboot from a replacement.
+      if (hasOtherFilter && refused.contains(collection)) {
+        return Optional.of(Obstacle.OTHER_FILTER);
       }
     }
     return Optional.empty();
@@ -86,6 +126,36 @@ public final class Succession {
   public String refusal(Namespace collection, Obstacle obstacle) {
     return OwnerMessages.refusal(
         store, owners.othersOf(collection), obstacle, keepsRows(collection));
+  }
+
+  /** Returns the rule for the tables that have no owner. */
+  public FirstClaim firstClaim() {
+    return new FirstClaim(store, owners, source, this);
+  }
+
+  /**
+   * Returns a warning if this pipeline's snapshot of a foreign table can remove rows whose
+   * documents still exist.
+   */
+  public Optional<String> lossOfRows(Namespace collection) {
+    Writer self = source.self();
+    List<Writer> others = owners.othersOf(collection);
+    boolean hasOtherView =
+        self.rules().hasViews() && others.stream().anyMatch(it -> hasOtherRows(it, collection));
+    boolean hasOtherFilter = others.stream().anyMatch(it -> self.filtersUnlike(it, collection));
+    return (hasOtherFilter || hasOtherView) && store.hasTable(collection)
+        ? Optional.of(
+            OwnerMessages.narrowing(
+                store, others, hasOtherFilter ? "filter" : "view", self.keepsRows()))
+        : Optional.empty();
+  }
+
+  private boolean hasOtherRows(Writer owner, Namespace collection) {
+    RowRules own = source.self().rules();
+    return !own.agreeWith(owner.rules(), collection)
+        && !own.fingerprintOf(collection)
+            .selection()
+            .equals(owner.rules().fingerprintOf(collection).selection());
   }
 
   /** Whether all other owners of the collection's table read the same MongoDB as this pipeline. */
@@ -148,12 +218,19 @@ public final class Succession {
     return mayExpose(owner, collection) ? Optional.of(Obstacle.PRIVATE_FIELDS) : Optional.empty();
   }
 
-  private boolean mayExpose(Writer owner, Namespace collection) {
+  /** Whether this pipeline may show a field of the collection that the other one hides. */
+  boolean mayExpose(Writer owner, Namespace collection) {
     RowRules own = source.self().rules();
     if (!own.mayExpose(owner.rules(), collection)) {
       return false;
     }
-    if (owner.rules().isComplete() || !owners.isRegistered(owner)) {
+    if (owner.rules().isComplete()) {
+      // A view can give a private field another name, so its projection proves nothing.
+      return own.hasViews()
+          || !own.privateFields().shownOf(owner.rules().privateFields(), collection).stream()
+              .allMatch(it -> ProjectedFields.removes(source.subset().of(collection), it));
+    }
+    if (!owners.isRegistered(owner)) {
       return true;
     }
     // The owner last ran with 1.1.0, whose checkpoint shows which collections have private fields.
@@ -164,7 +241,7 @@ public final class Succession {
         .isEmpty();
   }
 
-  private boolean isSameSource(Writer owner) {
+  boolean isSameSource(Writer owner) {
     return source.isReadBy(owner, () -> owners.uuidsOf(owner));
   }
 
@@ -193,10 +270,9 @@ public final class Succession {
         && DeploymentIds.isUnique(one) != DeploymentIds.isUnique(other);
   }
 
-  /** Without evidence of a stop, the owner counts as running. */
-  private boolean hasStopped(Writer owner) {
-    return stops.computeIfAbsent(
-        owner.pipeline(),
-        name -> !Run.isOpen(owner.run()).or(() -> store.isConnected(name)).orElse(true));
+  /** Whether the other pipeline runs; empty if nothing shows that. */
+  Optional<Boolean> runs(Writer other) {
+    return runs.computeIfAbsent(
+        other.pipeline(), name -> Run.isOpen(other.run()).or(() -> store.isConnected(name)));
   }
 }

@@ -24,6 +24,14 @@ public interface TableGuard {
    */
   List<TableStep> admit(List<TableStep> steps, Checkpoint checkpoint);
 
+  /**
+   * The collections whose tables have passed to this pipeline since its last stored batch. The
+   * target has not compared them with the settings at the start, because they were foreign then.
+   */
+  default Set<Namespace> inherited() {
+    return Set.of();
+  }
+
   /** Suspends the collections whose steps were left out. A repeated transaction calls it again. */
   default void settle(Suspensions suspensions, Checkpoint checkpoint) {}
 

@@ -4,13 +4,13 @@ import dev.millrace.model.Namespace;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The tables that would pass to this pipeline if their owners stopped.
+ * The tables that would pass to this pipeline if their owners stopped, or excluded their
+ * collections.
  *
  * <p>A stop looks like the first half of a restart. So a table whose rows would change passes to a
  * waiting pipeline only after several checks in a row have found its owner stopped.
@@ -59,11 +59,12 @@ final class Waits {
     Set<Namespace> over = new HashSet<>();
     Map.copyOf(waits)
         .forEach((name, wait) -> {
-          boolean isRunning =
+          boolean isKept =
               succession
                   .obstacle(name, wait.uuid())
-                  .equals(Optional.of(Succession.Obstacle.RUNNING));
-          int checks = isRunning ? 0 : wait.stoppedChecks() + 1;
+                  .filter(Succession.Obstacle::dependsOnOwner)
+                  .isPresent();
+          int checks = isKept ? 0 : wait.stoppedChecks() + 1;
           waits.put(name, new Wait(wait.uuid(), checks));
           if (checks >= (succession.wouldChangeRows(name) ? CHECKS_OF_A_STOP : 1)) {
             over.add(name);

@@ -412,6 +412,7 @@ public final class ScanningOpener implements SourceOpener, Origin.Known {
     return new Origin(
         MongoUri.hosts(options.uri()),
         options.scope().edited(edits)::includes,
+        options.subset(),
         () -> withClient(ScannedServer::userId));
   }
 }

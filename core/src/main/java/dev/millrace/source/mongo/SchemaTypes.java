@@ -15,6 +15,7 @@ import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.source.mongo.internal.lookup.PositionCollections;
+import dev.millrace.source.mongo.internal.snapshot.FractionSearch;
 import dev.millrace.source.mongo.internal.snapshot.SamplesAhead;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
@@ -165,6 +166,21 @@ public final class SchemaTypes implements DeclaredTypes {
               ? "MongoDB returned error " + refused.getErrorCode()
               : "MongoDB did not answer in time");
       return List.of();
+    } finally {
+      lock.unlock();
+    }
+  }
+
+  @Override
+  public Set<String> withFractions(Namespace namespace, Set<String> paths) {
+    lock.lock();
+    try {
+      return new FractionSearch(
+              client(), namespace, source.subset().of(namespace).filter(), nanoClock)
+          .among(paths);
+    } catch (RuntimeException e) {
+      LOG.debug("searching {} for fractions", namespace, e);
+      return Set.of();
     } finally {
       lock.unlock();
     }

@@ -344,6 +344,7 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
     return new Origin(
         MongoUri.hosts(options.uri()),
         options.scope().edited(edits)::includes,
+        options.subset(),
         () -> asking(ScannedServer::userId));
   }
 }

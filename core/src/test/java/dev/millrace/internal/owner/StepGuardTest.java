@@ -153,6 +153,7 @@ class StepGuardTest {
                 Optional::empty),
             any -> true,
             true,
+            false,
             Optional.empty());
     ownership.register();
     return ownership;
@@ -191,8 +192,8 @@ class StepGuardTest {
     }
 
     @Override
-    public void release(Writer self) {
-      writers.put(pipeline, self.stopped());
+    public void amend(String run, Writer next) {
+      writers.put(pipeline, next);
     }
 
     @Override

@@ -51,6 +51,28 @@ class SchemaTypesTest {
   }
 
   @Test
+  void findsTheFieldsThatHaveAFractionInAnyDocument() {
+    Lab.mongo()
+        .client()
+        .getDatabase(database)
+        .getCollection("orders", BsonDocument.class)
+        .insertMany(
+            Stream.of(
+                    "{price: 20, whole: 3.0, odd: NaN, text: '1.5', items: [{net: 1}]}",
+                    "{price: 19.75, odd: Infinity}",
+                    "{items: [{net: 2}, {net: [NumberDecimal('0.5')]}], whole: NumberDecimal('3.00')}")
+                .map(BsonDocument::parse)
+                .toList());
+    Set<String> fields =
+        Set.of("price", "whole", "odd", "text", "items.net", "none", "a\\.b", "$x");
+
+    try (SchemaTypes types = new SchemaTypes(options(Lab.mongo().uri()), () -> 0)) {
+      assertThat(types.withFractions(new Namespace(database, "orders"), fields))
+          .containsExactlyInAnyOrder("price", "items.net");
+    }
+  }
+
+  @Test
   void listsTheDatabaseOnceForManyTablesAndSeesLaterValidators() {
     for (int i = 0; i < 30; i++) {
       declare("create", "c" + i, "string");

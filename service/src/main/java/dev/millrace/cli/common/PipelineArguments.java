@@ -377,13 +377,18 @@ public final class PipelineArguments {
     return draft;
   }
 
-  /** Turns on the settings that the target recommends, unless {@code --set} has them. */
+  /** Turns on the {@link #recommendedFlags}. */
   public void addRecommendedFlags(ConfigDraft draft) {
+    recommendedFlags().forEach(key -> draft.turnOn("sink." + key));
+  }
+
+  /** Returns the settings that the target recommends, except those that {@code --set} has. */
+  public List<String> recommendedFlags() {
     TargetChoice choice = choice(database());
-    choice.type().recommendedFlags().stream()
+    return choice.type().recommendedFlags().stream()
         .filter(key -> !choice.address().settings().containsKey(key))
         .sorted()
-        .forEach(key -> draft.turnOn("sink." + key));
+        .toList();
   }
 
   public static MillraceConfig read(ConfigDraft draft) {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
     },
     exitCodeList = {
       ExitCode.HELP_OK,
-      "1:refused: the change requires a restart of Millrace; nothing was changed",
+      "1:refused: the change requires a restart of Millrace, or would leave a table without a writer; nothing was changed",
       ExitCode.HELP_REQUEST_USAGE,
       ExitCode.HELP_NO_INSTANCE
     },

@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     name = "init",
     description = {
       "Writes a configuration file for a source and a target.",
-      "The file continues what `millrace copy` began with the same arguments. It refers to an environment variable for each value that contains a password. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
+      "The file continues what `millrace copy` began with the same arguments. For CrateDB and search indexes it also sets `native`, which gives new tables another format; to keep the format of an earlier copy, add --set native=false. It refers to an environment variable for each value that contains a password. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
     },
     exitCodeList = {ExitCode.HELP_OK, "2:wrong arguments, or the file exists or cannot be written"},
     footer = {"", "Example:", "  ./millrace init \"$MONGO_URI\" shop.db"})
@@ -56,6 +56,11 @@ public final class InitCommand implements Callable<Integer> {
     PrintStream out = console.out();
     if (PipelineArguments.read(draft).pipelines().size() > 1) {
       out.println("Collections and views have one pipeline each. Add any private fields to both.");
+    }
+    for (String flag : arguments.recommendedFlags()) {
+      out.printf(
+          "The file sets `%1$s: true`, which `copy` does not by default. Queries can then get other answers from new tables or indexes, also from those that $out replaces. To continue a copy that ran without it, remove that line, or add --set %1$s=false to this command.%n",
+          flag);
     }
     out.printf("Wrote %s. Next:%n", file);
     draft

@@ -12,6 +12,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.ScanLimit;
+import dev.millrace.wiring.HandoverCheck;
 import dev.millrace.wiring.RefusedLogins;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -213,6 +215,7 @@ final class Reloader implements Reload {
     Set<String> known = Set.copyOf(applied.keySet());
     Set<String> removed = known.stream().filter(isSelected).collect(Collectors.toSet());
     wanted.forEach(pipeline -> removed.remove(pipeline.name()));
+    requireWriters(next, changed, removed);
     Map<String, CompletableFuture<PipelineState>> started =
         changed.isEmpty() && removed.isEmpty() ? Map.of() : replace(next, changed, removed);
     configuration.applied(next, isSelected);
@@ -249,6 +252,16 @@ final class Reloader implements Reload {
           LOG.info("reload: {}", sentence);
           return sentence;
         });
+  }
+
+  private void requireWriters(
+      MillraceConfig next, List<PipelineConfig> changed, Set<String> removed) {
+    Map<String, PipelineConfig> before = new TreeMap<>();
+    applied.forEach((name, it) -> before.put(name, it.config()));
+    Map<String, PipelineConfig> after = new TreeMap<>(before);
+    after.keySet().removeAll(removed);
+    changed.forEach(it -> after.put(it.name(), it));
+    new HandoverCheck(new Wiring(next), before, after).requireWriters();
   }
 
   /** Applies a new scan limit without a restart. Returns whether the limit has changed. */

@@ -206,6 +206,16 @@ class InitCommandTest {
   }
 
   @Test
+  void namesARecommendedSettingAndTheOptionThatContinuesACopy() throws IOException {
+    assertThat(init(SOURCE, "crate://127.0.0.1:1").out())
+        .contains("`native: true`", "--set native=false");
+    Files.delete(file());
+
+    assertThat(init(SOURCE, "crate://127.0.0.1:1", "--set", "native=false").out())
+        .doesNotContain("native");
+  }
+
+  @Test
   void warnsIfItCannotLookForAnEarlierCopyOfViews() {
     Ran ran = init(SOURCE, "postgresql://127.0.0.1:1/db", "--views", "open");
 

@@ -361,6 +361,7 @@ public final class SqlSink extends TableWriter {
             guard());
     return writer.start(() -> {
       List<TableStep> admitted = recovery.repeating(() -> guard().admit(steps, through));
+      reviewInherited(through);
       freshness.streamsTo(guard().claimed());
       BatchWrite batch =
           new BatchWrite(parts, state, owners, freshness, batchChain, admitted, through);
@@ -372,6 +373,21 @@ public final class SqlSink extends TableWriter {
       return stored;
     })
         ::get;
+  }
+
+  private void reviewInherited(Checkpoint through) {
+    Set<Namespace> inherited = guard().inherited();
+    if (!inherited.isEmpty()) {
+      recovery.repeating(() ->
+          database.write(
+              "comparing tables with the settings in",
+              connection -> {
+                requireCatalog()
+                    .settings()
+                    .reviewInherited(inherited, owners.owners(connection), through);
+                return true;
+              }));
+    }
   }
 
   /** Reads on the writing thread, which owns the connection, after the batch in flight. */

@@ -1,5 +1,6 @@
 package dev.millrace.writer.catalog;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Owners;
@@ -38,6 +39,14 @@ public final class TableCatalog {
     this.template = template;
     this.entries = entries;
     this.review = new NameReview(template, entries);
+  }
+
+  /** Warns if tables that have passed from another pipeline lack the configured names. */
+  @Internal
+  public void reviewInherited(Set<Namespace> collections) {
+    if (!collections.isEmpty()) {
+      review.log(review.warnings(collections::contains));
+    }
   }
 
   /**

@@ -87,6 +87,11 @@ public final class TrialSamples implements DeclaredTypes {
   }
 
   @Override
+  public Set<String> withFractions(Namespace namespace, Set<String> paths) {
+    return source.withFractions(namespace, paths);
+  }
+
+  @Override
   public Set<String> geoPaths(Namespace namespace) {
     return source.geoPaths(namespace);
   }

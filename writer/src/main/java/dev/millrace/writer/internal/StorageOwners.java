@@ -84,6 +84,10 @@ public final class StorageOwners implements OwnerStore {
       if (it.id().startsWith(TABLE)) {
         String table = it.id().substring(TABLE.length());
         claims.put(table, Claim.of(it.content()));
+        if (isRegistered && isOwnClaim(it)) {
+          // Another pipeline may have stored this claim on behalf of this one.
+          held.add(it.id());
+        }
         if (it.content().containsKey(PROVISIONAL)) {
           provisional.add(table);
         }
@@ -123,10 +127,10 @@ public final class StorageOwners implements OwnerStore {
   }
 
   @Override
-  public void release(Writer self) {
+  public void amend(String run, Writer next) {
     for (Entry it : records.read(Set.of(PIPELINE + pipeline))) {
-      if (Writer.of(it.content()).run().equals(self.run())) {
-        records.write(List.of(new Entry(it.id(), it.revision() + 1, self.stopped().toDocument())));
+      if (Writer.of(it.content()).run().equals(run)) {
+        records.write(List.of(new Entry(it.id(), it.revision() + 1, next.toDocument())));
       }
     }
   }

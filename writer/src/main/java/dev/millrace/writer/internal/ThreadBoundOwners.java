@@ -19,6 +19,11 @@ public record ThreadBoundOwners(OwnerStore store, WritingThread thread) implemen
   }
 
   @Override
+  public String naming() {
+    return store.naming();
+  }
+
+  @Override
   public String otherPlace() {
     return store.otherPlace();
   }
@@ -54,8 +59,8 @@ public record ThreadBoundOwners(OwnerStore store, WritingThread thread) implemen
   }
 
   @Override
-  public void release(Writer self) {
-    run(() -> store.release(self));
+  public void amend(String run, Writer next) {
+    run(() -> store.amend(run, next));
   }
 
   @Override

@@ -85,7 +85,16 @@ public final class StorageCalls {
   }
 
   public void createTable(String table) {
-    run("creating table", table, () -> storage.createTable(table));
+    run(
+        "creating table",
+        table,
+        () -> {
+          if (collection == null) {
+            storage.createTable(table);
+          } else {
+            storage.createTable(table, collection);
+          }
+        });
   }
 
   public void dropTable(String table) {

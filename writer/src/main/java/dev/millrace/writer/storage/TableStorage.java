@@ -1,6 +1,7 @@
 package dev.millrace.writer.storage;
 
 import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
 import dev.millrace.table.TableView;
 import java.time.Duration;
 import java.util.Collection;
@@ -41,6 +42,11 @@ public interface TableStorage extends AutoCloseable {
    * that table through this instance.
    */
   void createTable(String table) throws Exception;
+
+  /** As {@link #createTable(String)}, if the writer knows the collection that the table is for. */
+  default void createTable(String table, Namespace collection) throws Exception {
+    createTable(table);
+  }
 
   /** Drops a table, if it exists. */
   void dropTable(String table) throws Exception;

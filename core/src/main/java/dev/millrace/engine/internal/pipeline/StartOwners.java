@@ -84,14 +84,14 @@ final class StartOwners {
         .owners()
         .map(store -> {
           Origin origin = Origin.of(plan.source(), edits);
-          Writer self =
-              Writer.starting(store.pipeline(), source, origin, keepsRows(plan, sink), run.id());
+          Writer self = Writer.starting(store, source, origin, keepsRows(plan, sink), run.id());
           Ownership ownership =
               new Ownership(
                   store,
-                  new OwnSource(self, () -> OwnSource.list(plan.source(), edits)),
+                  new OwnSource(self, origin.subset(), () -> OwnSource.list(plan.source(), edits)),
                   origin.follows(),
                   plan.copy().isOn(),
+                  overwrites,
                   stored);
           if (stored.isEmpty() && !overwrites) {
             // With a checkpoint, the source has already been compared with the stored one.

@@ -55,7 +55,7 @@ public final class CrateCodes implements CodeSection {
             "MR-CRATE-SET-ASIDE",
             Reaction.CONTINUES,
             "An unsuitable table got another name (`on_foreign_table: set_aside`), and "
-                + "a new one is filled.",
+                + "a new one is filled. It has the old column types, except those that do not hold the source's values.",
             "Drop the old table when you do not need it."),
         new Code(
             "MR-CRATE-TABLE-NAME",

@@ -3,8 +3,11 @@ package dev.millrace.targets.crate;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
@@ -14,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -89,6 +93,31 @@ abstract class ColumnsFixture extends CrateFixture {
         OnForeignTable.SET_ASIDE,
         isNative,
         Optional.of(1));
+  }
+
+  /** Returns a fenced sink whose source has this sample, and fractions in these further fields. */
+  Sink knowing(boolean isNative, List<String> sample, Set<String> fieldsWithFractions) {
+    DeclaredTypes types =
+        new DeclaredTypes() {
+          @Override
+          public Map<String, ColumnType> of(Namespace namespace) {
+            return Map.of();
+          }
+
+          @Override
+          public List<RawValue> sample(Namespace namespace) {
+            return sample.stream().map(it -> RawValue.of(json(it))).toList();
+          }
+
+          @Override
+          public Set<String> withFractions(Namespace namespace, Set<String> paths) {
+            return paths.stream().filter(fieldsWithFractions::contains).collect(Collectors.toSet());
+          }
+        };
+    Sink sink = config(isNative).open("orders", types);
+    closing(sink);
+    sink.fence(FIRST, Optional.empty());
+    return sink;
   }
 
   void writeTogether(Sink sink, Stream<BsonDocument> all) {

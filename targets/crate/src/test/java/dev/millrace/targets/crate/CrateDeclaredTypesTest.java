@@ -7,6 +7,7 @@ import dev.millrace.targets.crate.writing.CrateStorage;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -81,6 +82,34 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
         .containsExactly("ab10.0.0.1", "ab10.0.0.1");
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).containsOnly("area", "code", "host.ip", "n");
+  }
+
+  @Test
+  void aReplacedTableKeepsOnlyTheTypesThatHoldTheValuesOfTheSource() {
+    crate.run(
+        "CREATE TABLE %s (oid TEXT, data OBJECT(DYNAMIC) AS (small SMALLINT))"
+            .formatted(crate.quoted("orders")));
+    crate.run(
+        "INSERT INTO %s VALUES ('1', {price = 20, rare = 1, zip = 10115, at = 1000, tag = true, items = [{net = 1}]})"
+            .formatted(crate.quoted("orders")));
+    String usual =
+        "{_id: 1, price: 19.75, rare: 2, zip: 10115.0, at: {$date: 5}, tag: 'new', small: 70000, items: [{net: 0.5}]}";
+    List<String> sample = List.of(usual, usual, "{_id: 3, price: 'free', zip: 'unknown'}");
+
+    write(knowing(false, sample, Set.of("rare", "at")), usual, "{_id: 2, rare: 0.5}");
+
+    assertThat(types())
+        .containsAllEntriesOf(
+            Map.of(
+                "price", "double precision",
+                "rare", "double precision",
+                "items.net", "double precision",
+                "small", "double precision",
+                "tag", "text",
+                "zip", "bigint",
+                "at", "bigint"));
+    assertThat(differingRows()).isEmpty();
+    assertThat(lacking).isEmpty();
   }
 
   @Test

@@ -123,9 +123,51 @@ class CrateLimitsTest extends ColumnsFixture {
     }
   }
 
+  private static String withKeys(String format, int count) {
+    return IntStream.range(0, count)
+        .mapToObj(it -> "'%s': 10.75".formatted(format.formatted(it)))
+        .collect(Collectors.joining(", ", "{", "}"));
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1%03d-01-01, 120", "%d, 150", "word%d, 600"})
+  void datesNumbersAndNamesGetColumnsInTheDefaultFormat(String format, int count) {
+    write(fenced(config()), "{_id: 1, sales: %s}".formatted(withKeys(format, count)));
+
+    assertThat(types()).hasSize(count + 2);
+    assertThat(select("data['sales']['%s'] > 10".formatted(format.formatted(7))))
+        .containsExactly("true");
+  }
+
   @Test
-  void aFewDatesAsKeysKeepTheirColumnsInTheDefaultFormat() {
-    write(started(), "{_id: 1, days: {'2026-01-01': 9}}");
-    assertThat(types()).containsEntry("days.2026-01-01", "double precision");
+  void onlyTheObjectForWhoseKeysTheTableHasNoRoomBecomesAMap() {
+    Sink sink = fenced(config());
+    write(sink, "{_id: 0}");
+    crate.run("ALTER TABLE %s SET (\"mapping.total_fields.limit\" = 60)".formatted(table(ORDERS)));
+
+    write(
+        sink,
+        "{_id: 1, days: %s, years: {'2026-01-01': {total: 1.5, by: {'ada@example.com': 1}}}}"
+            .formatted(withKeys("1%03d-01-01", 60)));
+
+    assertThat(types())
+        .containsOnlyKeys(
+            "_id",
+            "days",
+            "years",
+            "years.2026-01-01",
+            "years.2026-01-01.total",
+            "years.2026-01-01.by");
+    assertThat(select("data_misfit")).containsOnly("null");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void namesOfShortPartsMakeNoMap(boolean isNative) {
+    write(
+        fenced(config(isNative)),
+        "{_id: 1, dust: {pm1_0_atm: 4.5, pm2_5_atm: 10.75, pm10_0_atm: 20.5}}");
+
+    assertThat(types()).containsEntry("dust.pm2_5_atm", "double precision");
   }
 }

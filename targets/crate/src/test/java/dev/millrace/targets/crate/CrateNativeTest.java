@@ -1,6 +1,7 @@
 package dev.millrace.targets.crate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.EdgeValues;
@@ -178,6 +179,28 @@ class CrateNativeTest extends ColumnsFixture {
     assertThat(upgrade(0, Map.of())).isZero();
     write(fenced(config(true)), "{_id: 3, none: {$date: 1}}");
     assertThat(types()).containsEntry("none", "timestamp");
+  }
+
+  @Test
+  void aConversionKeepsEmptyArraysAndNullsUntilTheyGetNativeTypes() {
+    assumeThat(crate.version().isBefore(5, 10)).as("older servers store neither").isFalse();
+    write(fenced(config(false)), "{_id: 1, flags: [], items: [], gone: null, ship: {at: null}}");
+
+    upgrade(100, Map.of());
+    assertThat(select("data['gone'] IS NULL AND NOT 'spam' = ANY(data['flags'])"))
+        .containsExactly("true");
+    assertThat(upgrade(0, Map.of())).isZero();
+
+    write(
+        fenced(config(true)),
+        "{_id: 2, flags: ['spam'], items: [{sent: {$date: 1}}], gone: {$date: 2}, ship: {at: {$date: 3}}}");
+    assertThat(types())
+        .containsAllEntriesOf(
+            Map.of("items.sent", "timestamp", "gone", "timestamp", "ship.at", "timestamp"));
+    assertThat(select("data['flags']")).containsExactly("[]", "[\"spam\"]");
+    assertThat(select("data['items'] = []")).containsExactly("true", "false");
+    assertThat(select("data_misfit")).containsOnly("null");
+    assertThat(differingRows()).isEmpty();
   }
 
   @Test

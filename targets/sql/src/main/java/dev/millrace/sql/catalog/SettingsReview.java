@@ -9,6 +9,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.table.ColumnWarnings;
 import dev.millrace.sql.table.PrivateRows;
@@ -16,16 +17,18 @@ import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
+import dev.millrace.writer.columns.FieldColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Compares the existing tables with the settings when a pipeline starts. */
+/** Compares the existing tables with the settings when a pipeline starts, or gets a table. */
 public final class SettingsReview {
 
   private final Catalog tables;
@@ -51,6 +54,66 @@ public final class SettingsReview {
     new NamePlanner(dialect, connection, config, owners)
         .warnings(checkpoint)
         .forEach(warnings::add);
+  }
+
+  /**
+   * Warns of whatever the former owner of these collections' tables has kept current, and this
+   * pipeline does not. A start reviews only the tables that the pipeline already has.
+   */
+  public void reviewInherited(Set<Namespace> collections, Owners owners, Checkpoint checkpoint)
+      throws SQLException {
+    Map<Namespace, String> tableNames = new HashMap<>(tables.known());
+    tableNames.keySet().retainAll(collections);
+    for (RelatedTables.Related each : noteCurrentRelated(tableNames)) {
+      if (each.path().equals(RelatedTables.HISTORY)
+          && dialect.metadata().exists(connection, each.name())) {
+        warnings.unusedHistory(each.name());
+      }
+    }
+    if (typed.isEmpty()) {
+      Map<String, List<FieldColumn>> columns = new ColumnCatalog(dialect, connection).all();
+      tableNames
+          .values()
+          .forEach(it -> warnings.withoutFieldColumns(it, columns.getOrDefault(it, List.of())));
+    }
+    reviewNames(owners, checkpoint);
+  }
+
+  /**
+   * Records which child tables and histories the settings no longer ask for, and warns of such
+   * child tables. Returns those that were current until this call.
+   */
+  private List<RelatedTables.Related> noteCurrentRelated(Map<Namespace, String> tableNames)
+      throws SQLException {
+    RelatedTables all = new RelatedTables(dialect, connection);
+    Map<String, Namespace> byTable = new HashMap<>();
+    tableNames.forEach((namespace, table) -> byTable.put(table, namespace));
+    List<RelatedTables.Related> ended = new ArrayList<>();
+    for (RelatedTables.Related each : all.all()) {
+      Namespace namespace = byTable.get(each.table());
+      if (namespace == null || isConfigured(each, namespace)) {
+        continue;
+      }
+      if (each.isCurrent()) {
+        all.setCurrent(each, false);
+        ended.add(each);
+      }
+      if (!each.path().equals(RelatedTables.HISTORY)
+          && dialect.metadata().exists(connection, each.name())) {
+        warnings.unusedChildTable(each.name(), each.path());
+      }
+    }
+    return ended;
+  }
+
+  private boolean isConfigured(RelatedTables.Related table, Namespace namespace) {
+    return typed
+        .map(it -> it.rules(namespace))
+        .filter(it ->
+            table.path().equals(RelatedTables.HISTORY)
+                ? it.history()
+                : it.childTables().contains(table.path()))
+        .isPresent();
   }
 
   /**
@@ -100,7 +163,7 @@ public final class SettingsReview {
       return;
     }
 
-    typed.get().noteCurrentRelated(tableNames);
+    noteCurrentRelated(tableNames);
     Set<List<String>> named = new HashSet<>();
     new RelatedTables(dialect, connection)
         .all()

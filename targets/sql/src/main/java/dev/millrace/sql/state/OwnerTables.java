@@ -1,6 +1,5 @@
 package dev.millrace.sql.state;
 
-import dev.millrace.internal.RowRules;
 import dev.millrace.internal.owner.Claim;
 import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.internal.owner.OwnerStore;
@@ -104,11 +103,11 @@ public final class OwnerTables {
         "SELECT pipeline, deployment, hosts, rules, keeps_rows, run FROM %s",
         it ->
             all.add(
-                new Writer(
+                Writer.ofTexts(
                     it.getString(1),
                     dialect.original(it.getString(2)),
                     it.getString(3),
-                    RowRules.parse(it.getString(4)),
+                    it.getString(4),
                     it.getBoolean(5),
                     it.getString(6))));
     return all;
@@ -125,16 +124,17 @@ public final class OwnerTables {
         it.pipeline(),
         dialect.storable(it.deployment()),
         it.hosts(),
-        it.rules().text(),
+        it.rulesText(),
         it.keepsRows(),
         it.run());
     return Long.parseLong(
         writers.texts("SELECT losses FROM %s WHERE pipeline = ?", it.pipeline()).getFirst());
   }
 
-  public void release(Writer it) throws SQLException {
+  public void amend(String run, Writer next) throws SQLException {
     writers.enqueue(
-        "UPDATE %s SET run = '' WHERE pipeline = ? AND run = ?", it.pipeline(), it.run());
+        "UPDATE %s SET rules = ?, run = ? WHERE pipeline = ? AND run = ?",
+        next.rulesText(), next.run(), next.pipeline(), run);
   }
 
   /**

@@ -200,12 +200,12 @@ public final class SqlOwnerStore implements OwnerStore {
   }
 
   @Override
-  public void release(Writer self) {
+  public void amend(String run, Writer next) {
     if (access != Access.DENIED) {
       database.write(
-          "recording the stop in",
+          "updating the record of the pipeline in",
           connection -> {
-            in(connection).release(self);
+            in(connection).amend(run, next);
             return true;
           });
     }

@@ -310,7 +310,30 @@ public final class ColumnWarnings {
             .advice("Drop them, unless another pipeline needs them"));
   }
 
-  void unusedChildTable(String table, String path) {
+  /** Warns of a history that the former owner of its collection's table has written. */
+  public void unusedHistory(String table) {
+    warn(
+        Warning.of(
+                dialect.code("COLUMN-STALE"),
+                "table {table} gets no further states, because this pipeline has taken over its collection without `history`",
+                table)
+            .advice("To continue the history, set `history: true` for the collection"));
+  }
+
+  /** Warns of the columns that the former owner of a table has filled. */
+  public void withoutFieldColumns(String table, List<FieldColumn> columns) {
+    if (!columns.isEmpty()) {
+      warn(
+          Warning.of(
+                  dialect.code("COLUMN-STALE"),
+                  "columns of table {table} ({column}) can differ from the documents, because this pipeline has taken over the table with `columns: none`",
+                  table,
+                  names(columns))
+              .advice("Read the column `document`, and run ALTER TABLE … DROP COLUMN for each"));
+    }
+  }
+
+  public void unusedChildTable(String table, String path) {
     warn(
         Warning.of(
                 dialect.code("COLUMN-STALE"),

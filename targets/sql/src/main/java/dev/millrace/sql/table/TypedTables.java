@@ -31,7 +31,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -408,29 +407,6 @@ public final class TypedTables {
   public void rename(String table, String name) throws SQLException {
     catalog.rename(table, name);
     late.postponed().rename(table, name);
-  }
-
-  /** Marks the child tables and histories that are no longer configured as outdated. */
-  public void noteCurrentRelated(Map<Namespace, String> tables) throws SQLException {
-    Map<String, FieldRules> byTable = new HashMap<>();
-    tables.forEach((namespace, table) -> byTable.put(table, rules(namespace)));
-    RelatedTables all = new RelatedTables(dialect, connection);
-    for (RelatedTables.Related each : all.all()) {
-      FieldRules its = byTable.get(each.table());
-      if (its != null
-          && each.isCurrent()
-          && !(each.path().equals(RelatedTables.HISTORY)
-              ? its.history()
-              : its.childTables().contains(each.path()))) {
-        all.setCurrent(each, false);
-      }
-      if (its != null
-          && !each.path().equals(RelatedTables.HISTORY)
-          && !its.childTables().contains(each.path())
-          && dialect.metadata().exists(connection, each.name())) {
-        warnings.unusedChildTable(each.name(), each.path());
-      }
-    }
   }
 
   /** Opens the configured child tables and history of a collection. */

@@ -26,7 +26,12 @@ public record KeyUsage(Map<String, Integer> counts, int objects) {
 
   /** Whether most keys look like generated ids, or are many and rare. */
   public boolean isScattered() {
-    return (counts.size() > 2 && isMostly(MapKeys::looksRandom))
+    return isScattered(MapKeys::looksRandom);
+  }
+
+  /** As {@link #isScattered()}, with another test for generated ids. */
+  public boolean isScattered(Predicate<String> looksRandom) {
+    return (counts.size() > 2 && isMostly(looksRandom))
         || (counts.size() > FEW
             && isMostly(key -> (long) counts.getOrDefault(key, 0) * RARE <= objects));
   }

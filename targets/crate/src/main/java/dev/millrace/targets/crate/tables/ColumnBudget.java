@@ -2,6 +2,7 @@ package dev.millrace.targets.crate.tables;
 
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.ColumnForms;
+import dev.millrace.targets.crate.values.KeyKinds;
 import dev.millrace.writer.columns.MapKeys;
 import java.util.HashMap;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class ColumnBudget {
         && (keys > MANY_KEYS
             || column.children().keySet().stream()
                     .map(ColumnForms::fieldName)
-                    .filter(it -> MapKeys.looksLikeValue(it) || MapKeys.looksRandom(it))
+                    .filter(it -> MapKeys.looksLikeValue(it) || KeyKinds.looksRandom(it))
                     .count()
                 > keys / 2);
   }

@@ -26,10 +26,7 @@ record NativeChanges(boolean isConversion, boolean hasNumeric, Set<List<String>>
           List<String> path = Names.append(parent, name);
           TypeSurvey values = survey.children().getOrDefault(name, new TypeSurvey());
           boolean isObsolete =
-              isConversion
-                  && (column.isWrapper()
-                      || column.type() == Column.Type.UNDEFINED
-                      || name.endsWith(ColumnChange.SUCCESSOR));
+              isConversion && (column.isWrapper() || name.endsWith(ColumnChange.SUCCESSOR));
           if (isObsolete
               || (object.type() == Column.Type.DYNAMIC
                   && values

@@ -173,10 +173,7 @@ final class NativeUpgrade implements RowUpgrade {
 
   @Override
   public boolean achieves(List<String> path, ColumnType type) {
-    TypeSurvey values = survey;
-    for (String name : path) {
-      values = values.children().getOrDefault(name, new TypeSurvey());
-    }
+    TypeSurvey values = survey.at(path);
     Optional<Column> old = table.data().at(path);
     return old.isEmpty()
         || (values.isUniform()

@@ -11,6 +11,7 @@ import java.math.BigDecimal;
 import java.math.BigInteger;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,9 +27,6 @@ public final class TypeSurvey {
    * columns.
    */
   private static final int MAX_FIELDS = 2_000;
-
-  /** Half of a table's usual limit. */
-  private static final int MAX_NAMED_COLUMNS = 500;
 
   /** The most digits that CrateDB stores in a {@code NUMERIC}. */
   private static final int PRECISION = 38;
@@ -67,6 +65,7 @@ public final class TypeSurvey {
   private boolean isInteger;
   private boolean hasDouble;
   private boolean hasDecimal;
+  private boolean hasEmptyValue;
   private boolean allLongs = true;
   private boolean allDoubles = true;
 
@@ -98,6 +97,8 @@ public final class TypeSurvey {
 
   private void add(Value wrapped, int dimensions, Origin origin) {
     Value value = Wrappers.opened(wrapped);
+    hasEmptyValue |=
+        dimensions == 0 && !(value instanceof Value.Null) && EmptyValues.showsNoType(value);
     if (value instanceof Value.Elements(var all)) {
       all.forEach(it -> add(it, dimensions + 1, origin));
       return;
@@ -190,15 +191,23 @@ public final class TypeSurvey {
                 case DYNAMIC -> isMap() ? Column.Type.IGNORED : Column.Type.DYNAMIC;
                 default -> shape.type();
               };
-          Column.Size size =
-              type == Column.Type.NUMERIC
-                  ? new Column.Size(
-                      PRECISION,
-                      Math.min(
-                          USUAL_SCALE, Math.max(scale, PRECISION - SPARE_DIGITS - integerDigits)))
-                  : Column.Size.NONE;
-          return new Column(type, shape.dimensions(), Map.of(), size, /* isDeclared= */ false);
+          return column(type, shape.dimensions());
         });
+  }
+
+  private Column column(Column.Type type, int dimensions) {
+    Column.Size size =
+        type == Column.Type.NUMERIC
+            ? new Column.Size(
+                PRECISION,
+                Math.min(USUAL_SCALE, Math.max(scale, PRECISION - SPARE_DIGITS - integerDigits)))
+            : Column.Size.NONE;
+    return new Column(type, dimensions, Map.of(), size, /* isDeclared= */ false);
+  }
+
+  /** Returns a column for these numbers, and for fractions that the survey has not seen. */
+  public Column columnWithFractions(boolean hasNumeric, int dimensions) {
+    return column(fractionType(hasNumeric), dimensions);
   }
 
   /**
@@ -208,6 +217,10 @@ public final class TypeSurvey {
     if (!hasDecimal && allLongs && ((isInteger && !hasDouble) || !allDoubles)) {
       return Column.Type.BIGINT;
     }
+    return fractionType(hasNumeric);
+  }
+
+  private Column.Type fractionType(boolean hasNumeric) {
     return hasNumeric && (hasDecimal || !allDoubles) ? Column.Type.NUMERIC : Column.Type.DOUBLE;
   }
 
@@ -235,21 +248,30 @@ public final class TypeSurvey {
     return depth > 0
         && (children.size() == MAX_FIELDS
             || keys.isMostly(MapKeys::looksLikeValue)
-            || keys.isScattered())
+            || keys.isScattered(KeyKinds::looksRandom))
         && !(keys.isFixed() && descendants() <= KeyUsage.FEW);
   }
 
   /**
-   * Whether queries may well name the keys of this map, such as years or languages, and a table has
-   * room for them.
+   * Whether this is a map whose keys queries may well name: dates, numbers or names. False if it
+   * has more keys than this survey has counted.
    */
-  public boolean isSmallAndReadable() {
-    KeyUsage keys = keys();
-    if (keys.isMostly(it -> it.matches("[-\\d:./TZ]{1,20}"))) {
-      return descendants() <= KeyUsage.FEW;
+  public boolean isReadableMap() {
+    return isMap() && children.size() < MAX_FIELDS && !keys().isMostly(KeyKinds::isId);
+  }
+
+  /** Whether the field is an empty array or object in some document. */
+  public boolean hasEmptyValue() {
+    return hasEmptyValue;
+  }
+
+  /** Returns the survey of the nested field at this path of columns, which may have no values. */
+  public TypeSurvey at(List<String> path) {
+    TypeSurvey values = this;
+    for (String name : path) {
+      values = values.children.getOrDefault(name, new TypeSurvey());
     }
-    return descendants() <= MAX_NAMED_COLUMNS
-        && !keys.isMostly(it -> MapKeys.looksLikeValue(it) || MapKeys.looksRandom(it));
+    return values;
   }
 
   private KeyUsage keys() {
@@ -258,7 +280,8 @@ public final class TypeSurvey {
     return new KeyUsage(counts, objects);
   }
 
-  private int descendants() {
+  /** The number of fields inside this one, at every depth. */
+  public int descendants() {
     return children.values().stream().mapToInt(it -> 1 + it.descendants()).sum();
   }
 }

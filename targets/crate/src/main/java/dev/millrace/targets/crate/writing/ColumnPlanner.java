@@ -4,6 +4,7 @@ import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.MissingValues;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,6 +30,8 @@ import org.jspecify.annotations.Nullable;
 final class ColumnPlanner {
   /** This many documents with new fields show which objects are maps. */
   private static final int DOCUMENTS_FOR_MAPS = 1_000;
+
+  private static final int MOST_MAP_WARNINGS = 20;
 
   private final CrateClient client;
   private final CrateSettings config;
@@ -48,7 +50,8 @@ final class ColumnPlanner {
    * Declares the columns of these documents and, the first time, those of a sample. Returns false
    * if the table is full.
    */
-  boolean declare(CrateTable table, Namespace collection, List<Document> documents) {
+  boolean declare(
+      CrateTable table, Namespace collection, List<Document> documents, ValueWarnings gaps) {
     JsonMode mode = config.tables().json();
     TypeSurvey survey = new TypeSurvey();
     int needed =
@@ -62,29 +65,54 @@ final class ColumnPlanner {
         survey.add(it.bson());
       }
     }
-    if (sampled.add(table)) {
-      client.turns().waitFor(() -> source.sample(collection)).forEach(survey::add);
-    }
+    List<RawValue> sample =
+        sampled.add(table) ? client.turns().waitFor(() -> source.sample(collection)) : List.of();
+    sample.forEach(survey::add);
     NewColumns columns = new NewColumns(client.forTable(table.name()), table);
     if (table.columns().isNative()) {
-      return add(
-          table,
-          columns,
-          columns.missingIn(table.form(mode).data(), survey, version().hasNumeric()));
+      new UntypedColumns(client.forTable(table.name()), table)
+          .prepareFor(survey, documents.getFirst());
+      List<NewColumns.Addition> missing =
+          columns.missingIn(table.form(mode).data(), survey, version().hasNumeric());
+      gaps.withheld(withheldEarlier(table, missing, sample));
+      return add(table, columns, missing);
     }
     List<NewColumns.Addition> missing =
-        columns.missingIn(table.form(mode).data(), survey, /* hasNumeric= */ true);
+        MapChoice.missingIn(table, columns, table.form(mode).data(), survey);
     missing.stream()
         .filter(it -> becomesText(it.column()))
         .findFirst()
         .ifPresent(it -> explainText(table, it.path()));
-    return add(table, columns, mapsWithParents(missing));
+    return add(table, columns, MapChoice.toDeclare(missing));
+  }
+
+  /**
+   * Returns the new columns whose empty values are missing in the rows of earlier starts. No record
+   * lists those rows, but the sample shows that the source has such documents.
+   */
+  private List<List<String>> withheldEarlier(
+      CrateTable table, List<NewColumns.Addition> missing, List<RawValue> sample) {
+    List<List<String>> paths =
+        missing.stream()
+            .filter(it -> it.values().hasEmptyValue())
+            .map(NewColumns.Addition::path)
+            .collect(Collectors.toList());
+    if (!paths.isEmpty()) {
+      TypeSurvey ofSource = new TypeSurvey();
+      sample.forEach(ofSource::add);
+      paths.removeIf(it -> !ofSource.at(it).hasEmptyValue());
+    }
+    return paths.isEmpty() || !CrateUserTables.hasRows(client, config.schema(), table.name())
+        ? List.of()
+        : paths;
   }
 
   private static boolean add(
       CrateTable table, NewColumns columns, List<NewColumns.Addition> additions) {
     additions.stream()
         .filter(it -> it.column().type() == Column.Type.IGNORED)
+        // An object with a key for each day can have a map under each of them.
+        .limit(MOST_MAP_WARNINGS)
         .forEach(it ->
             Warning.of(
                     "MR-CRATE-MAP",
@@ -101,22 +129,6 @@ final class ColumnPlanner {
       version = ServerVersion.requireSupported(client);
     }
     return version;
-  }
-
-  /**
-   * The default format promises a column for each key, so a small map that queries may rely on
-   * keeps them.
-   */
-  private static List<NewColumns.Addition> mapsWithParents(List<NewColumns.Addition> all) {
-    Set<List<String>> paths =
-        all.stream()
-            .filter(it ->
-                it.column().type() == Column.Type.IGNORED && !it.values().isSmallAndReadable())
-            .map(NewColumns.Addition::path)
-            .flatMap(path ->
-                IntStream.rangeClosed(1, path.size()).mapToObj(length -> path.subList(0, length)))
-            .collect(Collectors.toSet());
-    return all.stream().filter(it -> paths.contains(it.path())).toList();
   }
 
   private boolean becomesText(Column ifNative) {

@@ -3,6 +3,7 @@ package dev.millrace.targets.crate.writing;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
 import dev.millrace.table.DeclaredTypes;
@@ -180,8 +181,18 @@ public final class CrateStorage implements TableStorage, RecoveringSink, Separab
 
   @Override
   public void createTable(String name) {
+    prepare(name, successor -> {});
+  }
+
+  @Override
+  public void createTable(String name, Namespace collection) {
+    prepare(
+        name, successor -> new InheritedTypes(client, successor).fitTo(source, collection, name));
+  }
+
+  private void prepare(String name, Consumer<CrateTable> reviewOfSuccessor) {
     if (TableColumns.of(client, config.schema(), name).isEmpty()
-        && !new ForeignTables(client, config).installSuccessor(name)) {
+        && !new ForeignTables(client, config).installSuccessor(name, reviewOfSuccessor)) {
       new TableCreator(client, config).create(name);
     }
     CrateTable table = open(name, config.tables().softDeletes());

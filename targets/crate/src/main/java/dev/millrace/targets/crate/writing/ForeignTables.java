@@ -11,12 +11,9 @@ import dev.millrace.targets.crate.tables.TableColumns;
 import dev.millrace.targets.crate.tables.TableDefinition;
 import dev.millrace.targets.crate.tables.TableNames;
 import dev.millrace.targets.crate.values.Column;
-import dev.millrace.targets.crate.values.Value;
 import dev.millrace.writer.storage.Blame;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * Handles tables that have the name that a collection needs, but lack the required primary key or
@@ -88,47 +85,31 @@ public final class ForeignTables {
             /* isNative= */ true,
             " WITH (\"mapping.total_fields.limit\" = %s)".formatted(limit));
     // Only a row can create a column without a type, and a query fails if its column is missing.
-    if (hasUntyped(old.data())) {
+    if (old.data().contains(it -> it.type() == Column.Type.UNDEFINED)) {
       var unused =
           client.tryWrite(
               successor,
               "INSERT INTO %s (oid, data) VALUES ('', ?) ON CONFLICT DO NOTHING"
                   .formatted(quoted(successor)),
-              new Request.Json(untypedFields(old.data()).json()));
+              new Request.Json(UntypedColumns.creating(old.data()).json()));
       client.run(
           "deleting from", successor, "DELETE FROM %s WHERE oid = ''".formatted(quoted(successor)));
     }
   }
 
-  private static boolean hasUntyped(Column column) {
-    return column.contains(it -> it.type() == Column.Type.UNDEFINED);
-  }
-
-  private static Value untypedFields(Column column) {
-    Map<String, Value> fields = new HashMap<>();
-    column
-        .children()
-        .forEach((name, it) -> {
-          if (hasUntyped(it)) {
-            fields.put(name, untypedFields(it));
-          }
-        });
-    Value value = column.isObject() ? new Value.Fields(fields) : new Value.Null();
-    for (int i = 0; i < column.dimensions(); i++) {
-      value = new Value.Elements(List.of(value));
-    }
-    return value;
-  }
-
   /**
    * Renames the table from {@link #prepareSuccessor} to this name. Returns false if there is none.
+   *
+   * @param review can change the columns of that table, which is still empty
    */
-  boolean installSuccessor(String name) {
-    boolean exists = columnsOf(successorOf(name)).isPresent();
-    if (exists) {
-      client.run("renaming", successorOf(name), rename(successorOf(name), name));
+  boolean installSuccessor(String name, Consumer<CrateTable> review) {
+    String successor = successorOf(name);
+    Optional<TableColumns> columns = columnsOf(successor);
+    if (columns.isPresent()) {
+      review.accept(new CrateTable(client, config.schema(), successor, columns.get(), false));
+      client.run("renaming", successor, rename(successor, name));
     }
-    return exists;
+    return columns.isPresent();
   }
 
   private static String successorOf(String name) {

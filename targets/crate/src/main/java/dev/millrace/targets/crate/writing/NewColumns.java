@@ -14,6 +14,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -27,7 +28,7 @@ public final class NewColumns {
 
   /**
    * @param column without its nested columns, which are further additions
-   * @param isInMap whether the column is for a key of a map that has been recognized too late
+   * @param isInMap whether the column is for a key of a map that has a column for each key
    */
   public record Addition(List<String> path, Column column, TypeSurvey values, boolean isInMap) {
     public String sql() {
@@ -42,8 +43,16 @@ public final class NewColumns {
 
   /** Returns the native columns that {@code data} lacks. Outer and frequent fields come first. */
   public List<Addition> missingIn(Column data, TypeSurvey survey, boolean hasNumeric) {
+    return missingIn(data, survey, it -> it.column(hasNumeric));
+  }
+
+  /**
+   * @param choice returns the column for a field's values; empty if it gets none
+   */
+  List<Addition> missingIn(
+      Column data, TypeSurvey survey, Function<TypeSurvey, Optional<Column>> choice) {
     List<Addition> missing = new ArrayList<>();
-    collect(new Addition(List.of(), data, survey, false), hasNumeric, missing);
+    collect(new Addition(List.of(), data, survey, false), choice, missing);
     missing.sort(
         Comparator.comparing(Addition::isInMap)
             .thenComparingInt(it -> it.path().size())
@@ -51,7 +60,8 @@ public final class NewColumns {
     return missing;
   }
 
-  private void collect(Addition object, boolean hasNumeric, List<Addition> missing) {
+  private void collect(
+      Addition object, Function<TypeSurvey, Optional<Column>> choice, List<Addition> missing) {
     if (!object.column().isObject()) {
       return;
     }
@@ -63,15 +73,15 @@ public final class NewColumns {
           Column column = object.column().child(name);
           List<String> path = Names.append(object.path(), name);
           if (column != null) {
-            collect(new Addition(path, column, values, isInMap), hasNumeric, missing);
+            collect(new Addition(path, column, values, isInMap), choice, missing);
           } else if (object.column().type() == Column.Type.DYNAMIC
               && !(name.isEmpty() && table.columns().losesEmptyValues())) {
-            values
-                .column(hasNumeric)
+            choice
+                .apply(values)
                 .map(it -> new Addition(path, it, values, isInMap))
                 .ifPresent(it -> {
                   missing.add(it);
-                  collect(it, hasNumeric, missing);
+                  collect(it, choice, missing);
                 });
           }
         });
@@ -106,6 +116,20 @@ public final class NewColumns {
       }
     }
     return wanted.stream().skip(affordable.size()).allMatch(Addition::isInMap);
+  }
+
+  /** Drops a column of {@code data}. Returns false if something of the user's depends on it. */
+  static boolean tryToDrop(CrateClient client, CrateTable table, List<String> path) {
+    String sql =
+        "ALTER TABLE %s DROP COLUMN data%s".formatted(table.quoted(), Names.subscripts(path));
+    return client
+        .finish(
+            client.begin(Request.of(sql)),
+            "changing the columns of",
+            table.name(),
+            it -> it.message().contains("Dropping column") || it.message().contains("Cannot drop"))
+        .error()
+        .isEmpty();
   }
 
   private boolean declare(List<Addition> columns) {

@@ -126,7 +126,7 @@ public final class RowWriter {
     // Wait for the bulk requests first, because none may run while columns are created.
     handleRejected(work.plain.await(), work);
     if (!work.needingColumns.isEmpty()
-        && !planner.declare(table, batch.collection(), work.needingColumns)) {
+        && !planner.declare(table, batch.collection(), work.needingColumns, warnings)) {
       reportFull();
     }
     warnings.columnsAdded();

@@ -34,8 +34,13 @@ final class ValueWarnings {
                       table.name())
                   .advice("`data_misfit` has the exact documents"));
     }
+    withheld(row.withheld());
+  }
+
+  /** Notes columns whose empty arrays or objects are missing in some rows. */
+  void withheld(List<List<String>> paths) {
     if (withheld.size() < MAX_FIELDS) {
-      withheld.addAll(row.withheld());
+      withheld.addAll(paths);
     }
   }
 

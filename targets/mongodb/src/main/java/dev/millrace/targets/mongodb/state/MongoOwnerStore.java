@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.conversions.Bson;
@@ -95,6 +96,11 @@ public final class MongoOwnerStore implements OwnerStore {
   }
 
   @Override
+  public String naming() {
+    return new TreeMap<>(config.namespaces()).toString();
+  }
+
+  @Override
   public String otherPlace() {
     return "other names with `sink.namespaces`";
   }
@@ -152,11 +158,12 @@ public final class MongoOwnerStore implements OwnerStore {
   }
 
   @Override
-  public void release(Writer self) {
-    Bson sameRun = Filters.and(Filters.eq(pipeline()), Filters.eq("run", self.run()));
+  public void amend(String run, Writer next) {
+    Bson sameRun = Filters.and(Filters.eq(pipeline()), Filters.eq("run", run));
 
     calls.call(
-        "recording the stop in", () -> writers.replaceOne(sameRun, self.stopped().toDocument()));
+        "updating the record of the pipeline in",
+        () -> writers.replaceOne(sameRun, next.toDocument()));
   }
 
   /**
