@@ -58,7 +58,7 @@ public interface Tables extends AutoCloseable {
 
   /**
    * Passes a sample of a collection to {@code each}: all documents if it has at most 100,000, and
-   * otherwise 4,000 random ones.
+   * otherwise 4,000 random ones. Of a time series, it passes the first 100,000.
    */
   default void sample(Namespace namespace, Consumer<BsonDocument> each) {}
 
@@ -79,13 +79,23 @@ public interface Tables extends AutoCloseable {
   Ordered inOrder(
       Namespace namespace, String field, @Nullable BsonValue from, boolean allTypes, Subset subset);
 
+  /**
+   * Starts reading all documents in the order that costs least.
+   *
+   * @param subset the filter and the projection to apply
+   */
+  default Ordered inAnyOrder(Namespace namespace, Subset subset) {
+    return inOrder(namespace, "_id", null, true, subset);
+  }
+
   @Override
   void close();
 
   /**
    * A collection that {@code collections} has found in the source.
    *
-   * @param documents the estimated number of documents
+   * @param documents the estimated number of documents; -1 for a time series that is too large to
+   *     count quickly
    * @param indexed the fields that have an index of their own
    */
   record Found(Namespace namespace, long documents, List<String> indexed) {}

@@ -23,6 +23,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -160,7 +161,9 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     Map<Namespace, String> refused = new TreeMap<>();
     FirstClaim firstClaim = succession.firstClaim();
     for (Namespace name : listed.keySet()) {
-      firstClaim.holderOf(name).ifPresent(it -> refused.put(name, firstClaim.refusal(it)));
+      if (!PrivateFields.isTemporary(name)) {
+        firstClaim.holderOf(name).ifPresent(it -> refused.put(name, firstClaim.refusal(it)));
+      }
     }
     Map<Namespace, String> narrowed = new TreeMap<>();
     Map<Namespace, String> shared = new TreeMap<>();

@@ -60,7 +60,9 @@ public final class Discovery {
     ObjectNode metadata = entry.putObject("metadata");
     metadata.putArray("table-key-properties").add("_id");
     metadata.put("database-name", found.namespace().database());
-    metadata.put("row-count", found.documents());
+    if (found.documents() >= 0) {
+      metadata.put("row-count", found.documents());
+    }
     metadata.put("is-view", false);
     found.indexed().forEach(it -> metadata.withArrayProperty("valid-replication-keys").add(it));
     stream.put("tap_stream_id", found.namespace().database() + "-" + collection);

@@ -146,12 +146,12 @@ final class FullTableSync {
   }
 
   /**
-   * Reads a view or time-series collection with one cursor, because it has no order to resume in.
+   * Reads a view or time-series collection with one cursor, because it has no order to resume in. A
+   * sort would delay the first answer until MongoDB has read everything.
    */
   private boolean readAtOnce(TapRetries retries) throws InterruptedException {
     rowsOfPass = 0;
-    try (Tables.Ordered read =
-            context.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset());
+    try (Tables.Ordered read = context.tables().inAnyOrder(stream.namespace(), stream.subset());
         ReadAhead<Part> ahead =
             new ReadAhead<>(
                 () -> new Part(read.read(), !read.hasNext()),

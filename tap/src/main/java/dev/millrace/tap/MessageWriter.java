@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
@@ -31,6 +32,7 @@ final class MessageWriter {
   private final Map<TapStream, SingerSchema> schemas = new HashMap<>();
   private final Map<TapStream, byte[]> beginnings = new HashMap<>();
   private final Map<TapStream, SingerColumns> columns = new HashMap<>();
+  private final Map<TapStream, FoundFields> found = new HashMap<>();
   private final Set<TapStream> changed = new HashSet<>();
   private final Set<TapStream> retyped = new HashSet<>();
   private final WarnOnce warnings = new WarnOnce(MessageWriter.class);
@@ -56,6 +58,11 @@ final class MessageWriter {
     schemas.put(stream, schema);
   }
 
+  /** Describes the stream's records by its {@link DeclaredSchema} and these further fields. */
+  void describe(TapStream stream, FoundFields further) {
+    found.put(stream, further);
+  }
+
   /** Writes a SCHEMA message. It must precede the stream's first record. */
   void schema(TapStream stream) {
     schema(stream, schemaOf(stream));
@@ -68,10 +75,11 @@ final class MessageWriter {
 
   private void schema(TapStream stream, SingerSchema schema) {
     out.ascii("{\"type\": \"SCHEMA\", \"stream\": ").quoted(stream.name()).ascii(", \"schema\": ");
-    if (DeclaredSchema.exists(stream)) {
-      JsonBuffer found = new JsonBuffer();
-      schema.write(found);
-      out.raw(DeclaredSchema.merge(stream, found.toByteArray()));
+    FoundFields further = found.get(stream);
+    if (further != null) {
+      JsonBuffer derived = new JsonBuffer();
+      schema.write(derived);
+      out.raw(DeclaredSchema.merge(stream, further, derived.toByteArray()));
     } else {
       schema.write(out);
     }
@@ -110,7 +118,29 @@ final class MessageWriter {
     }
     end(version, extracted);
     check(stream, whole);
-    grow(stream, schema, line);
+    grow(stream, schema, line, addFoundFields(stream, document));
+  }
+
+  /** Returns whether the document has added a field to a declared schema. */
+  private boolean addFoundFields(TapStream stream, RawValue document) {
+    FoundFields further = found.get(stream);
+    if (further == null) {
+      return false;
+    }
+    List<String> added = further.add(document);
+    for (String field : added) {
+      if (further.kinds().get(field) == FoundFields.Kind.NUMBER) {
+        Warning.of(
+                "MR-TAP-FIELDS",
+                "{stream}: the schema gets the field {field} with its first fraction, so rows that were loaded earlier lack its whole numbers",
+                stream.id(),
+                field)
+            .advice("If they have any, declare the field in the catalog, and run a full refresh")
+            .about(stream.namespace())
+            .log(MessageWriter.class);
+      }
+    }
+    return !added.isEmpty();
   }
 
   /** Returns the fields and values of a document that its record has. */
@@ -154,7 +184,8 @@ final class MessageWriter {
     SingerJson.time(clusterMillis, out);
     out.ascii('}');
     end(version, extracted);
-    grow(stream, schema, line);
+    FoundFields further = found.get(stream);
+    grow(stream, schema, line, further != null && further.add(DELETED_AT, FoundFields.Kind.TIME));
   }
 
   private void begin(TapStream stream) {
@@ -176,8 +207,8 @@ final class MessageWriter {
   }
 
   /** If the last record extended the schema, inserts a SCHEMA message before that record. */
-  private void grow(TapStream stream, SingerSchema schema, int line) {
-    if (schema.grew()) {
+  private void grow(TapStream stream, SingerSchema schema, int line, boolean hasNewField) {
+    if (schema.grew() || hasNewField) {
       scratch.clear();
       scratch.raw(out.array(), line, out.size() - line);
       out.truncate(line);
@@ -217,6 +248,10 @@ final class MessageWriter {
       SingerColumns of = columns.get(stream);
       if (of != null) {
         state.columns(stream, of);
+      }
+      FoundFields further = found.get(stream);
+      if (further != null) {
+        state.foundFields(stream, further);
       }
     });
     changed.clear();

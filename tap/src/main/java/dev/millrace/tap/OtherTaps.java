@@ -114,16 +114,35 @@ public final class OtherTaps {
         "a config without it: instead, " + key.instead());
   }
 
-  /**
-   * The taps of PipelineWise and MeltanoLabs read only {@code database}. Millrace accepts their
-   * keys for the login too, so it refuses only to begin a stream of another database.
-   */
+  /** As {@link #inSelection(JsonNode, List, Set, TapState)}, if all streams are selected. */
   public static Optional<ConfigProblem> inSelection(
       JsonNode config, List<TapStream> streams, TapState state) {
+    return inSelection(config, streams, Set.of(), state);
+  }
+
+  /**
+   * The taps of PipelineWise and MeltanoLabs read only {@code database}, so their users can select
+   * {@code *.*} and mean that database. Millrace accepts their keys for the login too. It refuses
+   * to begin a stream of another database only if such a selection can explain it.
+   *
+   * @param withUnselected the databases of the streams that the catalog does not select
+   */
+  public static Optional<ConfigProblem> inSelection(
+      JsonNode config, List<TapStream> streams, Set<String> withUnselected, TapState state) {
     String only = config.path("database").asString("");
     List<TapStream> others =
         streams.stream().filter(it -> !it.namespace().database().equals(only)).toList();
-    boolean isOfOtherTap = isSet(config.path("auth_database")) || isOfMeltanoLabs(config);
+    // PipelineWise's tap has no key for a connection string, and Millrace ignores `database`
+    // beside one.
+    boolean mayBeOfPipelineWise =
+        isSet(config.path("auth_database"))
+            && TapConfigReader.URIS.stream().noneMatch(it -> isSet(config.path(it)));
+    // Rules that were written for one database select something there, and all or nothing
+    // elsewhere.
+    boolean isChosen =
+        withUnselected.stream()
+            .anyMatch(it -> it.equals(only) ? others.size() == streams.size() : !it.isEmpty());
+    boolean isOfOtherTap = (mayBeOfPipelineWise && !isChosen) || isOfMeltanoLabs(config);
     return isOfOtherTap && others.stream().noneMatch(state::has)
         ? beyondDatabase(config, others.stream().map(it -> it.namespace().database()).toList())
         : Optional.empty();
@@ -145,7 +164,7 @@ public final class OtherTaps {
                 "database",
                 "the only database that %s would read, but Millrace would also read %s"
                     .formatted(isOfMeltanoLabs(config) ? MELTANO_LABS : PIPELINEWISE, other),
-                "a config without it: instead, " + SELECT));
+                "a config without it, which the login does not need: instead, " + SELECT));
   }
 
   private static boolean isOfMeltanoLabs(JsonNode config) {

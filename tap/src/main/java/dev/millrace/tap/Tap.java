@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import org.bson.BsonDocument;
@@ -197,7 +198,7 @@ public final class Tap {
     return !isMixed && !state.isOutdated(stream) && state.place(stream).isPresent();
   }
 
-  /** With {@code describe_all_fields}, determines the column types before the first schema. */
+  /** Determines the columns before the first schema, if the schema is to have any. */
   private void describe(TapStream stream) throws InterruptedException {
     if (stream.fields().described()) {
       boolean isKnown = context.state().hasColumns(stream);
@@ -206,6 +207,11 @@ public final class Tap {
         TypeScan.into(columns, context, stream);
       }
       context.messages().describe(stream, columns);
+    } else if (DeclaredSchema.exists(stream)) {
+      Optional<FoundFields> known = context.state().foundFields(stream);
+      context
+          .messages()
+          .describe(stream, known.isPresent() ? known.get() : TypeScan.sample(context, stream));
     }
   }
 

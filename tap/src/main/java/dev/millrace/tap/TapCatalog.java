@@ -23,6 +23,7 @@ public final class TapCatalog {
 
   private final TapConfig config;
   private final List<TapStream> selected = new ArrayList<>();
+  private final Set<String> withUnselected = new HashSet<>();
   private final List<ConfigProblem> problems = new ArrayList<>();
 
   /**
@@ -50,6 +51,8 @@ public final class TapCatalog {
           return;
         }
         read(streams.get(i), metadata, at, names);
+      } else {
+        withUnselected.add(metadata.path("database-name").asString(""));
       }
     }
   }
@@ -60,6 +63,11 @@ public final class TapCatalog {
 
   public List<TapStream> selected() {
     return List.copyOf(selected);
+  }
+
+  /** The databases of the streams that the catalog lists, but does not select. */
+  public Set<String> databasesWithUnselectedStreams() {
+    return Set.copyOf(withUnselected);
   }
 
   /** Returns the stream's own metadata: the entry with an empty breadcrumb. */

@@ -56,6 +56,9 @@ public final class TapState {
   private static final String NAMES = "column_names";
   private static final String OUTDATED = "columns_changed";
 
+  /** This key is used only with a {@link DeclaredSchema}. */
+  private static final String FOUND = "found_fields";
+
   /** Has every key above, so that no value of an older bookmark survives a merge. */
   private static final MergeableBookmark MERGEABLE =
       new MergeableBookmark(
@@ -65,7 +68,7 @@ public final class TapState {
                   List.of(TIME, INCREMENT, SCOPE, DEPLOYMENT, STREAM_NAME, OUTDATED))
               .flatMap(List::stream)
               .toList(),
-          List.of(TOKEN, TYPES, NAMES));
+          List.of(TOKEN, TYPES, NAMES, FOUND));
 
   /** Keys under which orchestrators and targets nest the state. */
   private static final List<String> WRAPPERS = List.of("singer_state", "value", "state");
@@ -238,7 +241,7 @@ public final class TapState {
       why = Optional.of("its replication key changed from " + keyBefore + " to " + key);
     }
     if (why.isPresent()) {
-      bookmark.retain(STREAM_NAME, TYPES, NAMES);
+      bookmark.retain(STREAM_NAME, TYPES, NAMES, FOUND);
     }
     String nameBefore = bookmark.path(STREAM_NAME).asString(stream.name());
     if (!nameBefore.equals(stream.name())) {
@@ -255,7 +258,7 @@ public final class TapState {
           .log(TapState.class);
       why = Optional.of("its name has changed");
       // The user may have renamed the table too, so its version and its columns still count.
-      bookmark.retain(VERSION, TYPES, NAMES);
+      bookmark.retain(VERSION, TYPES, NAMES, FOUND);
     }
     bookmark.put(METHOD, method).put(STREAM_NAME, stream.name());
     if (stream.method() == TapStream.Method.INCREMENTAL) {
@@ -482,6 +485,17 @@ public final class TapState {
     } else {
       bookmark.set(NAMES, names);
     }
+  }
+
+  /** Returns empty if no run has stored them. */
+  Optional<FoundFields> foundFields(TapStream stream) {
+    return Optional.of(of(stream).path(FOUND))
+        .filter(JsonNode::isObject)
+        .map(it -> new FoundFields(stream, it));
+  }
+
+  void foundFields(TapStream stream, FoundFields fields) {
+    of(stream).set(FOUND, fields.toJson());
   }
 
   /** Records that a column changed its type, so the target may have lost its values. */

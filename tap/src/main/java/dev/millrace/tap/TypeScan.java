@@ -1,13 +1,16 @@
 package dev.millrace.tap;
 
+import dev.millrace.internal.log.Warning;
 import dev.millrace.json.SingerColumns;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.Tables;
+import dev.millrace.source.internal.PagedReads;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
  * Reads a collection once before a target gets its first schema. Most targets cannot change a
@@ -15,6 +18,8 @@ import org.slf4j.LoggerFactory;
  */
 final class TypeScan {
   private static final Logger LOG = LoggerFactory.getLogger(TypeScan.class);
+
+  private static final int FIELDS_SHOWN = 20;
 
   private TypeScan() {}
 
@@ -28,8 +33,7 @@ final class TypeScan {
     LOG.info("{}: reading the collection to find the type of each field", stream.id());
     TapRetries retries = context.retries();
     while (true) {
-      try (Tables.Ordered read =
-              context.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset());
+      try (Tables.Ordered read = open(context, stream);
           ReadAhead<Optional<Iterable<Row>>> ahead =
               new ReadAhead<>(
                   () -> read.hasNext() ? Optional.of(read.read()) : Optional.empty(),
@@ -47,5 +51,54 @@ final class TypeScan {
         retries.failed(e);
       }
     }
+  }
+
+  /** The order of the documents decides that of the columns. Only an index makes it cheap. */
+  private static Tables.Ordered open(TapContext context, TapStream stream) {
+    return hasIndexOfIds(context, stream)
+        ? context.tables().inOrder(stream.namespace(), "_id", null, true, stream.subset())
+        : context.tables().inAnyOrder(stream.namespace(), stream.subset());
+  }
+
+  private static boolean hasIndexOfIds(TapContext context, TapStream stream) {
+    return context.pages().kindOf(stream.namespace()) instanceof PagedReads.Paged;
+  }
+
+  /**
+   * Finds in a sample the fields that the catalog's schema lacks. Otherwise the rows before a
+   * field's first fraction would get no value in its column.
+   */
+  static FoundFields sample(TapContext context, TapStream stream) throws InterruptedException {
+    FoundFields found = new FoundFields(stream, JsonMapper.shared().missingNode());
+    // A sample has whole documents, and that of a view would compute the view a second time.
+    if (!stream.hasExpressions()) {
+      context
+          .retries()
+          .answer(() -> {
+            if (context.pages().kindOf(stream.namespace()) != PagedReads.Unpaged.VIEW) {
+              context
+                  .tables()
+                  .sample(
+                      stream.namespace(),
+                      it ->
+                          found.addSample(FieldRemover.without(stream.fields(), RawValue.of(it))));
+            }
+            return found;
+          });
+    }
+    boolean keepsRows =
+        stream.method() != TapStream.Method.FULL_TABLE
+            && context.state().version(stream).isPresent();
+    if (keepsRows && !found.kinds().isEmpty()) {
+      Warning.of(
+              "MR-TAP-FIELDS",
+              "{stream}: rows that were loaded earlier can have missing or outdated values in these fields, because the catalog's schema lacks them, and earlier runs have not recorded them: {field}",
+              stream.id(),
+              String.join(", ", found.kinds().keySet().stream().limit(FIELDS_SHOWN).toList()))
+          .advice("If you use their columns, run a full refresh once")
+          .about(stream.namespace())
+          .log(TypeScan.class);
+    }
+    return found;
   }
 }

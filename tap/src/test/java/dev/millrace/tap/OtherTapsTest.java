@@ -4,9 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.ConfigProblem;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -107,6 +110,32 @@ class OtherTapsTest {
         .isEmpty();
     assertThat(OtherTaps.inSelection(json("{database: 'shop'}"), streams, new TapState(json("{}"))))
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          a: 1                              | shop staff | shop  | true
+          a: 1                              | shop staff | staff | false
+          a: 1                              | shop staff | logs  | false
+          a: 1                              | staff      | shop  | false
+          connection_string: "mongodb://h"  | shop staff | shop  | false
+          """)
+  void refusesAnotherDatabaseOnlyIfASelectionOfPipelineWiseCanExplainIt(
+      String key, String selected, String withUnselected, boolean isRefused) {
+    JsonNode config = json("{database: 'shop', auth_database: 'admin', %s}".formatted(key));
+    List<TapStream> streams =
+        Stream.of(selected.split(" "))
+            .flatMap(
+                it -> catalog("a: 1", "'database-name': '%s'".formatted(it)).selected().stream())
+            .toList();
+
+    assertThat(
+            OtherTaps.inSelection(config, streams, Set.of(withUnselected), new TapState(json("{}")))
+                .isPresent())
+        .isEqualTo(isRefused);
   }
 
   @ParameterizedTest

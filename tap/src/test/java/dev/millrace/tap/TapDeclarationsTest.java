@@ -10,13 +10,17 @@ import dev.millrace.source.Subset;
 import dev.millrace.source.Tables;
 import dev.millrace.testing.GuardsData;
 import java.io.ByteArrayOutputStream;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /** What the user writes into the catalog: a schema, a projection, or a name. */
 @GuardsData
@@ -57,6 +61,82 @@ class TapDeclarationsTest extends TapFixture {
         .isEqualTo(
             json(
                 "{type: 'object', required: ['_id'], properties: {n: {type: 'number'}, found: {anyOf: [{type: 'number'}, {}]}}}"));
+  }
+
+  /** Returns what a loader chooses each column by, in every schema of the run. */
+  private static List<Map<String, String>> columns(Told run) {
+    return run.of("SCHEMA", "a").stream()
+        .map(message -> {
+          Map<String, String> columns = new TreeMap<>();
+          message
+              .at("/schema/properties")
+              .forEachEntry((name, field) -> {
+                JsonNode first = field.has("anyOf") ? field.at("/anyOf/0") : field;
+                columns.put(name, first.path("type").asString() + (first.has("items") ? "[]" : ""));
+              });
+          return columns;
+        })
+        .toList();
+  }
+
+  @Test
+  void aFoundFieldKeepsItsColumnInEverySchemaOfLaterRuns() {
+    insert(
+        "a",
+        "{_id: 1, balance: 0, plan: {price: 10}, secret: 1.5, plain: 'x'}",
+        "{_id: 2, balance: 12.5, until: {$date: 5}, plan: {price: 9.9}, tags: ['a'], prices: [1.5]}");
+    TapStream stream = declared("a", false, "{properties: {_id: {type: 'integer'}}}", "{}");
+    Map<String, String> expected =
+        Map.of(
+            "_id", "integer",
+            "balance", "number",
+            "until", "string",
+            "plan", "object",
+            "tags", "array",
+            "prices", "array[]");
+
+    Told first = run(null, stream);
+    collection("a")
+        .replaceOne(
+            Filters.eq("_id", 2),
+            BsonDocument.parse("{balance: 0, until: null, plan: {}, tags: [0.5], prices: [1]}"));
+    Told second = run(first.state(), stream);
+
+    assertThat(columns(first)).containsOnly(expected);
+    assertThat(second.ids("a")).containsExactly("2");
+    assertThat(columns(second)).containsOnly(expected);
+  }
+
+  @Test
+  void aFieldThatAppearsLaterIsDescribedBeforeItsFirstRecordAndFromThenOn() {
+    insert("a", "{_id: 1}");
+    TapStream stream = declared("a", false, "{properties: {_id: {type: 'integer'}}}", "{}");
+    Told first = run(null, stream);
+    insert("a", "{_id: 2, tags: ['a']}");
+    collection("a").deleteOne(Filters.eq("_id", 1));
+    Told second = run(first.state(), stream);
+    insert("a", "{_id: 1}");
+
+    assertThat(second.types()).containsSequence("SCHEMA", "RECORD", "SCHEMA", "RECORD");
+    assertThat(columns(run(second.state(), stream)))
+        .containsOnly(Map.of("_id", "integer", "tags", "array", "_sdc_deleted_at", "string"));
+  }
+
+  @Test
+  void aStateWithoutFoundFieldsGetsThemFromASample() {
+    insert("a", "{_id: 1, balance: 1.5}", "{_id: 2, balance: 2.5}");
+    TapStream stream = declared("a", false, "{properties: {_id: {type: 'integer'}}}", "{}");
+    JsonNode state = run(null, stream).state();
+    // Release 1.2.0 has written the same bookmark without these keys.
+    ObjectNode bookmark = (ObjectNode) state.at("/bookmarks/a");
+    bookmark.remove("found_fields");
+    bookmark.withObjectProperty("valid_keys").remove("found_fields");
+    collection("a").updateOne(Filters.eq("_id", 1), Updates.set("balance", 0));
+
+    Told next = run(state, stream);
+
+    assertThat(next.ids("a")).containsExactly("1");
+    assertThat(columns(next)).containsOnly(Map.of("_id", "integer", "balance", "number"));
   }
 
   @ParameterizedTest

@@ -34,7 +34,8 @@ final class CarefulOperator implements AutoCloseable {
     BLUE_AND_GREEN,
     MOVE_THE_SOURCE,
     CHANGE_A_SETTING,
-    STOP_DURING_AN_OUTAGE
+    STOP_DURING_AN_OUTAGE,
+    DOWNTIME_BESIDE_A_WAITING_PIPELINE
   }
 
   private final Path folder;
@@ -131,7 +132,38 @@ final class CarefulOperator implements AutoCloseable {
         });
         startUnderNewName();
       }
+      case DOWNTIME_BESIDE_A_WAITING_PIPELINE -> goDownBesideAWaitingPipeline();
     }
+  }
+
+  /**
+   * The other pipeline names no collections, so it waits for good for the owner's tables. Its
+   * filter matches no document of them.
+   */
+  private void goDownBesideAWaitingPipeline() throws IOException {
+    try (Neighbour waiting =
+        new Neighbour(
+            folder,
+            "{name: waiting, source: {uri: '%s', filter: {region: eu}, private: {collections: {products: {mask: %s}}}%s}, sink: {%s}}"
+                .formatted(source.uri(), masked, operations(), target.sink()))) {
+      waiting.start();
+      MovingSource.COLLECTIONS.forEach(waiting::awaitSuspended);
+      current.close();
+      if (random.nextBoolean()) {
+        // The machine of both reboots, and the waiting pipeline is back first.
+        waiting.start();
+      }
+      // The verdict depends on no clock, so it holds for a downtime of any length.
+      Ran check = waiting.command("check");
+      assertThat(check.out()).contains("MR-TABLE-FOREIGN").doesNotContain("the table passes");
+      source.write(random);
+      start(name);
+      writeAndCheck();
+    }
+  }
+
+  private String operations() {
+    return kind == Kind.ARCHIVE ? ", operations: [insert, update, replace]" : "";
   }
 
   private void deployBesideTheOwner() throws IOException {
@@ -161,7 +193,7 @@ final class CarefulOperator implements AutoCloseable {
                     kind == Kind.STREAM ? "never" : "initial",
                     source.uri(),
                     masked,
-                    kind == Kind.ARCHIVE ? ", operations: [insert, update, replace]" : "",
+                    operations(),
                     target.sink()));
     started.add(current);
     current.start();

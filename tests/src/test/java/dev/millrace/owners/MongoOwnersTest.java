@@ -36,6 +36,28 @@ class MongoOwnersTest extends OwnerCases {
         .formatted(Lab.mongo().uri(), own.getName(), source, copy.getName());
   }
 
+  @Test
+  void aMaskedCopyUnderOtherNamesHasNoClaimOnNewCollections() throws IOException {
+    MongoDatabase masked = Lab.mongo().client().getDatabase(database + "_masked");
+    insert(production, "users", 0, 1);
+    try (Neighbour other =
+        new Neighbour(
+            folder,
+            "{name: masked, source: {uri: '%s', private: {mask: [n]}}, sink: {%s}}"
+                .formatted(
+                    Lab.mongo().uri(database), sink().replace(copy.getName(), masked.getName())))) {
+      other.start().awaitConsistent();
+      Neighbour plain = ofProduction("plain", "").start().awaitConsistent();
+
+      insert(production, "signups", 0, 2);
+
+      plain.awaitRows("signups", 2);
+      other.awaitRows("signups", 2);
+    } finally {
+      masked.drop();
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void twoDatabasesWithOneTargetNameDoNotMix(boolean isOfEarlierRelease) throws IOException {

@@ -30,6 +30,8 @@ import org.junit.jupiter.api.io.TempDir;
 abstract class OwnerCases {
   static final String ARCHIVE = ", operations: [insert, update, replace]";
 
+  static final String SLOW_SCAN = ", scan: always, scan_every: 1h";
+
   final String database = Lab.freshName("owners");
   private final MongoClient productionClient = MongoClients.create(Lab.mongo().uri());
   private final MongoClient stagingClient = MongoClients.create(Lab.standalone().uri());
@@ -118,6 +120,43 @@ abstract class OwnerCases {
 
     next.start().awaitConsistent().awaitRows("orders", 4);
     assertThat(old.start().awaitSuspended("orders")).contains("pipeline next");
+  }
+
+  @Test
+  void aRefusedPipelineWithAFilterStaysRefusedAfterBothWereDown() throws IOException {
+    insert(production, "users", 0, 5);
+    Neighbour main = ofProduction("main", "").start().awaitConsistent();
+    Neighbour europe = ofProduction("europe", ", filter: {n: 1}").start();
+    europe.awaitSuspended("users");
+    europe.close();
+    main.close();
+
+    assertThat(europe.command("check").out()).contains("MR-TABLE-FOREIGN", "filter", "not ready");
+    insert(production, "invoices", 1, 2);
+    europe.start().awaitRows("invoices", 1);
+    insert(production, "users", 5, 6);
+    main.start().awaitRows("users", 6).close();
+
+    europe.startOverwriting().awaitRows("users", 1);
+  }
+
+  @Test
+  void aNewCollectionIsLeftToTheRunningPipelineThatMasksIt() throws IOException {
+    insert(production, "users", 0, 1);
+    // A scan with this interval reaches no new collection during the test.
+    Neighbour main =
+        ofProduction("main", ", exclude: [metrics], private: {mask: [n]}" + SLOW_SCAN)
+            .start()
+            .awaitConsistent();
+    Neighbour trial = ofProduction("trial", "").start();
+    trial.awaitSuspended("users");
+
+    insert(production, "signups", 0, 2);
+    insert(production, "metrics", 0, 3);
+
+    assertThat(trial.awaitSuspended("signups")).contains("pipeline main", "private fields");
+    assertThat(trial.awaitRows("metrics", 3).keys("signups")).isEmpty();
+    main.start().awaitRows("signups", 2);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.model.Filters;
 import dev.millrace.cli.Ran;
+import dev.millrace.harness.LoggedWarnings;
 import dev.millrace.internal.Blockage;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Namespace;
@@ -59,6 +60,83 @@ class SqliteOwnersTest extends SqlOwnerCases {
 
     rival.start();
     assertThat(query("SELECT pipeline FROM millrace_owners")).containsExactly("shop");
+  }
+
+  @Test
+  void aRefusalThatAnEarlierReleaseHasNotRecordedCountsToo() throws Exception {
+    insert(production, "orders", 0, 5);
+    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
+    Neighbour rival = ofProduction("rival", ", filter: {n: 1}").start();
+    rival.awaitSuspended("orders");
+    // The checkpoint of a later batch shows that the snapshot is still due.
+    insert(production, "users", 1, 2);
+    rival.awaitRows("users", 1).close();
+    shop.close();
+    execute(
+        "UPDATE millrace_pipelines SET rules = substr(rules, 1, instr(rules, ' ~') - 1) WHERE pipeline = 'rival'");
+
+    rival.start();
+
+    assertThat(query("SELECT rules FROM millrace_pipelines WHERE pipeline = 'rival'").getFirst())
+        .contains("~refused", "orders");
+    assertThat(rival.command("check").out()).contains("MR-TABLE-FOREIGN", "filter");
+  }
+
+  @Test
+  void aRefusedPipelineWithoutSnapshotsStaysRefusedToo() throws Exception {
+    insert(production, "orders", 0, 2);
+    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
+    Neighbour rival = pipeline("rival", Lab.mongo(), ", filter: {n: 2}", "", ", snapshot: never");
+    rival.start();
+    insert(production, "orders", 2, 3);
+    await().until(() -> rival.state().detail().contains("filter"));
+    rival.close();
+    shop.close();
+
+    assertThat(rival.command("check").out()).contains("MR-TABLE-FOREIGN", "filter");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"''|, projection: {a: 0}", ", projection: {a: 0}|, projection: {b: 0}"})
+  void blueAndGreenWithEqualFiltersNeedNoConsent(String ofBlue, String ofGreen) throws IOException {
+    insert(production, "orders", 0, 5);
+    Neighbour blue = ofProduction("blue", ", filter: {n: 1}" + ofBlue).start().awaitConsistent();
+    Neighbour green = ofProduction("green", ", filter: {n: 1}" + ofGreen).start();
+    assertThat(green.awaitSuspended("orders")).contains("stop it");
+    blue.close();
+
+    assertThat(green.command("check").out())
+        .contains("the table passes")
+        .doesNotContain("MR-TABLE-");
+  }
+
+  @Test
+  void aSuccessorWarnsOfTheRowsAndTablesThatItDoesNotContinue() throws Exception {
+    production.getCollection("orders").insertOne(Document.parse("{n: 1, items: [{a: 1}]}"));
+    insert(production, "orders", 2, 4);
+    String related = ", collections: {orders: {child_tables: [items], history: true}}";
+    pipeline("old", Lab.mongo(), "", related, "").start().awaitConsistent().close();
+    Neighbour next =
+        pipeline("next", Lab.mongo(), ", filter: {n: 1}", ", table: 'live_{collection}'", "");
+    assertThat(next.command("check").out()).contains("MR-TABLE-NARROWED");
+
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      next.start().awaitConsistent();
+
+      assertThat(log.text())
+          .contains("MR-TABLE-NARROWED", "orders__items", "orders_history", "live_orders");
+    }
+  }
+
+  @Test
+  void aProjectionThatRemovesAPrivateFieldHidesIt() throws IOException {
+    insert(production, "users", 0, 1);
+    ofProduction("old", ", private: {mask: [n]}").start().awaitConsistent().close();
+    insert(production, "users", 1, 2);
+
+    ofProduction("next", ", projection: {n: 0}").start().awaitRows("users", 2);
   }
 
   @Test

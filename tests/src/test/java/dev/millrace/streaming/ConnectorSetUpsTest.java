@@ -184,6 +184,24 @@ class ConnectorSetUpsTest extends RelayFixture {
   }
 
   @Test
+  void aPipelineWithAnotherStoreContinuesAStoppedOneOnlyIfItHasAllItsCollections() {
+    Relay first = running();
+    insert("users", 1, 1);
+    awaitMessages("users.insert.1");
+    first.stop();
+    insert("users", 2, 2);
+
+    Relay other =
+        instance("MONGO_WATCH_COLLECTIONS=movies", "MONGO_RESUME_TOKENS_COLLECTION=other");
+    other.start();
+    assertThat(other.awaitStopped()).contains("MR-POSITION-SHARED");
+
+    running("MONGO_WATCH_COLLECTIONS=users,movies", "MONGO_RESUME_TOKENS_COLLECTION=own");
+    insert("movies", 1, 1);
+    awaitMessages("users.insert.1", "users.insert.2", "movies.insert.1");
+  }
+
+  @Test
   void refusesASecondPipelineBeforeTheFirstHasPublished() {
     running();
     Awaitility.await()

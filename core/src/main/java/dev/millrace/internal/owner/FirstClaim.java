@@ -2,7 +2,6 @@ package dev.millrace.internal.owner;
 
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Namespace;
-import dev.millrace.source.PrivateFields;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -33,8 +32,7 @@ public final class FirstClaim {
 
   /** Returns the other pipeline to which this one must leave the collection's free table. */
   public Optional<Writer> holderOf(Namespace name) {
-    // The claim of a temporary collection is deleted by its owner, which may have passed it.
-    if (PrivateFields.isTemporary(name) || owners.claimOf(name).isPresent()) {
+    if (owners.claimOf(name).isPresent()) {
       return Optional.empty();
     }
     return owners.neighbours().stream()

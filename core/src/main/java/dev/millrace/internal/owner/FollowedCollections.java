@@ -3,6 +3,7 @@ package dev.millrace.internal.owner;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -33,16 +34,40 @@ record FollowedCollections(List<Pattern> patterns) {
 
   /** As {@link #includes}, without the collections that the scope leaves out. */
   static Predicate<Namespace> exactlyIn(String scope) {
-    String[] parts = partsOf(scope);
     FollowedCollections named = in(scope);
-    FollowedCollections leftOut =
-        new FollowedCollections(
-            parts.length > 2 && parts[2].startsWith("-")
-                ? Stream.of(parts[2].substring(1).split(",-"))
-                    .map(it -> pattern(parts[0], it))
-                    .toList()
-                : List.of());
+    FollowedCollections leftOut = leftOutOf(scope);
     return it -> named.includes(it) && !leftOut.includes(it);
+  }
+
+  private static FollowedCollections leftOutOf(String scope) {
+    String[] parts = partsOf(scope);
+    return new FollowedCollections(
+        parts.length > 2 && parts[2].startsWith("-")
+            ? Stream.of(parts[2].substring(1).split(",-")).map(it -> pattern(parts[0], it)).toList()
+            : List.of());
+  }
+
+  /** Whether the first scope is known to include every collection that the second includes. */
+  static boolean covers(String scope, String other) {
+    FollowedCollections named = in(scope);
+    FollowedCollections its = in(other);
+    FollowedCollections itsLeftOut = leftOutOf(other);
+    return its.patterns.stream().allMatch(named::covers)
+        && leftOutOf(scope).patterns.stream()
+            .allMatch(it -> itsLeftOut.covers(it) || its.patterns.stream().noneMatch(it::meets));
+  }
+
+  /** Only a wildcard matches the text of a wildcard, so a pattern can stand for all its names. */
+  private boolean covers(Pattern pattern) {
+    return includes(new Namespace(pattern.database(), pattern.collection()));
+  }
+
+  /** Returns the collections; empty if a pattern has a wildcard. */
+  Optional<List<Namespace>> names() {
+    List<Namespace> names =
+        patterns.stream().map(it -> new Namespace(it.database(), it.collection())).toList();
+    return Optional.of(names)
+        .filter(all -> all.stream().noneMatch(it -> NamePattern.isPattern(it.toString())));
   }
 
   /** Returns the scope without its rules. The other methods accept the result as a scope. */

@@ -7,7 +7,9 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.TableStep;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -44,6 +46,9 @@ public final class Ownership {
 
   /** The tables that have passed to this pipeline, until its next batch is stored. */
   private final Set<Namespace> inherited = new HashSet<>();
+
+  /** See {@link ClaimDecision#yielded}. */
+  private final Map<Namespace, String> yielded = new HashMap<>();
 
   /**
    * What a batch asks for.
@@ -231,32 +236,27 @@ public final class Ownership {
    * costs a second attempt.
    */
   void claim(Map<Namespace, Request> requests) {
-    Map<Namespace, Succession.Obstacle> refused = new HashMap<>();
-    Map<Namespace, String> losses = new TreeMap<>();
-    Set<Namespace> taken = new HashSet<>();
+    Deque<ClaimDecision> attempts = new ArrayDeque<>();
     claims.change(() -> {
-      refused.clear();
-      losses.clear();
-      taken.clear();
-      Succession succession = succession();
-      FirstClaim firstClaim = succession.firstClaim();
+      attempts.add(new ClaimDecision(this, succession(), requests));
       Map<String, Optional<Claim>> next = new HashMap<>();
-      requests.forEach((name, request) -> {
-        Optional<Claim> claim =
-            leftToAnother(name, request, firstClaim, refused)
-                .or(() -> granted(name, request, succession, refused));
-        claim.ifPresent(it -> next.put(store.tableOf(name), claim));
-        if (claim.isPresent() && owners().isForeign(name)) {
-          taken.add(name);
-          if (takesSnapshots && request.uuid() != null) {
-            succession.lossOfRows(name).ifPresent(it -> losses.put(name, it));
-          }
-        }
-      });
+      attempts
+          .getLast()
+          .claims
+          .forEach((name, it) -> next.put(store.tableOf(name), Optional.of(it)));
       return next;
     });
-    inherited.addAll(taken);
+    ClaimDecision decision = attempts.getLast();
+    yielded.putAll(decision.yielded);
+    inherited.addAll(decision.inherited.keySet());
+    Map<Namespace, String> losses = new TreeMap<>();
+    decision.inherited.forEach((name, loss) -> loss.ifPresent(it -> losses.put(name, it)));
     warn(OwnerMessages.NARROWED, losses);
+    noteRefusals(requests, decision.refused);
+  }
+
+  private void noteRefusals(
+      Map<Namespace, Request> requests, Map<Namespace, Succession.Obstacle> refused) {
     Map<Namespace, String> news = new TreeMap<>();
     requests.forEach((name, request) -> {
       Succession.Obstacle obstacle = refused.get(name);
@@ -291,72 +291,28 @@ public final class Ownership {
   }
 
   /**
-   * Returns a claim on behalf of the pipeline that has the {@link FirstClaim}. The table is then
-   * foreign like any other, however late that pipeline reaches the collection.
+   * Whether this pipeline respects another's {@link FirstClaim}. Only a snapshot can make up for
+   * the rows of a temporary collection that were left out.
    */
-  private Optional<Claim> leftToAnother(
-      Namespace name,
-      Request request,
-      FirstClaim firstClaim,
-      Map<Namespace, Succession.Obstacle> refused) {
-    Optional<Writer> holder = overwrites ? Optional.empty() : firstClaim.holderOf(name);
-    holder.ifPresent(any -> refused.put(name, Succession.Obstacle.PRIVATE_FIELDS));
-    return holder.map(
-        it -> new Claim(List.of(it.pipeline()), name, request.uuid(), Claim.State.FOLLOWED));
+  boolean yieldsFirstClaim(Namespace name) {
+    return !overwrites && (takesSnapshots || !PrivateFields.isTemporary(name));
   }
 
-  private Optional<Claim> granted(
-      Namespace name,
-      Request request,
-      Succession succession,
-      Map<Namespace, Succession.Obstacle> refused) {
-    Optional<Claim> present = owners().claimOf(name);
-    if (present.isEmpty()) {
-      return Optional.of(ownClaim(name, request.uuid()));
-    }
-    if (owners().isOwn(name)) {
-      // The table may have been left by another collection that had the same name in the target.
-      return present
-          .filter(it -> !isSettled(name, request))
-          .map(it -> ownClaim(name, request.uuid()));
-    }
-    if (!request.maySucceed() && request.uuid() == null) {
-      return Optional.empty();
-    }
-    if (isCollectedTogether(name, present.get(), succession)) {
-      return present.map(it -> it.joinedBy(self.pipeline()));
-    }
-    Optional<Succession.Obstacle> obstacle = succession.obstacle(name, request.uuid());
-    if (obstacle.isEmpty() && waits.isTooEarly(name, succession)) {
-      obstacle = Optional.of(Succession.Obstacle.MAY_RESTART);
-    }
-    obstacle.ifPresent(it -> refused.put(name, it));
-    if (obstacle.isPresent() || !request.maySucceed()) {
-      return Optional.empty();
-    }
-    Claim claim = ownClaim(name, request.uuid());
-    for (Writer each : succession.stayingIn(name)) {
-      claim = claim.joinedBy(each.pipeline());
-    }
-    return Optional.of(claim);
+  /** Whether the pipeline must not write the collection's table. */
+  boolean isDenied(Namespace name) {
+    return owners().isForeign(name) || yielded.containsKey(name);
   }
 
-  /**
-   * Pipelines of 1.0 that collect several sources in one table also share the tables of new
-   * collections, such as one for each month.
-   */
-  private boolean isCollectedTogether(Namespace name, Claim claim, Succession succession) {
-    return claims.partners().containsAll(claim.pipelines())
-        && claim.state() == Claim.State.FOLLOWED
-        && !PrivateFields.isTemporary(name)
-        && !succession.hasRowsOfOwnSource(name);
+  /** See {@link Waits#isTooEarly}. */
+  boolean isTooEarly(Namespace name, Succession succession) {
+    return waits.isTooEarly(name, succession);
   }
 
   /** Whether {@link #claim} would change nothing, so that the batch can spare its requests. */
   boolean isSettled(Namespace name, Request request) {
     Claim claim = owners().claimOf(name).orElse(null);
     if (claim == null) {
-      return false;
+      return yielded.containsKey(name);
     }
     if (claim.includes(self.pipeline())) {
       return claim.isShared()
@@ -383,6 +339,7 @@ public final class Ownership {
       refusals.collectionEnded(name);
       if (PrivateFields.isTemporary(name)) {
         waits.end(name);
+        yielded.remove(name);
         unused.add(name);
       } else if (owners().isOwn(name)) {
         dropped.add(name);
@@ -397,7 +354,7 @@ public final class Ownership {
     claims.changeOwn(unused, it -> Optional.of(it).filter(Claim::isShared));
   }
 
-  private Claim ownClaim(Namespace name, @Nullable UUID uuid) {
+  Claim ownClaim(Namespace name, @Nullable UUID uuid) {
     Claim.State state = follows.test(name) ? Claim.State.FOLLOWED : Claim.State.LEFT;
     // The duty to remove another source's rows passes with the table.
     return new Claim(
@@ -424,6 +381,9 @@ public final class Ownership {
 
   /** Why the pipeline does not write a foreign table. */
   String refusal(Namespace name) {
+    if (yielded.containsKey(name)) {
+      return yielded.get(name);
+    }
     Succession.Obstacle obstacle = refusals.obstacleOf(name).orElse(null);
     return obstacle != null
         ? succession().refusal(name, obstacle)
@@ -474,7 +434,16 @@ public final class Ownership {
     return claims.followed();
   }
 
+  boolean takesSnapshots() {
+    return takesSnapshots;
+  }
+
+  /** See {@link StoredClaims#partners}. */
+  Set<String> partners() {
+    return claims.partners();
+  }
+
   boolean sharesAny() {
-    return !claims.partners().isEmpty();
+    return !partners().isEmpty();
   }
 }

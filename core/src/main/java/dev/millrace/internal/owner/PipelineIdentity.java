@@ -81,6 +81,30 @@ public final class PipelineIdentity {
                 && FollowedCollections.in(own.scope()).equals(followedBy(found))));
   }
 
+  /**
+   * Whether this pipeline delivers all that the writer of the checkpoint did, with the same rules.
+   * It may deliver more. If it resumes from that checkpoint, no change of those collections is
+   * skipped.
+   */
+  public boolean deliversAllOf(Checkpoint found) {
+    String scope = factsFor(found).scope();
+    return !hasOtherDeployment(found)
+        && !found.scope().isEmpty()
+        && FollowedCollections.covers(scope, found.scope())
+        && haveSameRules(scope, found);
+  }
+
+  /** An added collection can have rules of its own. */
+  private static boolean haveSameRules(String scope, Checkpoint found) {
+    DocumentFingerprints own = DocumentFingerprints.in(scope);
+    DocumentFingerprints its = DocumentFingerprints.in(found.scope());
+    return own.equals(its)
+        || followedBy(found)
+            .names()
+            .filter(all -> all.stream().allMatch(it -> own.of(it).equals(its.of(it))))
+            .isPresent();
+  }
+
   /** Whether this pipeline reads a database that the writer of the checkpoint did. */
   public boolean sharesDatabaseWith(Checkpoint found) {
     return !hasOtherDeployment(found) && followedNow(found).sharesDatabaseWith(followedBy(found));

@@ -102,7 +102,7 @@ final class StepGuard implements TableGuard {
 
   /** A pipeline gets no notice if another one starts, or gets private fields. */
   private boolean mayHaveFirstClaim(Namespace name) {
-    return ownership.owners().claimOf(name).isEmpty() && !PrivateFields.isTemporary(name);
+    return ownership.owners().claimOf(name).isEmpty();
   }
 
   /** A pipeline gets no notice if another one begins to share its table. */
@@ -268,7 +268,7 @@ final class StepGuard implements TableGuard {
   }
 
   private boolean mayWrite(Namespace name) {
-    if (ownership.owners().isForeign(name)) {
+    if (ownership.isDenied(name)) {
       leftOut.add(name);
       return false;
     }

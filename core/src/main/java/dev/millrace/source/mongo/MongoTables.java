@@ -2,12 +2,15 @@ package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.ReadConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.ListDatabasesIterable;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.Aggregates;
+import com.mongodb.client.model.EstimatedDocumentCountOptions;
 import com.mongodb.client.model.Filters;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
@@ -33,12 +36,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
+import org.bson.conversions.Bson;
 import org.jspecify.annotations.Nullable;
 
 /** Implements {@link Tables} for MongoDB, over one connection. */
@@ -51,6 +56,9 @@ public final class MongoTables implements Tables {
 
   /** Less than 5% of a sampled collection, so MongoDB neither scans nor sorts it. */
   private static final BsonDocument SAMPLE = BsonDocument.parse("{$sample: {size: 4000}}");
+
+  /** MongoDB counts a time series by reading all its buckets. */
+  private static final long COUNT_MILLIS = 500;
 
   private final String uri;
   private final MongoClient client;
@@ -210,9 +218,27 @@ public final class MongoTables implements Tables {
       }
     }
     return new Tables.Found(
-        new Namespace(database.getName(), name),
-        collection.estimatedDocumentCount(),
-        List.copyOf(indexed));
+        new Namespace(database.getName(), name), count(database, name), List.copyOf(indexed));
+  }
+
+  /** Returns -1 for a time series whose count takes too long. */
+  private static long count(MongoDatabase database, String name) {
+    MongoCollection<?> collection = database.getCollection(name);
+    try {
+      return collection.estimatedDocumentCount(
+          new EstimatedDocumentCountOptions().maxTime(COUNT_MILLIS, TimeUnit.MILLISECONDS));
+    } catch (MongoExecutionTimeoutException e) {
+      return isTimeSeries(database, name) ? -1 : collection.estimatedDocumentCount();
+    }
+  }
+
+  private static boolean isTimeSeries(MongoDatabase database, String name) {
+    return database
+            .listCollectionNames()
+            .authorizedCollections(true)
+            .filter(Filters.and(Filters.eq("name", name), Filters.eq("type", "timeseries")))
+            .first()
+        != null;
   }
 
   @Override
@@ -224,16 +250,25 @@ public final class MongoTables implements Tables {
 
   @Override
   public void sample(Namespace namespace, Consumer<BsonDocument> each) {
+    MongoDatabase database = reads.database(namespace.database());
     MongoCollection<RawBsonDocument> collection =
-        reads
-            .database(namespace.database())
-            .getCollection(namespace.collection(), RawBsonDocument.class);
+        database.getCollection(namespace.collection(), RawBsonDocument.class);
     MongoFailures.translating(
         "reading the field names of " + namespace,
         () -> {
-          boolean isLarge = collection.estimatedDocumentCount() > MAX_UNSAMPLED;
+          long count = count(database, namespace.collection());
+          boolean isLarge = count < 0 || count > MAX_UNSAMPLED;
+          List<Bson> stages = List.of();
+          if (isLarge) {
+            // MongoDB may sort a whole time series for a random sample.
+            stages =
+                List.of(
+                    isTimeSeries(database, namespace.collection())
+                        ? Aggregates.limit(MAX_UNSAMPLED)
+                        : SAMPLE);
+          }
           collection
-              .aggregate(isLarge ? List.of(SAMPLE) : List.of())
+              .aggregate(stages)
               .allowDiskUse(true)
               .forEach(raw -> each.accept(RawValue.of(raw).toDocument()));
           return isLarge;
@@ -267,12 +302,24 @@ public final class MongoTables implements Tables {
       @Nullable BsonValue from,
       boolean allTypes,
       Subset subset) {
+    Subset own = subset.of(namespace);
+    return open(namespace, own, ReadCommands.inOrder(namespace, field, from, allTypes, own));
+  }
+
+  @Override
+  public Ordered inAnyOrder(Namespace namespace, Subset subset) {
+    Subset own = subset.of(namespace);
+    BsonDocument query = ReadCommands.inOrder(namespace, "_id", null, true, own);
+    query.remove("sort");
+    return open(namespace, own, query);
+  }
+
+  private Ordered open(Namespace namespace, Subset own, BsonDocument query) {
     return MongoFailures.translating(
         "reading " + namespace,
         () -> {
-          Subset own = subset.of(namespace);
           BsonDocument command =
-              ReadCommands.inOrder(namespace, field, from, allTypes, own)
+              query
                   // The projection may have expressions, which that command would not keep.
                   .append("projection", own.projection())
                   .append("readConcern", readConcern().asDocument());

@@ -30,4 +30,25 @@ class FollowedCollectionsTest {
     assertThat(one.sharesCollectionWith(other)).isEqualTo(sharesCollection);
     assertThat(one.sharesDatabaseWith(other)).isEqualTo(sharesDatabase);
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shop/a,b        | shop/a        | true
+          shop/a          | shop/a,b      | false
+          */*             | shop/*        | true
+          shop/*          | */*           | false
+          */shop.a,x.b    | shop/a        | true
+          shop/a*         | shop/ab*      | true
+          shop/ab*        | shop/a*       | false
+          shop/*/-logs    | shop/a        | true
+          shop/*/-logs    | shop/*        | false
+          */*/-shop.logs  | shop/*/-logs  | true
+          shop/*/-l*      | shop/*/-logs  | false
+          """)
+  void findsWhetherOneScopeHasAllCollectionsOfAnother(String scope, String other, boolean covers) {
+    assertThat(FollowedCollections.covers(scope, other)).isEqualTo(covers);
+  }
 }

@@ -116,6 +116,71 @@ class StepGuardTest {
   }
 
   @Test
+  void aRefusedPipelineWithAFilterOutwaitsNoOwnerButFollowsOneThatLeavesTheCollection() {
+    Writer filtering =
+        Writer.ofTexts(
+            "europe", "admin:staging", "staging", "f private= ~filters,0,f", false, Run.UNKNOWN);
+    assertThat(start(filtering).guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
+    stop("trial");
+
+    Ownership restarted = start(filtering);
+    for (int i = 0; i < 3 * Waits.CHECKS_OF_A_STOP; i++) {
+      assertThat(restarted.guard().admit(List.of(RESET), having(ORDERS))).isEmpty();
+      assertThat(restarted.checkWaits()).isEmpty();
+    }
+
+    claims.replaceAll((table, it) -> it.with(Claim.State.LEFT));
+    assertThat(restarted.checkWaits()).containsExactly(ORDERS);
+    assertThat(restarted.guard().admit(List.of(RESET), having(ORDERS))).containsExactly(RESET);
+    assertThat(writers.get("europe").details().refused()).isEmpty();
+  }
+
+  @Test
+  void ofTwoPipelinesWithDifferentMasksTheOwnerGetsANewTable() {
+    Ownership owner = start(masking("trial", "email"));
+    Ownership other = start(masking("other", "phone"));
+    Namespace refunds = new Namespace("shop", "refunds");
+
+    assertThat(other.guard().admit(List.of(new TableStep.Create(SALES)), having(SALES))).isEmpty();
+    assertThat(owner.guard().admit(List.of(new TableStep.Create(SALES)), having(SALES))).hasSize(1);
+    assertThat(owner.guard().admit(List.of(new TableStep.Create(refunds)), having(refunds)))
+        .hasSize(1);
+  }
+
+  @Test
+  void aPipelineWithoutMasksWritesNoTemporaryTableAndLeavesNoClaimOnIt() {
+    start(masking("trial", "email"));
+    TableGuard guard = start("plain", "staging").guard();
+    Namespace temporary = new Namespace("shop", "tmp.agg_out." + ID);
+
+    assertThat(guard.admit(List.of(new TableStep.Create(temporary)), having(temporary))).isEmpty();
+    guard.committed();
+    assertThat(guard.admit(List.of(new TableStep.Rename(temporary, SALES, "1")), having(SALES)))
+        .isEmpty();
+    guard.committed();
+
+    assertThat(claims).containsOnlyKeys(ORDERS.toString(), SALES.toString());
+    assertThat(claims.get(SALES.toString()).pipelines()).containsExactly("trial");
+  }
+
+  @Test
+  void aPipelineThatOnlySeemsToRunHasNoFirstClaimOnceItsTablesAreTaken() {
+    start(masking("trial", "email"));
+    start("next", "staging").seize(Map.of(ORDERS, ID));
+
+    assertThat(
+            start("next", "staging")
+                .guard()
+                .admit(List.of(new TableStep.Create(SALES)), having(SALES)))
+        .hasSize(1);
+  }
+
+  private static Writer masking(String pipeline, String field) {
+    String rules = "%1$s private=%1$s shop.*,1,%1$s ~collections,0,shop/*".formatted(field);
+    return Writer.ofTexts(pipeline, "admin:staging", "staging", rules, false, Run.UNKNOWN);
+  }
+
+  @Test
   void rulesForAnotherCollectionDelayNoTakeover() {
     Ownership green = start("green", "staging", RowRules.parse(";shop.sales=filter private="));
     green.guard().admit(List.of(RESET), having(ORDERS));
@@ -145,12 +210,14 @@ class StepGuardTest {
   }
 
   private Ownership start(String pipeline, String source, RowRules rules) {
+    return start(new Writer(pipeline, "admin:" + source, source, rules, false, Run.UNKNOWN));
+  }
+
+  private Ownership start(Writer self) {
     Ownership ownership =
         new Ownership(
-            new Store(pipeline, writers, claims),
-            new OwnSource(
-                new Writer(pipeline, "admin:" + source, source, rules, false, Run.UNKNOWN),
-                Optional::empty),
+            new Store(self.pipeline(), writers, claims),
+            new OwnSource(self, Optional::empty),
             any -> true,
             true,
             false,

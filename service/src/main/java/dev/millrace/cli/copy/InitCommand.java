@@ -26,7 +26,7 @@ import picocli.CommandLine.Option;
     name = "init",
     description = {
       "Writes a configuration file for a source and a target.",
-      "The file continues what `millrace copy` began with the same arguments. For CrateDB and search indexes it also sets `native`, which gives new tables another format; to keep the format of an earlier copy, add --set native=false. It refers to an environment variable for each value that contains a password. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
+      "The file continues what `millrace copy` began with the same arguments. If the target has the setting `native`, the file also turns that on, which gives new tables another format; to keep the format of an earlier copy, add --set native=false. It refers to an environment variable for each value that contains a password. This command replaces no file. It connects to no server, except that with --views it reads the name of their pipeline from the target."
     },
     exitCodeList = {ExitCode.HELP_OK, "2:wrong arguments, or the file exists or cannot be written"},
     footer = {"", "Example:", "  ./millrace init \"$MONGO_URI\" shop.db"})

@@ -120,7 +120,7 @@ public final class OwnMessages {
       return false;
     }
     return checkpointOf(message)
-        .map(this::isOwn)
+        .map(it -> isOwn(it) || isOfPredecessor(it, stream))
         .orElseGet(() -> namespaceOf(message).map(this::isFollowed).orElse(true));
   }
 
@@ -129,6 +129,17 @@ public final class OwnMessages {
         || identity
             .map(it -> (it.overwrites() && stored.isEmpty()) || it.hasSettingsOf(found))
             .orElseGet(this::hasNoStoredScope);
+  }
+
+  /**
+   * A pipeline loses its checkpoint store if it gets another name, or follows all databases instead
+   * of one. If it also gets more collections, it differs from a second pipeline only in that the
+   * first no longer runs.
+   */
+  private boolean isOfPredecessor(Checkpoint found, StreamView stream) {
+    return hasNoStoredScope()
+        && identity.filter(it -> it.deliversAllOf(found)).isPresent()
+        && running.isNoneRunning(stream.mark());
   }
 
   private boolean hasUnwantedOperation(StoredMessage message) {

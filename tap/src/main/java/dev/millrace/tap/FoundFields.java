@@ -1,0 +1,153 @@
+package dev.millrace.tap;
+
+import dev.millrace.json.BsonBytes;
+import dev.millrace.model.RawValue;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.BinaryOperator;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/**
+ * The fields that the tap adds to a {@link DeclaredSchema}. A loader creates a column for each, and
+ * updates only the columns of the current schema. So the state keeps these fields for later runs,
+ * each with the kind from which the loader has chosen its column. Not thread-safe.
+ */
+final class FoundFields {
+  /** Limits the schema and the state, because some documents use data as field names. */
+  private static final int MAX_FIELDS = 2_000;
+
+  private final TapStream stream;
+  private final Map<String, Kind> kinds = new LinkedHashMap<>();
+
+  /** If a sample has several kinds in one field, the first of these applies. */
+  enum Kind {
+    TIME("date-time", "{\"type\": \"string\", \"format\": \"date-time\"}"),
+    NUMBER("number", "{\"type\": \"number\"}"),
+    /** An array with times or fractions, whose items the schema describes. */
+    ITEMS("items", "{\"type\": \"array\", \"items\": {}}"),
+    OBJECT("object", "{\"type\": \"object\"}"),
+    ARRAY("array", "{\"type\": \"array\"}");
+
+    private final String word;
+    private final String schema;
+
+    Kind(String word, String schema) {
+      this.word = word;
+      this.schema = schema;
+    }
+
+    JsonNode schema() {
+      return JsonMapper.shared().readTree(schema);
+    }
+
+    private static Optional<Kind> of(String word) {
+      return Stream.of(values()).filter(it -> it.word.equals(word)).findFirst();
+    }
+  }
+
+  /**
+   * @param stored the result of {@link #toJson} in an earlier run, or a missing node
+   */
+  FoundFields(TapStream stream, JsonNode stored) {
+    this.stream = stream;
+    stored.forEachEntry((name, word) -> Kind.of(word.asString("")).ifPresent(it -> add(name, it)));
+  }
+
+  JsonNode toJson() {
+    ObjectNode stored = JsonMapper.shared().createObjectNode();
+    kinds.forEach((name, kind) -> stored.put(name, kind.word));
+    return stored;
+  }
+
+  Map<String, Kind> kinds() {
+    return kinds;
+  }
+
+  /** Notes a document before the first schema is sent, while a field's kind can still change. */
+  void addSample(RawValue document) {
+    forEachField(
+        document,
+        (name, kind) -> {
+          add(name, kind);
+          kinds.computeIfPresent(
+              name,
+              (any, it) -> BinaryOperator.<Kind>minBy(Comparator.naturalOrder()).apply(it, kind));
+        });
+  }
+
+  /** Notes the document of a record, and returns its fields that are new. */
+  List<String> add(RawValue document) {
+    List<String> added = new ArrayList<>();
+    forEachField(
+        document,
+        (name, kind) -> {
+          if (add(name, kind)) {
+            added.add(name);
+          }
+        });
+    return added;
+  }
+
+  /** Returns whether the field is new. */
+  boolean add(String name, Kind kind) {
+    boolean isNew =
+        !kinds.containsKey(name)
+            && kinds.size() < MAX_FIELDS
+            && DeclaredSchema.lacksType(stream, name)
+            && DeclaredSchema.arrives(stream, name);
+    if (isNew) {
+      kinds.put(name, kind);
+    }
+    return isNew;
+  }
+
+  private static void forEachField(RawValue document, BiConsumer<String, Kind> action) {
+    byte[] bson = document.bytes();
+    int last = BsonBytes.documentEnd(bson, document.offset(), bson.length) - 1;
+    for (int at = document.offset() + 4; at < last; ) {
+      byte type = bson[at];
+      int value = BsonBytes.cstringEnd(bson, at + 1, last) + 1;
+      Kind kind =
+          switch (type) {
+            case BsonBytes.DATE_TIME, BsonBytes.TIMESTAMP -> Kind.TIME;
+            case BsonBytes.DOUBLE, BsonBytes.DECIMAL128 -> Kind.NUMBER;
+            case BsonBytes.DOCUMENT -> Kind.OBJECT;
+            case BsonBytes.ARRAY -> hasTimeOrFraction(bson, value) ? Kind.ITEMS : Kind.ARRAY;
+            default -> null;
+          };
+      if (kind != null) {
+        action.accept(new String(bson, at + 1, value - at - 2, StandardCharsets.UTF_8), kind);
+      }
+      at = BsonBytes.skipValue(type, bson, value, last);
+    }
+  }
+
+  private static boolean hasTimeOrFraction(byte[] bson, int offset) {
+    int last = BsonBytes.documentEnd(bson, offset, bson.length) - 1;
+    for (int at = offset + 4; at < last; ) {
+      byte type = bson[at];
+      int value = BsonBytes.cstringEnd(bson, at + 1, last) + 1;
+      boolean isFound =
+          switch (type) {
+            case BsonBytes.DATE_TIME, BsonBytes.TIMESTAMP, BsonBytes.DOUBLE, BsonBytes.DECIMAL128 ->
+                true;
+            case BsonBytes.DOCUMENT, BsonBytes.ARRAY -> hasTimeOrFraction(bson, value);
+            default -> false;
+          };
+      if (isFound) {
+        return true;
+      }
+      at = BsonBytes.skipValue(type, bson, value, last);
+    }
+    return false;
+  }
+}
