@@ -144,8 +144,8 @@ final class CarefulOperator implements AutoCloseable {
     try (Neighbour waiting =
         new Neighbour(
             folder,
-            "{name: waiting, source: {uri: '%s', filter: {region: eu}, private: {collections: {products: {mask: %s}}}%s}, sink: {%s}}"
-                .formatted(source.uri(), masked, operations(), target.sink()))) {
+            "{name: waiting, source: {uri: '%s', filter: {region: eu}, private: {collections: {products: {mask: %s}}}}, sink: {%s}}"
+                .formatted(source.uri(), masked, target.sink()))) {
       waiting.start();
       MovingSource.COLLECTIONS.forEach(waiting::awaitSuspended);
       current.close();
@@ -160,10 +160,6 @@ final class CarefulOperator implements AutoCloseable {
       start(name);
       writeAndCheck();
     }
-  }
-
-  private String operations() {
-    return kind == Kind.ARCHIVE ? ", operations: [insert, update, replace]" : "";
   }
 
   private void deployBesideTheOwner() throws IOException {
@@ -193,7 +189,7 @@ final class CarefulOperator implements AutoCloseable {
                     kind == Kind.STREAM ? "never" : "initial",
                     source.uri(),
                     masked,
-                    operations(),
+                    kind == Kind.ARCHIVE ? ", operations: [insert, update, replace]" : "",
                     target.sink()));
     started.add(current);
     current.start();
