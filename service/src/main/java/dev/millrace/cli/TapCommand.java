@@ -70,7 +70,7 @@ import tools.jackson.databind.json.JsonMapper;
       "  connection_string  mongodb://user:password@host:27017/?replicaSet=rs0. Replaces the keys below up to verify_mode.",
       "  host, port  A member of the replica set, or several as host:port. Default port: 27017.",
       "  user, password  Login. Default: no login.",
-      "  database, auth_database  Database of the login; auth_database has priority. Give only one: PipelineWise's tap reads only `database` if it has both, so Millrace then refuses a catalog that selects all databases.",
+      "  database, auth_database  Database of the login; auth_database has priority. Give only one: PipelineWise's tap reads only `database` if it has both, so Millrace then refuses a selection such as *.* that includes other databases.",
       "  replica_set  Name of the replica set. Default: none; the tap connects only to host, which may be a secondary.",
       "  ssl  true: use TLS. Default: false.",
       "  verify_mode  false: accept any TLS certificate. Default: true.",
@@ -195,13 +195,13 @@ final class TapCommand implements Callable<Integer> {
     add(configFile, errors.isEmpty() ? reader.problems() : List.of(), errors);
     TapConfig read = reader.read();
     List<TapStream> streams = List.of();
-    Set<String> withUnselected = Set.of();
+    Set<Namespace> unselected = Set.of();
     if (catalog != null) {
       int before = errors.size();
       TapCatalog selection = new TapCatalog(json(catalog, MAX_MIB, errors), read);
       add(catalog, errors.size() == before ? selection.problems() : List.of(), errors);
       streams = selection.selected();
-      withUnselected = selection.databasesWithUnselectedStreams();
+      unselected = selection.unselected();
     }
     JsonNode savedState =
         state == null ? JsonMapper.shared().createObjectNode() : lastState(state, errors);
@@ -211,7 +211,7 @@ final class TapCommand implements Callable<Integer> {
     TapState resumed = new TapState(savedState);
     add(
         configFile,
-        OtherTaps.inSelection(settings, streams, withUnselected, resumed).stream().toList(),
+        OtherTaps.inSelection(settings, streams, unselected, resumed).stream().toList(),
         errors);
     if (!errors.isEmpty()) {
       throw new CommandFailure(ExitCode.USAGE, "MR-CONFIG", String.join("; ", errors));

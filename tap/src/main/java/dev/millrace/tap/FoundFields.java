@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
@@ -24,6 +25,8 @@ import tools.jackson.databind.node.ObjectNode;
 final class FoundFields {
   /** Limits the schema and the state, because some documents use data as field names. */
   private static final int MAX_FIELDS = 2_000;
+
+  private static final int EMPTY_ARRAY_BYTES = 5;
 
   private final TapStream stream;
   private final Map<String, Kind> kinds = new LinkedHashMap<>();
@@ -121,7 +124,7 @@ final class FoundFields {
             case BsonBytes.DATE_TIME, BsonBytes.TIMESTAMP -> Kind.TIME;
             case BsonBytes.DOUBLE, BsonBytes.DECIMAL128 -> Kind.NUMBER;
             case BsonBytes.DOCUMENT -> Kind.OBJECT;
-            case BsonBytes.ARRAY -> hasTimeOrFraction(bson, value) ? Kind.ITEMS : Kind.ARRAY;
+            case BsonBytes.ARRAY -> kindOfArray(bson, value);
             default -> null;
           };
       if (kind != null) {
@@ -129,6 +132,17 @@ final class FoundFields {
       }
       at = BsonBytes.skipValue(type, bson, value, last);
     }
+  }
+
+  /**
+   * Meltano's loader fails if the kind does not suit an existing column, so an empty array must not
+   * choose one.
+   */
+  private static @Nullable Kind kindOfArray(byte[] bson, int offset) {
+    if (BsonBytes.readInt32(bson, offset) == EMPTY_ARRAY_BYTES) {
+      return null;
+    }
+    return hasTimeOrFraction(bson, offset) ? Kind.ITEMS : Kind.ARRAY;
   }
 
   private static boolean hasTimeOrFraction(byte[] bson, int offset) {

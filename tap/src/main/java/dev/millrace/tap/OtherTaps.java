@@ -1,6 +1,9 @@
 package dev.millrace.tap;
 
 import dev.millrace.config.ConfigProblem;
+import dev.millrace.model.Namespace;
+import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -125,10 +128,10 @@ public final class OtherTaps {
    * {@code *.*} and mean that database. Millrace accepts their keys for the login too. It refuses
    * to begin a stream of another database only if such a selection can explain it.
    *
-   * @param withUnselected the databases of the streams that the catalog does not select
+   * @param unselected the collections that the catalog lists, but does not select
    */
   public static Optional<ConfigProblem> inSelection(
-      JsonNode config, List<TapStream> streams, Set<String> withUnselected, TapState state) {
+      JsonNode config, List<TapStream> streams, Set<Namespace> unselected, TapState state) {
     String only = config.path("database").asString("");
     List<TapStream> others =
         streams.stream().filter(it -> !it.namespace().database().equals(only)).toList();
@@ -137,15 +140,36 @@ public final class OtherTaps {
     boolean mayBeOfPipelineWise =
         isSet(config.path("auth_database"))
             && TapConfigReader.URIS.stream().noneMatch(it -> isSet(config.path(it)));
-    // Rules that were written for one database select something there, and all or nothing
-    // elsewhere.
-    boolean isChosen =
-        withUnselected.stream()
-            .anyMatch(it -> it.equals(only) ? others.size() == streams.size() : !it.isEmpty());
-    boolean isOfOtherTap = (mayBeOfPipelineWise && !isChosen) || isOfMeltanoLabs(config);
+    List<Namespace> selected = streams.stream().map(TapStream::namespace).toList();
+    boolean isOfOtherTap =
+        isOfMeltanoLabs(config) || (mayBeOfPipelineWise && mayMeanOnly(only, selected, unselected));
     return isOfOtherTap && others.stream().noneMatch(state::has)
         ? beyondDatabase(config, others.stream().map(it -> it.namespace().database()).toList())
         : Optional.empty();
+  }
+
+  /**
+   * Whether rules that were written for one database can have made this selection. Such rules, as
+   * {@code *.*}, {@code *-orders.*} or {@code !*-sessions.*}, name only collections of that
+   * database, and treat those of the same name alike in all others.
+   */
+  private static boolean mayMeanOnly(
+      String database, Collection<Namespace> selected, Collection<Namespace> unselected) {
+    Set<String> selectedThere = namesIn(selected, database::equals);
+    Set<String> selectedNames = namesIn(selected, any -> true);
+    Set<String> unselectedNames = namesIn(unselected, any -> true);
+    return unselected.isEmpty()
+        || (!selectedThere.isEmpty()
+            && Collections.disjoint(selectedNames, unselectedNames)
+            && (selectedThere.equals(selectedNames)
+                || namesIn(unselected, database::equals).equals(unselectedNames)));
+  }
+
+  private static Set<String> namesIn(Collection<Namespace> all, Predicate<String> databases) {
+    return all.stream()
+        .filter(it -> databases.test(it.database()))
+        .map(Namespace::collection)
+        .collect(Collectors.toSet());
   }
 
   /** Refuses a discovery that would list more databases than MeltanoLabs' tap does. */

@@ -23,7 +23,7 @@ public final class TapCatalog {
 
   private final TapConfig config;
   private final List<TapStream> selected = new ArrayList<>();
-  private final Set<String> withUnselected = new HashSet<>();
+  private final Set<Namespace> unselected = new HashSet<>();
   private final List<ConfigProblem> problems = new ArrayList<>();
 
   /**
@@ -52,7 +52,9 @@ public final class TapCatalog {
         }
         read(streams.get(i), metadata, at, names);
       } else {
-        withUnselected.add(metadata.path("database-name").asString(""));
+        unselected.add(
+            new Namespace(
+                metadata.path("database-name").asString(""), collectionOf(streams.get(i))));
       }
     }
   }
@@ -65,9 +67,13 @@ public final class TapCatalog {
     return List.copyOf(selected);
   }
 
-  /** The databases of the streams that the catalog lists, but does not select. */
-  public Set<String> databasesWithUnselectedStreams() {
-    return Set.copyOf(withUnselected);
+  /** The collections that the catalog lists, but does not select. */
+  public Set<Namespace> unselected() {
+    return Set.copyOf(unselected);
+  }
+
+  private static String collectionOf(JsonNode stream) {
+    return stream.path("table_name").asString(stream.path("stream").asString(""));
   }
 
   /** Returns the stream's own metadata: the entry with an empty breadcrumb. */
@@ -84,7 +90,7 @@ public final class TapCatalog {
   private void read(JsonNode stream, JsonNode metadata, String at, Set<String> names) {
     int before = problems.size();
     String id = stream.path("tap_stream_id").asString("");
-    String collection = stream.path("table_name").asString(stream.path("stream").asString(""));
+    String collection = collectionOf(stream);
     String database = metadata.path("database-name").asString("");
     demand(at + ".tap_stream_id", id, "the ID of the stream, as database-collection");
     demand(at + ".table_name", collection, "a collection name");

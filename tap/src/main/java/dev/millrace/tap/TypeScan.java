@@ -19,6 +19,8 @@ import tools.jackson.databind.json.JsonMapper;
 final class TypeScan {
   private static final Logger LOG = LoggerFactory.getLogger(TypeScan.class);
 
+  private static final int SAMPLE_DOCUMENTS = 100_000;
+  private static final long SAMPLE_BYTES = 16L << 20;
   private static final int FIELDS_SHOWN = 20;
 
   private TypeScan() {}
@@ -65,27 +67,12 @@ final class TypeScan {
   }
 
   /**
-   * Finds in a sample the fields that the catalog's schema lacks. Otherwise the rows before a
-   * field's first fraction would get no value in its column.
+   * Finds in the first documents the fields that the catalog's schema lacks. Otherwise the rows
+   * before a field's first fraction would get no value in its column.
    */
   static FoundFields sample(TapContext context, TapStream stream) throws InterruptedException {
     FoundFields found = new FoundFields(stream, JsonMapper.shared().missingNode());
-    // A sample has whole documents, and that of a view would compute the view a second time.
-    if (!stream.hasExpressions()) {
-      context
-          .retries()
-          .answer(() -> {
-            if (context.pages().kindOf(stream.namespace()) != PagedReads.Unpaged.VIEW) {
-              context
-                  .tables()
-                  .sample(
-                      stream.namespace(),
-                      it ->
-                          found.addSample(FieldRemover.without(stream.fields(), RawValue.of(it))));
-            }
-            return found;
-          });
-    }
+    context.retries().answer(() -> readSample(context, stream, found));
     boolean keepsRows =
         stream.method() != TapStream.Method.FULL_TABLE
             && context.state().version(stream).isPresent();
@@ -95,10 +82,30 @@ final class TypeScan {
               "{stream}: rows that were loaded earlier can have missing or outdated values in these fields, because the catalog's schema lacks them, and earlier runs have not recorded them: {field}",
               stream.id(),
               String.join(", ", found.kinds().keySet().stream().limit(FIELDS_SHOWN).toList()))
-          .advice("If you use their columns, run a full refresh once")
+          .advice(
+              "If you use columns of such fields, declare them in the catalog, and run a full refresh once")
           .about(stream.namespace())
           .log(TypeScan.class);
     }
     return found;
+  }
+
+  /** Returns the number of documents. A view gets no sample, which would compute it twice. */
+  private static long readSample(TapContext context, TapStream stream, FoundFields found) {
+    if (context.pages().kindOf(stream.namespace()) == PagedReads.Unpaged.VIEW) {
+      return 0;
+    }
+    long documents = 0;
+    long bytes = 0;
+    try (Tables.Ordered read = context.tables().inAnyOrder(stream.namespace(), stream.subset())) {
+      while (read.hasNext() && documents < SAMPLE_DOCUMENTS && bytes < SAMPLE_BYTES) {
+        for (Row row : read.read()) {
+          found.addSample(FieldRemover.without(stream.fields(), row.document()));
+          documents++;
+          bytes += row.document().length();
+        }
+      }
+    }
+    return documents;
   }
 }

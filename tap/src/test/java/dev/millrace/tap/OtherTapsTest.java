@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.ConfigProblem;
 import java.util.List;
-import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -117,23 +117,30 @@ class OtherTapsTest {
       delimiter = '|',
       textBlock =
           """
-          a: 1                              | shop staff | shop  | true
-          a: 1                              | shop staff | staff | false
-          a: 1                              | shop staff | logs  | false
-          a: 1                              | staff      | shop  | false
-          connection_string: "mongodb://h"  | shop staff | shop  | false
+          a: 1                             | shop.orders hr.pay    | shop.log hr.log | true
+          a: 1                             | shop.orders eu.orders | shop.log hr.pay | true
+          a: 1                             | shop.orders hr.pay    | shop.log hr.cv  | false
+          a: 1                             | shop.orders eu.orders | us.orders       | false
+          a: 1                             | hr.pay                | shop.orders     | false
+          connection_string: "mongodb://h" | shop.orders hr.pay    | shop.log hr.log | false
           """)
   void refusesAnotherDatabaseOnlyIfASelectionOfPipelineWiseCanExplainIt(
-      String key, String selected, String withUnselected, boolean isRefused) {
-    JsonNode config = json("{database: 'shop', auth_database: 'admin', %s}".formatted(key));
-    List<TapStream> streams =
-        Stream.of(selected.split(" "))
-            .flatMap(
-                it -> catalog("a: 1", "'database-name': '%s'".formatted(it)).selected().stream())
-            .toList();
+      String key, String selected, String unselected, boolean isRefused) {
+    JsonNode config =
+        json("{database: 'shop', auth_database: 'admin', host: 'h', %s}".formatted(key));
+    String entries =
+        Stream.of((selected + " " + unselected).split(" "))
+            .map(it ->
+                "{tap_stream_id: '%1$s', stream: '%1$s', table_name: '%2$s', metadata: [{breadcrumb: [], metadata: {'database-name': '%3$s', selected: %4$s, 'replication-method': 'FULL_TABLE'}}]}"
+                    .formatted(it, it.split("\\.")[1], it.split("\\.")[0], selected.contains(it)))
+            .collect(Collectors.joining(", "));
+    TapCatalog catalog =
+        new TapCatalog(
+            json("{streams: [%s]}".formatted(entries)), new TapConfigReader(config).read());
 
     assertThat(
-            OtherTaps.inSelection(config, streams, Set.of(withUnselected), new TapState(json("{}")))
+            OtherTaps.inSelection(
+                    config, catalog.selected(), catalog.unselected(), new TapState(json("{}")))
                 .isPresent())
         .isEqualTo(isRefused);
   }

@@ -83,7 +83,7 @@ class TapDeclarationsTest extends TapFixture {
   void aFoundFieldKeepsItsColumnInEverySchemaOfLaterRuns() {
     insert(
         "a",
-        "{_id: 1, balance: 0, plan: {price: 10}, secret: 1.5, plain: 'x'}",
+        "{_id: 1, balance: 0, plan: {price: 10}, secret: 1.5, plain: 'x', none: []}",
         "{_id: 2, balance: 12.5, until: {$date: 5}, plan: {price: 9.9}, tags: ['a'], prices: [1.5]}");
     TapStream stream = declared("a", false, "{properties: {_id: {type: 'integer'}}}", "{}");
     Map<String, String> expected =

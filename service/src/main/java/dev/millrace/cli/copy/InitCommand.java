@@ -59,7 +59,7 @@ public final class InitCommand implements Callable<Integer> {
     }
     for (String flag : arguments.recommendedFlags()) {
       out.printf(
-          "The file sets `%1$s: true`, which `copy` does not by default. Queries can then get other answers from new tables or indexes, also from those that $out replaces. To continue a copy that ran without it, remove that line, or add --set %1$s=false to this command.%n",
+          "The file sets `%1$s: true`, which `copy` does not by default. Queries can then get other answers from new tables or indexes, also from those that $out replaces. To continue a copy that ran without it, remove that line, or delete the file and write it again with --set %1$s=false.%n",
           flag);
     }
     out.printf("Wrote %s. Next:%n", file);

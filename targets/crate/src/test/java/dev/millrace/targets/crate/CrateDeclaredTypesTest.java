@@ -90,26 +90,35 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
         "CREATE TABLE %s (oid TEXT, data OBJECT(DYNAMIC) AS (small SMALLINT))"
             .formatted(crate.quoted("orders")));
     crate.run(
-        "INSERT INTO %s VALUES ('1', {price = 20, rare = 1, zip = 10115, at = 1000, tag = true, items = [{net = 1}]})"
+        "INSERT INTO %s VALUES ('1', {price = 20, rare = 1, zip = 10115, at = 1000, tag = true, qty = 1, items = [{net = 1}]})"
             .formatted(crate.quoted("orders")));
     String usual =
-        "{_id: 1, price: 19.75, rare: 2, zip: 10115.0, at: {$date: 5}, tag: 'new', small: 70000, items: [{net: 0.5}]}";
-    List<String> sample = List.of(usual, usual, "{_id: 3, price: 'free', zip: 'unknown'}");
+        "{_id: 1, price: 19.75, rare: 2, zip: 10115.0, at: {$date: 5}, tag: 'new', qty: 'n/a', small: 70000, items: [{net: 0.5}]}";
+    List<String> sample = List.of(usual, usual, "{_id: 3, price: 'free', zip: 'unknown', qty: 5}");
 
     write(knowing(false, sample, Set.of("rare", "at")), usual, "{_id: 2, rare: 0.5}");
 
     assertThat(types())
         .containsAllEntriesOf(
             Map.of(
-                "price", "double precision",
-                "rare", "double precision",
-                "items.net", "double precision",
-                "small", "double precision",
-                "tag", "text",
-                "zip", "bigint",
-                "at", "bigint"));
+                "price",
+                "double precision",
+                "rare",
+                "double precision",
+                "items.net",
+                "double precision",
+                "small",
+                "double precision",
+                "tag",
+                "text",
+                "zip",
+                "bigint",
+                "qty",
+                "bigint",
+                "at",
+                "bigint"));
     assertThat(differingRows()).isEmpty();
-    assertThat(lacking).isEmpty();
+    assertThat(lacking).containsExactly("qty");
   }
 
   @Test

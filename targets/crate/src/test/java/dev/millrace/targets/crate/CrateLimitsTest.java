@@ -130,7 +130,7 @@ class CrateLimitsTest extends ColumnsFixture {
   }
 
   @ParameterizedTest
-  @CsvSource({"1%03d-01-01, 120", "%d, 150", "word%d, 600"})
+  @CsvSource({"1%03d-01-01, 120", "%d, 150", "word%d, 900"})
   void datesNumbersAndNamesGetColumnsInTheDefaultFormat(String format, int count) {
     write(fenced(config()), "{_id: 1, sales: %s}".formatted(withKeys(format, count)));
 
@@ -158,6 +158,19 @@ class CrateLimitsTest extends ColumnsFixture {
             "years.2026-01-01",
             "years.2026-01-01.total",
             "years.2026-01-01.by");
+    assertThat(select("data_misfit")).containsOnly("null");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1%03d-01-01, 900", "123456789012345%03d, 300"})
+  void scatteredKeysBeyondTheBudgetAndLongNumbersMakeAMap(String format, int count) {
+    writeTogether(
+        fenced(config()),
+        IntStream.range(0, count)
+            .mapToObj(
+                it -> json("{_id: %d, by: {'%s': 1.5}}".formatted(it, format.formatted(it)))));
+
+    assertThat(types()).containsOnlyKeys("_id", "by");
     assertThat(select("data_misfit")).containsOnly("null");
   }
 

@@ -199,8 +199,26 @@ class CrateNativeTest extends ColumnsFixture {
             Map.of("items.sent", "timestamp", "gone", "timestamp", "ship.at", "timestamp"));
     assertThat(select("data['flags']")).containsExactly("[]", "[\"spam\"]");
     assertThat(select("data['items'] = []")).containsExactly("true", "false");
-    assertThat(select("data_misfit")).containsOnly("null");
+    assertThat(select("data_misfit")).endsWith("null");
     assertThat(differingRows()).isEmpty();
+    assertThat(lacking).isEmpty();
+  }
+
+  @Test
+  void anEmptyArrayOfAConversionGetsATypeThatTheServerCannotInfer() {
+    assumeThat(crate.version().isBefore(5, 10)).as("older servers store none").isFalse();
+    write(fenced(config(false)), "{_id: 1, days: [], route: [], one: []}");
+    upgrade(100, Map.of());
+
+    write(fenced(config(true)), "{_id: 2, days: [{$date: 1}], route: [[13.4, 52.5]], one: 'a'}");
+    assertThat(types())
+        .containsAllEntriesOf(
+            Map.of("days", "timestamp_array", "route", "double precision_array_array"));
+    assertThat(differingRows()).isEmpty();
+    assertThat(lacking).contains("days", "route");
+
+    upgrade(100, Map.of());
+    assertThat(select("data['days']")).containsExactly("[]", "[1]");
   }
 
   @Test

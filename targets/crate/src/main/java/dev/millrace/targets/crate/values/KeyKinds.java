@@ -12,6 +12,8 @@ public final class KeyKinds {
   /** An ObjectId, a UUID or an e-mail address. */
   private static final Pattern ID = Pattern.compile("[-\\p{XDigit}]{24,}|[^@]+@[^@]+");
 
+  private static final Pattern LONG_NUMBER = Pattern.compile("\\d{15,}");
+
   /** One word with a number after or before it, such as {@code pm10}, {@code Q1} or {@code 5m}. */
   private static final Pattern WORD_AND_NUMBER =
       Pattern.compile("(?:[A-Z]?[a-z]*|[A-Z]+)\\d*|\\d+(?:[a-z]+|[A-Z]+)");
@@ -24,6 +26,11 @@ public final class KeyKinds {
   /** Whether the key is a generated id or an e-mail address, and not a date, number or name. */
   public static boolean isId(String key) {
     return ID.matcher(key).matches() || looksRandom(key);
+  }
+
+  /** Whether the key has more digits than a date or a time in milliseconds, as numeric ids do. */
+  static boolean isLongNumber(String key) {
+    return LONG_NUMBER.matcher(key).matches();
   }
 
   /**

@@ -257,7 +257,16 @@ public final class TypeSurvey {
    * has more keys than this survey has counted.
    */
   public boolean isReadableMap() {
-    return isMap() && children.size() < MAX_FIELDS && !keys().isMostly(KeyKinds::isId);
+    KeyUsage keys = keys();
+    return isMap()
+        && children.size() < MAX_FIELDS
+        && !keys.isMostly(KeyKinds::isId)
+        && (descendants() <= KeyUsage.FEW || !keys.isMostly(KeyKinds::isLongNumber));
+  }
+
+  /** Whether every object has all keys, so that the first row creates all their columns. */
+  public boolean hasSameKeysEverywhere() {
+    return children.values().stream().allMatch(it -> it.occurrences == objects);
   }
 
   /** Whether the field is an empty array or object in some document. */

@@ -70,8 +70,9 @@ final class ColumnPlanner {
     sample.forEach(survey::add);
     NewColumns columns = new NewColumns(client.forTable(table.name()), table);
     if (table.columns().isNative()) {
-      new UntypedColumns(client.forTable(table.name()), table)
-          .prepareFor(survey, documents.getFirst());
+      gaps.withheld(
+          new UntypedColumns(client.forTable(table.name()), table)
+              .prepareFor(survey, documents.getFirst()));
       List<NewColumns.Addition> missing =
           columns.missingIn(table.form(mode).data(), survey, version().hasNumeric());
       gaps.withheld(withheldEarlier(table, missing, sample));

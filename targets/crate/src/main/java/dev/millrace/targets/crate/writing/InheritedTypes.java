@@ -21,6 +21,7 @@ import dev.millrace.targets.crate.values.TableForm;
 import dev.millrace.targets.crate.values.TypeSurvey;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,9 +35,6 @@ import java.util.stream.Collectors;
 final class InheritedTypes {
   private static final Set<Column.Type> INTEGERS =
       Set.of(Column.Type.BIGINT, Column.Type.INTEGER, Column.Type.SMALLINT, Column.Type.BYTE);
-
-  private static final Set<Column.Type> NUMBERS =
-      Set.of(Column.Type.BIGINT, Column.Type.DOUBLE, Column.Type.NUMERIC);
 
   private final CrateClient client;
   private final CrateTable table;
@@ -60,22 +58,20 @@ final class InheritedTypes {
     source.sample(collection).forEach(this::addToSample);
     Map<List<String>, Column> old = leaves(List.of(), table.data());
     Map<List<String>, Column> next = new HashMap<>();
-    Map<List<String>, Long> misfits = misfitsIn(table.data());
-    old.keySet().stream()
-        .filter(misfits::containsKey)
-        .forEach(path ->
+    misfitsIn(table.data())
+        .forEach((path, misfits) ->
             survey
                 .at(path)
                 .column(hasNumeric)
                 .filter(
-                    it -> !it.isObject() && misfitsWith(path, it) < misfits.getOrDefault(path, 0L))
+                    it -> old.containsKey(path) && !it.isObject() && holdsMore(path, it, misfits))
                 .ifPresent(it -> next.put(path, it)));
     // A sample can miss the few prices that have cents.
     Map<String, List<String>> integers =
         old.entrySet().stream()
             .filter(it -> INTEGERS.contains(it.getValue().type()) && !next.containsKey(it.getKey()))
             .map(Map.Entry::getKey)
-            .filter(this::hasMostlyNumbers)
+            .filter(it -> !hasDates(it))
             .collect(Collectors.toMap(InheritedTypes::fieldAt, it -> it, (one, other) -> one));
     for (String field : source.withFractions(collection, integers.keySet())) {
       Optional.ofNullable(integers.get(field))
@@ -109,18 +105,25 @@ final class InheritedTypes {
     return found;
   }
 
-  /** Counts for each column the documents of the sample whose value it would lack. */
-  private Map<List<String>, Long> misfitsIn(Column data) {
+  /** Returns for each column the positions of the documents in the sample whose value it lacks. */
+  private Map<List<String>, Set<Integer>> misfitsIn(Column data) {
     TableForm form = new TableForm(data, JsonMode.CANONICAL, /* isNative= */ true);
-    return sample.stream()
-        .map(it -> it.with(form.fit(it.json(), null, /* hasRoom= */ false)))
-        .flatMap(it -> LackingFields.of(it, form).stream())
-        .map(it -> FieldRules.steps(it).stream().map(ColumnForms::columnName).toList())
-        .collect(Collectors.groupingBy(it -> it, Collectors.counting()));
+    Map<List<String>, Set<Integer>> misfits = new HashMap<>();
+    for (int i = 0; i < sample.size(); i++) {
+      Document document = sample.get(i);
+      Document row = document.with(form.fit(document.json(), null, /* hasRoom= */ false));
+      for (String field : LackingFields.of(row, form)) {
+        List<String> path = FieldRules.steps(field).stream().map(ColumnForms::columnName).toList();
+        misfits.computeIfAbsent(path, any -> new HashSet<>()).add(i);
+      }
+    }
+    return misfits;
   }
 
-  private long misfitsWith(List<String> path, Column column) {
-    return misfitsIn(with(table.data(), path, column)).getOrDefault(path, 0L);
+  /** Whether the column holds every value that the old one does, and some more. */
+  private boolean holdsMore(List<String> path, Column column, Set<Integer> oldMisfits) {
+    Set<Integer> misfits = misfitsIn(with(table.data(), path, column)).getOrDefault(path, Set.of());
+    return misfits.size() < oldMisfits.size() && oldMisfits.containsAll(misfits);
   }
 
   private static Column with(Column object, List<String> path, Column column) {
@@ -134,8 +137,12 @@ final class InheritedTypes {
   }
 
   /** The relay has stored dates as integers too, and they must stay so. */
-  private boolean hasMostlyNumbers(List<String> path) {
-    return survey.at(path).column(hasNumeric).map(it -> NUMBERS.contains(it.type())).orElse(true);
+  private boolean hasDates(List<String> path) {
+    return survey
+        .at(path)
+        .column(hasNumeric)
+        .filter(it -> it.type() == Column.Type.TIMESTAMP)
+        .isPresent();
   }
 
   private Column forFractions(List<String> path) {

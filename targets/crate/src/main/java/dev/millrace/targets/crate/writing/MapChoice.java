@@ -1,5 +1,6 @@
 package dev.millrace.targets.crate.writing;
 
+import dev.millrace.targets.crate.tables.ColumnBudget;
 import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.values.Column;
 import dev.millrace.targets.crate.values.TypeSurvey;
@@ -63,13 +64,21 @@ final class MapChoice {
         missing.stream()
             .filter(it -> it.column().type() == Column.Type.DYNAMIC && it.values().isMap())
             .toList();
-    if (readable.isEmpty() || table.hasRoomFor(missing.stream().mapToInt(MapChoice::cost).sum())) {
+    if (readable.isEmpty()
+        || missing.stream().mapToInt(MapChoice::cost).sum() <= roomFor(readable)) {
       return false;
     }
     return readable.stream()
         .max(Comparator.comparingInt(it -> it.values().descendants()))
         .map(it -> tooLarge.add(it.values()))
         .orElse(false);
+  }
+
+  /** Keys that arrive one by one get columns only within the {@link ColumnBudget}. */
+  private long roomFor(List<Addition> maps) {
+    long limit = table.maxColumns();
+    boolean arriveAtOnce = maps.stream().allMatch(it -> it.values().hasSameKeysEverywhere());
+    return (arriveAtOnce ? limit : ColumnBudget.forMaps(limit)) - table.columns().count();
   }
 
   /** Extended JSON needs a second column for the wrapper of a date or decimal. */

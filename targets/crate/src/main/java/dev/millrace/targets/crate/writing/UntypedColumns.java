@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Predicate;
 
 /**
@@ -19,6 +20,10 @@ import java.util.function.Predicate;
  * without them. If the server chose their types, a date would get a {@code BIGINT}.
  */
 final class UntypedColumns {
+  /** The server infers these types from the first value, and keeps the older empty arrays. */
+  private static final Set<Column.Type> INFERRED_RIGHTLY =
+      Set.of(Column.Type.TEXT, Column.Type.BOOLEAN, Column.Type.DOUBLE);
+
   private final CrateClient client;
   private final CrateTable table;
 
@@ -31,35 +36,47 @@ final class UntypedColumns {
    * Lets {@link NewColumns} declare the types of the survey's values.
    *
    * @param pending a document that the caller writes afterwards
+   * @return the dropped arrays, whose empty values older rows then have only in {@code data_misfit}
    */
-  void prepareFor(TypeSurvey survey, Document pending) {
-    List<List<String>> scalars = new ArrayList<>();
+  List<List<String>> prepareFor(TypeSurvey survey, Document pending) {
+    List<List<String>> dropped = new ArrayList<>();
     List<List<String>> arraysOfObjects = new ArrayList<>();
     for (List<String> path : in(List.of(), table.data())) {
       int dimensions = table.data().at(path).orElseThrow().dimensions();
-      survey
-          .at(path)
-          .column(/* hasNumeric= */ true)
-          .ifPresent(next -> {
-            if (dimensions == 0) {
-              scalars.add(path);
-            } else if (next.isObject() && next.dimensions() == dimensions) {
-              arraysOfObjects.add(path);
-            }
-          });
+      Column next = survey.at(path).column(/* hasNumeric= */ true).orElse(null);
+      boolean staysArray = next != null && dimensions > 0 && next.dimensions() == dimensions;
+      if (next == null || (staysArray && INFERRED_RIGHTLY.contains(next.type()))) {
+        continue;
+      }
+      if (staysArray && next.type() == Column.Type.DYNAMIC) {
+        arraysOfObjects.add(path);
+      } else if ((!staysArray || !hasOnlyCopyOfEmptyArray(path))
+          && NewColumns.tryToDrop(client, table, path)) {
+        dropped.add(path);
+      }
     }
-    // Such a column has only nulls, so its drop loses nothing. If a user's constraint forbids the
-    // drop, the server chooses the type.
-    scalars.forEach(it -> NewColumns.tryToDrop(client, table, it));
-    if (!arraysOfObjects.isEmpty()) {
-      // A drop would lose the empty arrays of older rows, and only a row can give a column its
-      // type. This row has its whole document in data_misfit until the caller writes it again.
-      Value empty = emptyValues(table.data(), List.of(), arraysOfObjects::contains, true);
-      var unused = new SingleRowWriter(client, table).write(pending.with(empty.json()));
-    }
-    if (!scalars.isEmpty() || !arraysOfObjects.isEmpty()) {
+    List<List<String>> emptied =
+        dropped.stream().filter(it -> table.data().at(it).orElseThrow().dimensions() > 0).toList();
+    if (!dropped.isEmpty()) {
       table.reloadColumns();
     }
+    if (!arraysOfObjects.isEmpty()) {
+      // Only a row can make such a column one of objects, and so keep the empty arrays of older
+      // rows. This row has its whole document in data_misfit until the caller writes it again.
+      Value empty = emptyValues(table.data(), List.of(), arraysOfObjects::contains, true);
+      var unused = new SingleRowWriter(client, table).write(pending.with(empty.json()));
+      table.reloadColumns();
+    }
+    return emptied;
+  }
+
+  /** Release 1.2.0 has stored such rows without their whole documents. */
+  private boolean hasOnlyCopyOfEmptyArray(List<String> path) {
+    table.refresh();
+    String select =
+        "SELECT 1 FROM %s WHERE data_misfit IS NULL AND data%s IS NOT NULL LIMIT 1"
+            .formatted(table.quoted(), Names.subscripts(path));
+    return !client.runLong("reading from", table.name(), select).rows().isEmpty();
   }
 
   private static List<List<String>> in(List<String> path, Column column) {
