@@ -101,8 +101,9 @@ public record PrivateFingerprints(
   }
 
   List<String> pathsIn(Namespace collection) {
+    boolean hasAllRules = PrivateFields.isTemporary(collection);
     return paths.entrySet().stream()
-        .filter(it -> NamePattern.matches(it.getKey(), collection.toString()))
+        .filter(it -> hasAllRules || NamePattern.matches(it.getKey(), collection.toString()))
         .flatMap(it -> it.getValue().stream())
         .toList();
   }

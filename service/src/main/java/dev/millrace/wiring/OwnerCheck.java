@@ -162,7 +162,9 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     FirstClaim firstClaim = succession.firstClaim();
     for (Namespace name : listed.keySet()) {
       if (!PrivateFields.isTemporary(name)) {
-        firstClaim.holderOf(name).ifPresent(it -> refused.put(name, firstClaim.refusal(it)));
+        firstClaim
+            .holderOf(name, listed.get(name))
+            .ifPresent(it -> refused.put(name, firstClaim.refusal(it)));
       }
     }
     Map<Namespace, String> narrowed = new TreeMap<>();

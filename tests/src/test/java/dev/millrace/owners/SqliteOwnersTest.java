@@ -3,7 +3,9 @@ package dev.millrace.owners;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.mongodb.client.model.CreateCollectionOptions;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.TimeSeriesOptions;
 import dev.millrace.cli.Ran;
 import dev.millrace.harness.LoggedWarnings;
 import dev.millrace.internal.Blockage;
@@ -100,7 +102,7 @@ class SqliteOwnersTest extends SqlOwnerCases {
   @CsvSource(
       delimiter = '|',
       value = {"''|, projection: {a: 0}", ", projection: {a: 0}|, projection: {b: 0}"})
-  void blueAndGreenWithEqualFiltersNeedNoConsent(String ofBlue, String ofGreen) throws IOException {
+  void blueAndGreenWithEqualFiltersNeedNoConsent(String ofBlue, String ofGreen) throws Exception {
     insert(production, "orders", 0, 5);
     Neighbour blue = ofProduction("blue", ", filter: {n: 1}" + ofBlue).start().awaitConsistent();
     Neighbour green = ofProduction("green", ", filter: {n: 1}" + ofGreen).start();
@@ -110,6 +112,10 @@ class SqliteOwnersTest extends SqlOwnerCases {
     assertThat(green.command("check").out())
         .contains("the table passes")
         .doesNotContain("MR-TABLE-");
+    // Release 1.2.0 has stored no details.
+    execute(
+        "UPDATE millrace_pipelines SET rules = substr(rules, 1, instr(rules, ' ~') - 1) WHERE pipeline = 'blue'");
+    assertThat(green.command("check").out()).doesNotContain("MR-TABLE-");
   }
 
   @Test
@@ -131,12 +137,44 @@ class SqliteOwnersTest extends SqlOwnerCases {
   }
 
   @Test
-  void aProjectionThatRemovesAPrivateFieldHidesIt() throws IOException {
+  void aProjectionStandsInForAMaskOnceTheOwnerHasExcludedTheCollection() throws IOException {
     insert(production, "users", 0, 1);
     ofProduction("old", ", private: {mask: [n]}").start().awaitConsistent().close();
     insert(production, "users", 1, 2);
 
-    ofProduction("next", ", projection: {n: 0}").start().awaitRows("users", 2);
+    Neighbour next = ofProduction("next", ", projection: {n: 0}");
+    assertThat(next.start().awaitSuspended("users")).contains("private fields");
+
+    ofProduction("old", ", exclude: [users], private: {mask: [n]}").start();
+    next.start().awaitRows("users", 2);
+  }
+
+  @Test
+  void aRefusalCountsForLaterTablesOfTheOwnerButNotForOneThatTheUserHasDropped() throws Exception {
+    insert(production, "january", 0, 3);
+    Neighbour shop = ofProduction("shop", "").start().awaitConsistent();
+    Neighbour rival = ofProduction("rival", ", filter: {n: 1}").start();
+    rival.awaitSuspended("january");
+    rival.close();
+    insert(production, "february", 0, 3);
+    shop.awaitRows("february", 3).close();
+    execute("DROP TABLE january");
+
+    assertThat(rival.start().awaitSuspended("february")).contains("filter");
+    assertThat(rival.command("check").out()).contains("january: the table passes");
+  }
+
+  @Test
+  void aPipelineThatStreamsHasNoFirstClaimOnATimeSeries() throws IOException {
+    production.createCollection(
+        "readings", new CreateCollectionOptions().timeSeriesOptions(new TimeSeriesOptions("at")));
+    production.getCollection("readings").insertOne(Document.parse("{at: {$date: 1}}"));
+    insert(production, "users", 0, 1);
+    ofProduction("shop", ", private: {mask: [n]}").start().awaitRows("users", 1);
+
+    ofProduction("series", ", collections: [readings]" + SLOW_SCAN)
+        .start()
+        .awaitRows("readings", 1);
   }
 
   @Test

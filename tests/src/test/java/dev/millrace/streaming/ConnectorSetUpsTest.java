@@ -188,17 +188,29 @@ class ConnectorSetUpsTest extends RelayFixture {
     Relay first = running();
     insert("users", 1, 1);
     awaitMessages("users.insert.1");
+    String[] second = {
+      "MONGO_WATCH_COLLECTIONS=users,logs", "MONGO_RESUME_TOKENS_COLLECTION=second"
+    };
+    assertRefused(second);
     first.stop();
     insert("users", 2, 2);
 
-    Relay other =
-        instance("MONGO_WATCH_COLLECTIONS=movies", "MONGO_RESUME_TOKENS_COLLECTION=other");
-    other.start();
-    assertThat(other.awaitStopped()).contains("MR-POSITION-SHARED");
+    assertRefused(second);
+    assertRefused(
+        "MONGO_WATCH_COLLECTIONS=users,logs",
+        "MONGO_WATCH_OPERATIONS=insert",
+        "MONGO_RESUME_TOKENS_COLLECTION=inserts");
+    assertRefused("MONGO_WATCH_COLLECTIONS=movies", "MONGO_RESUME_TOKENS_COLLECTION=other");
 
     running("MONGO_WATCH_COLLECTIONS=users,movies", "MONGO_RESUME_TOKENS_COLLECTION=own");
     insert("movies", 1, 1);
     awaitMessages("users.insert.1", "users.insert.2", "movies.insert.1");
+  }
+
+  private void assertRefused(String... settings) {
+    Relay relay = instance(settings);
+    relay.start();
+    assertThat(relay.awaitStopped()).contains("MR-POSITION-SHARED");
   }
 
   @Test

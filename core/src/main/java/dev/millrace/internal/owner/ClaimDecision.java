@@ -59,7 +59,7 @@ final class ClaimDecision {
 
   private void decideFree(Namespace name, @Nullable UUID uuid) {
     Writer holder =
-        ownership.yieldsFirstClaim(name) ? firstClaim.holderOf(name).orElse(null) : null;
+        ownership.yieldsFirstClaim(name) ? firstClaim.holderOf(name, uuid).orElse(null) : null;
     if (holder == null) {
       claims.put(name, ownership.ownClaim(name, uuid));
     } else if (PrivateFields.isTemporary(name)) {

@@ -1,5 +1,6 @@
 package dev.millrace.internal.owner;
 
+import dev.millrace.internal.DeploymentIds;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Namespace;
 import java.util.Comparator;
@@ -7,7 +8,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Decides who gets a table that has no owner. A running pipeline that includes the collection and
@@ -30,9 +33,16 @@ public final class FirstClaim {
     this.succession = succession;
   }
 
-  /** Returns the other pipeline to which this one must leave the collection's free table. */
-  public Optional<Writer> holderOf(Namespace name) {
-    if (owners.claimOf(name).isPresent()) {
+  /**
+   * Returns the other pipeline to which this one must leave the collection's free table.
+   *
+   * @param uuid the collection's UUID in this pipeline's source; null if unknown
+   */
+  public Optional<Writer> holderOf(Namespace name, @Nullable UUID uuid) {
+    // A scan also reads views and time series, which a pipeline that streams leaves out.
+    boolean isOnlyScanned =
+        uuid != null && !DeploymentIds.isUnique(uuid) && !source.self().rules().hasViews();
+    if (isOnlyScanned || owners.claimOf(name).isPresent()) {
       return Optional.empty();
     }
     return owners.neighbours().stream()
@@ -59,6 +69,7 @@ public final class FirstClaim {
   /** If each hides a field that the other shows, the one that has refused the other goes first. */
   private boolean hidesMore(Writer other, Namespace name) {
     return succession.mayExpose(other, name)
+        && !succession.projectsAway(other, name)
         && (!other.rules().mayExpose(source.self().rules(), name) || isAhead(other));
   }
 

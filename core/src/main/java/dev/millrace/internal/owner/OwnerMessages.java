@@ -69,7 +69,7 @@ public final class OwnerMessages {
    * @param rule "filter" or "view"
    */
   static String narrowing(OwnerStore store, List<Writer> owners, String rule, boolean keepsRows) {
-    return "this pipeline takes the table of %s, and its snapshot %s the rows that its own %s does not have. If that is not intended, stop this pipeline, give it %s or exclude the collection, and start the former owner with that collection"
+    return "this pipeline takes the table of %s, and its snapshot %s the rows that its own %s does not have. If that is not intended, stop this pipeline, give it %s or exclude the collection, and start the former owner once with --overwrite"
         .formatted(
             described(owners),
             keepsRows ? "can mark as deleted" : "will DELETE",

@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  * thread-safe.
  */
 public final class PipelineIdentity {
-  private static final String CODE = "MR-POSITION-SHARED";
+  public static final String CODE = "MR-POSITION-SHARED";
 
   private final SourceOpener opener;
   private final Origin origin;
@@ -84,11 +84,12 @@ public final class PipelineIdentity {
   /**
    * Whether this pipeline delivers all that the writer of the checkpoint did, with the same rules.
    * It may deliver more. If it resumes from that checkpoint, no change of those collections is
-   * skipped.
+   * skipped. Checkpoints do not name their operations, so this pipeline must deliver all.
    */
   public boolean deliversAllOf(Checkpoint found) {
     String scope = factsFor(found).scope();
     return !hasOtherDeployment(found)
+        && !omitsOperations()
         && !found.scope().isEmpty()
         && FollowedCollections.covers(scope, found.scope())
         && haveSameRules(scope, found);

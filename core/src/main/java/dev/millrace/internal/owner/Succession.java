@@ -1,7 +1,9 @@
 package dev.millrace.internal.owner;
 
 import dev.millrace.internal.DeploymentIds;
+import dev.millrace.internal.FilterFingerprints;
 import dev.millrace.internal.RowRules;
+import dev.millrace.internal.StoredSettings;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -32,6 +34,7 @@ public final class Succession {
   /** Whether each pipeline runs, so that one request answers for all its tables. */
   private final Map<String, Optional<Boolean>> runs = new HashMap<>();
 
+  private final Map<String, Boolean> hasRefused = new HashMap<>();
   private final Map<String, Optional<Checkpoint>> checkpoints = new HashMap<>();
 
   /**
@@ -88,12 +91,17 @@ public final class Succession {
     predecessors.removeAll(stayingIn(collection));
     for (Writer owner : predecessors) {
       Claim claim = owners.claimOf(collection).orElseThrow();
-      Optional<Obstacle> difference = difference(owner, claim, collection, uuid);
       boolean isIncluded =
           assumed != Departure.EXCLUDES_COLLECTION
               && claim.state() != Claim.State.LEFT
               && !hasChangedKind(owner, claim, collection, uuid);
-      boolean hasOtherFilter = isIncluded && source.self().filtersUnlike(owner, collection);
+      Optional<Obstacle> difference =
+          difference(owner, claim, collection, uuid)
+              // A pipeline with a projection lacks other fields too. So it must not get the table
+              // of an owner that is only down.
+              .filter(it ->
+                  it != Obstacle.PRIVATE_FIELDS || isIncluded || !projectsAway(owner, collection));
+      boolean hasOtherFilter = isIncluded && hasOtherFilter(owner, collection);
       // Without evidence of a stop, the owner counts as running.
       if (isIncluded && assumed == null && runs(owner).orElse(true)) {
         return Optional.of(
@@ -104,11 +112,44 @@ public final class Succession {
       }
       // A pipeline that has run beside the owner need not be its successor, and no length of a
       // stop tells a reboot from a replacement.
-      if (hasOtherFilter && refused.contains(collection)) {
+      if (hasOtherFilter && hasRefused(owner) && !isDroppedByUser(claim, uuid)) {
         return Optional.of(Obstacle.OTHER_FILTER);
       }
     }
     return Optional.empty();
+  }
+
+  /** A refusal also counts for the tables that the owner has begun while this pipeline was down. */
+  private boolean hasRefused(Writer owner) {
+    return hasRefused.computeIfAbsent(
+        owner.pipeline(),
+        name ->
+            refused.stream()
+                .anyMatch(
+                    it -> owners.claimOf(it).filter(claim -> claim.includes(name)).isPresent()));
+  }
+
+  /** Whether the table is missing, although the source has not dropped its collection. */
+  private boolean isDroppedByUser(Claim claim, @Nullable UUID uuid) {
+    return uuid != null && uuid.equals(claim.uuid()) && !store.hasTable(claim.collection());
+  }
+
+  private boolean hasOtherFilter(Writer owner, Namespace collection) {
+    Writer self = source.self();
+    if (!self.filtersUnlike(owner, collection)) {
+      return false;
+    }
+    // The record of an earlier release has no fingerprint of a filter alone, but its checkpoint
+    // has.
+    return owner.details().hasFilters()
+        || checkpointOf(owner)
+            .map(it -> FilterFingerprints.in(it.scope(), StoredSettings.valuesIn(it)))
+            .filter(it -> it.apply(collection).equals(self.details().filterOf(collection)))
+            .isEmpty();
+  }
+
+  private Optional<Checkpoint> checkpointOf(Writer other) {
+    return checkpoints.computeIfAbsent(other.pipeline(), store::checkpointOf);
   }
 
   /**
@@ -142,7 +183,7 @@ public final class Succession {
     List<Writer> others = owners.othersOf(collection);
     boolean hasOtherView =
         self.rules().hasViews() && others.stream().anyMatch(it -> hasOtherRows(it, collection));
-    boolean hasOtherFilter = others.stream().anyMatch(it -> self.filtersUnlike(it, collection));
+    boolean hasOtherFilter = others.stream().anyMatch(it -> hasOtherFilter(it, collection));
     return (hasOtherFilter || hasOtherView) && store.hasTable(collection)
         ? Optional.of(
             OwnerMessages.narrowing(
@@ -218,27 +259,30 @@ public final class Succession {
     return mayExpose(owner, collection) ? Optional.of(Obstacle.PRIVATE_FIELDS) : Optional.empty();
   }
 
-  /** Whether this pipeline may show a field of the collection that the other one hides. */
+  /** Whether the other pipeline has a private field in the collection that this one lacks. */
   boolean mayExpose(Writer owner, Namespace collection) {
     RowRules own = source.self().rules();
     if (!own.mayExpose(owner.rules(), collection)) {
       return false;
     }
-    if (owner.rules().isComplete()) {
-      // A view can give a private field another name, so its projection proves nothing.
-      return own.hasViews()
-          || !own.privateFields().shownOf(owner.rules().privateFields(), collection).stream()
-              .allMatch(it -> ProjectedFields.removes(source.subset().of(collection), it));
-    }
-    if (!owners.isRegistered(owner)) {
+    if (owner.rules().isComplete() || !owners.isRegistered(owner)) {
       return true;
     }
     // The owner last ran with 1.1.0, whose checkpoint shows which collections have private fields.
-    return checkpoints
-        .computeIfAbsent(owner.pipeline(), store::checkpointOf)
+    return checkpointOf(owner)
         .map(it -> RowRules.in(it).privateFields().sumFor(collection))
         .filter(it -> it == 0 || it == own.privateFields().sumFor(collection))
         .isEmpty();
+  }
+
+  /** Whether this pipeline's projection removes the private fields that it does not hide. */
+  boolean projectsAway(Writer other, Namespace collection) {
+    RowRules own = source.self().rules();
+    // A view can give a private field another name, so its projection proves nothing.
+    return other.rules().isComplete()
+        && !own.hasViews()
+        && own.privateFields().shownOf(other.rules().privateFields(), collection).stream()
+            .allMatch(it -> ProjectedFields.removes(source.subset().of(collection), it));
   }
 
   boolean isSameSource(Writer owner) {

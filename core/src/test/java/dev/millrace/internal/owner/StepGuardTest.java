@@ -149,7 +149,14 @@ class StepGuardTest {
 
   @Test
   void aPipelineWithoutMasksWritesNoTemporaryTableAndLeavesNoClaimOnIt() {
-    start(masking("trial", "email"));
+    start(
+        Writer.ofTexts(
+            "trial",
+            "admin:staging",
+            "staging",
+            "p private=p shop.sales,1,email ~collections,0,shop/*",
+            false,
+            Run.UNKNOWN));
     TableGuard guard = start("plain", "staging").guard();
     Namespace temporary = new Namespace("shop", "tmp.agg_out." + ID);
 

@@ -8,6 +8,7 @@ import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.ExclusiveSink;
 import dev.millrace.internal.owner.OwningSink;
+import dev.millrace.internal.owner.PipelineIdentity;
 import dev.millrace.internal.owner.Run;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -108,7 +109,24 @@ public final class LeadershipTerm {
       sink.refuseOtherPipeline(store);
     } catch (MillraceException e) {
       lookForStoredPosition(store, e);
+      if (e.failure().code().equals(PipelineIdentity.CODE)) {
+        recordRefusal(store);
+      }
       throw e;
+    }
+  }
+
+  /**
+   * Leaves a term without a checkpoint in an empty store. A later start then knows that it is no
+   * new successor of the other pipeline, even if that one is down.
+   */
+  private void recordRefusal(CheckpointStore store) {
+    try {
+      if (!store.isWrittenBySink() && store.read().isEmpty()) {
+        store.release(store.begin(owner).term());
+      }
+    } catch (MillraceException e) {
+      LOG.debug("cannot store that the pipeline was refused", e);
     }
   }
 

@@ -169,7 +169,11 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
           "the checkpoint store",
           "give this pipeline another name and stream, or another NATS_STREAM_NAME");
     }
-    admin.find().ifPresent(new OwnMessages(admin, running, stored, identity)::find);
+    OwnMessages messages = new OwnMessages(admin, running, stored, identity);
+    if (state.isPresent()) {
+      messages.ruleOutSuccession();
+    }
+    admin.find().ifPresent(messages::find);
     stored.ifPresent(self::warnIfOfOtherCollections);
   }
 

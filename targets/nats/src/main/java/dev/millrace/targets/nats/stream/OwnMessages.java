@@ -19,6 +19,7 @@ public final class OwnMessages {
   private final Optional<Checkpoint> stored;
   private final Optional<StreamMark> storedMark;
   private final Optional<PipelineIdentity> identity;
+  private boolean maySucceed = true;
 
   /**
    * @param stream the stream, with the creation time by which the pipeline's checkpoints know it
@@ -40,6 +41,11 @@ public final class OwnMessages {
     this.stored = stored;
     this.storedMark = stored.flatMap(it -> StreamMark.of(it.mark()));
     this.identity = identity;
+  }
+
+  /** Notes that the pipeline has been started before, so that it has not just been renamed. */
+  public void ruleOutSuccession() {
+    maySucceed = false;
   }
 
   /**
@@ -137,7 +143,8 @@ public final class OwnMessages {
    * first no longer runs.
    */
   private boolean isOfPredecessor(Checkpoint found, StreamView stream) {
-    return hasNoStoredScope()
+    return maySucceed
+        && hasNoStoredScope()
         && identity.filter(it -> it.deliversAllOf(found)).isPresent()
         && running.isNoneRunning(stream.mark());
   }
