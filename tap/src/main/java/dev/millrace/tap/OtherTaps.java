@@ -149,20 +149,20 @@ public final class OtherTaps {
   }
 
   /**
-   * Whether rules that were written for one database can have made this selection. Such rules, as
-   * {@code *.*}, {@code *-orders.*} or {@code !*-sessions.*}, name only collections of that
-   * database, and treat those of the same name alike in all others.
+   * Whether rules that were written for one database can have made this selection. Such rules name
+   * only collections of that database. They select all others, as {@code *.*} with {@code
+   * !*-sessions.*} does, or those with the same names, as {@code *-orders.*} does.
    */
   private static boolean mayMeanOnly(
       String database, Collection<Namespace> selected, Collection<Namespace> unselected) {
     Set<String> selectedThere = namesIn(selected, database::equals);
     Set<String> selectedNames = namesIn(selected, any -> true);
-    Set<String> unselectedNames = namesIn(unselected, any -> true);
+    Set<String> unselectedElsewhere = namesIn(unselected, it -> !it.equals(database));
     return unselected.isEmpty()
         || (!selectedThere.isEmpty()
-            && Collections.disjoint(selectedNames, unselectedNames)
+            && Collections.disjoint(selectedNames, unselectedElsewhere)
             && (selectedThere.equals(selectedNames)
-                || namesIn(unselected, database::equals).equals(unselectedNames)));
+                || namesIn(unselected, database::equals).containsAll(unselectedElsewhere)));
   }
 
   private static Set<String> namesIn(Collection<Namespace> all, Predicate<String> databases) {

@@ -118,6 +118,7 @@ class OtherTapsTest {
       textBlock =
           """
           a: 1                             | shop.orders hr.pay    | shop.log hr.log | true
+          a: 1                             | shop.orders hr.log    | shop.log        | true
           a: 1                             | shop.orders eu.orders | shop.log hr.pay | true
           a: 1                             | shop.orders hr.pay    | shop.log hr.cv  | false
           a: 1                             | shop.orders eu.orders | us.orders       | false

@@ -64,6 +64,11 @@ public record ThreadBoundOwners(OwnerStore store, WritingThread thread) implemen
   }
 
   @Override
+  public void release(Writer self) {
+    run(() -> store.release(self));
+  }
+
+  @Override
   public boolean replace(List<Transfer> transfers) {
     return thread.call(() -> store.replace(transfers));
   }

@@ -1,6 +1,7 @@
 package dev.millrace.targets.crate;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.crate.writing.CrateStorage;
@@ -119,6 +120,18 @@ class CrateDeclaredTypesTest extends ColumnsFixture {
                 "bigint"));
     assertThat(differingRows()).isEmpty();
     assertThat(lacking).containsExactly("qty");
+  }
+
+  @Test
+  void aReplacedTableKeepsItsEmptyArraysWhenTheFirstDateArrives() {
+    assumeThat(crate.version().isBefore(5, 10)).as("older servers store none").isFalse();
+    crate.run("CREATE TABLE %s (oid TEXT, data OBJECT(DYNAMIC))".formatted(crate.quoted("orders")));
+    crate.run("INSERT INTO %s VALUES ('1', {n = 1, days = []})".formatted(crate.quoted("orders")));
+
+    write(fenced(config()), "{_id: 1, days: []}", "{_id: 2, days: [{$date: 7}]}");
+
+    assertThat(select("data['days']")).containsExactly("[]", "[7]");
+    assertThat(select("data_misfit")).startsWith("null");
   }
 
   @Test

@@ -210,7 +210,10 @@ class CrateNativeTest extends ColumnsFixture {
     write(fenced(config(false)), "{_id: 1, days: [], route: [], one: []}");
     upgrade(100, Map.of());
 
-    write(fenced(config(true)), "{_id: 2, days: [{$date: 1}], route: [[13.4, 52.5]], one: 'a'}");
+    write(
+        fenced(config(true)),
+        "{_id: 3, days: []}",
+        "{_id: 2, days: [{$date: 1}], route: [[13.4, 52.5]], one: 'a'}");
     assertThat(types())
         .containsAllEntriesOf(
             Map.of("days", "timestamp_array", "route", "double precision_array_array"));
@@ -218,7 +221,7 @@ class CrateNativeTest extends ColumnsFixture {
     assertThat(lacking).contains("days", "route");
 
     upgrade(100, Map.of());
-    assertThat(select("data['days']")).containsExactly("[]", "[1]");
+    assertThat(select("data['days']")).containsExactly("[]", "[1]", "[]");
   }
 
   @Test

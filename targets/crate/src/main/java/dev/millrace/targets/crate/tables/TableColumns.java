@@ -61,7 +61,7 @@ public record TableColumns(
     }
     List<String> key = keyOfTable.get();
     boolean isOld = lacksPolicies(columns.rows());
-    int firstOwn = firstOwnPosition(columns.rows());
+    int firstOwn = positionOf(MISFIT, columns.rows());
     boolean mayHaveSizes =
         columns
             .rows()
@@ -82,9 +82,9 @@ public record TableColumns(
    * CrateDB numbers all columns as they are added, so those that a user has declared precede
    * Millrace's.
    */
-  private static int firstOwnPosition(JsonNode rows) {
+  private static int positionOf(String ownColumn, JsonNode rows) {
     return rows.valueStream()
-        .filter(row -> row.get(0).asString().equals(MISFIT))
+        .filter(row -> row.get(0).asString().equals(ownColumn))
         .mapToInt(row -> row.path(4).asInt(0))
         .findAny()
         .orElse(Integer.MAX_VALUE);
@@ -93,6 +93,7 @@ public record TableColumns(
   private static Map<String, Column> tree(JsonNode rows, TableDefinition definition, int firstOwn) {
     Map<List<String>, String> policies = definition.objectPolicies();
     Map<List<String>, Column.Size> sizes = definition.sizes();
+    int nativeSince = positionOf(NATIVE, rows);
     Column table = Column.of("object", "strict");
     for (JsonNode row : rows.values()) {
       List<String> path = new ArrayList<>(List.of(row.get(0).asString()));
@@ -101,6 +102,10 @@ public record TableColumns(
           Column.of(
               row.get(2).asString(),
               policies.getOrDefault(path, row.get(3).path("policy").asString("")));
+      int position = row.path(4).asInt(0);
+      // CREATE TABLE accepts no untyped column. So a table that replaces a relay's gets those of
+      // the old one afterwards, when it is already native.
+      boolean isInherited = type.type() == Column.Type.UNDEFINED && position > nativeSince;
       table.put(
           Reply.JSON.valueToTree(path),
           new Column(
@@ -108,7 +113,7 @@ public record TableColumns(
               type.dimensions(),
               type.children(),
               sizes.getOrDefault(path, Column.Size.NONE),
-              row.path(4).asInt(0) < firstOwn));
+              position < firstOwn || isInherited));
     }
     return table.children();
   }

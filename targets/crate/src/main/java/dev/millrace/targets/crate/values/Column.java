@@ -138,6 +138,14 @@ public record Column(
         || children.values().stream().anyMatch(it -> it.contains(condition));
   }
 
+  /**
+   * Whether this is an array without a type that may be dropped, to get a type that the server
+   * cannot infer. Rows must then have their empty arrays in {@code data_misfit} too.
+   */
+  public boolean isProvisionalArray() {
+    return type == Type.UNDEFINED && dimensions > 0 && !isDeclared;
+  }
+
   /** Whether the column stores a wrapper of Extended JSON, such as {@code $date}. */
   public boolean isWrapper() {
     return children.keySet().stream().anyMatch(Names::isWrapper);

@@ -80,8 +80,9 @@ final class NativeForms extends Rewriter {
   private Optional<Value> value(Value given, Column column, int dimensions) {
     Value opened = Wrappers.opened(given);
     if (opened instanceof Value.Null || column.type() == Column.Type.UNDEFINED) {
-      if (opened instanceof Value.Elements && EmptyValues.showsNoType(opened)) {
-        // The column may have to be replaced when it gets its type, which removes this value.
+      if (column.isProvisionalArray()
+          && opened instanceof Value.Elements
+          && EmptyValues.showsNoType(opened)) {
         note(Converted.Loss.FORM);
       }
       return Optional.of(untyped(withFractions(given)));

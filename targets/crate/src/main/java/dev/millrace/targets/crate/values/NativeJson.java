@@ -78,7 +78,9 @@ final class NativeJson {
       return plain(type, at);
     }
     if (dimensions > 0) {
-      return type == BsonBytes.ARRAY && array(at, column, dimensions - 1);
+      return type == BsonBytes.ARRAY
+          && !column.isProvisionalArray()
+          && array(at, column, dimensions - 1);
     }
     return switch (column.type()) {
       case DYNAMIC -> type == BsonBytes.DOCUMENT && object(at, column);

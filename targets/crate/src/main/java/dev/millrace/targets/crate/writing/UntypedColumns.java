@@ -42,15 +42,16 @@ final class UntypedColumns {
     List<List<String>> dropped = new ArrayList<>();
     List<List<String>> arraysOfObjects = new ArrayList<>();
     for (List<String> path : in(List.of(), table.data())) {
-      int dimensions = table.data().at(path).orElseThrow().dimensions();
+      Column old = table.data().at(path).orElseThrow();
       Column next = survey.at(path).column(/* hasNumeric= */ true).orElse(null);
-      boolean staysArray = next != null && dimensions > 0 && next.dimensions() == dimensions;
+      boolean staysArray =
+          next != null && old.dimensions() > 0 && next.dimensions() == old.dimensions();
       if (next == null || (staysArray && INFERRED_RIGHTLY.contains(next.type()))) {
         continue;
       }
       if (staysArray && next.type() == Column.Type.DYNAMIC) {
         arraysOfObjects.add(path);
-      } else if ((!staysArray || !hasOnlyCopyOfEmptyArray(path))
+      } else if ((!staysArray || old.isProvisionalArray())
           && NewColumns.tryToDrop(client, table, path)) {
         dropped.add(path);
       }
@@ -68,15 +69,6 @@ final class UntypedColumns {
       table.reloadColumns();
     }
     return emptied;
-  }
-
-  /** Release 1.2.0 has stored such rows without their whole documents. */
-  private boolean hasOnlyCopyOfEmptyArray(List<String> path) {
-    table.refresh();
-    String select =
-        "SELECT 1 FROM %s WHERE data_misfit IS NULL AND data%s IS NOT NULL LIMIT 1"
-            .formatted(table.quoted(), Names.subscripts(path));
-    return !client.runLong("reading from", table.name(), select).rows().isEmpty();
   }
 
   private static List<List<String>> in(List<String> path, Column column) {
