@@ -117,12 +117,6 @@ public final class OtherTaps {
         "a config without it: instead, " + key.instead());
   }
 
-  /** As {@link #inSelection(JsonNode, List, Set, TapState)}, if all streams are selected. */
-  public static Optional<ConfigProblem> inSelection(
-      JsonNode config, List<TapStream> streams, TapState state) {
-    return inSelection(config, streams, Set.of(), state);
-  }
-
   /**
    * The taps of PipelineWise and MeltanoLabs read only {@code database}, so their users can select
    * {@code *.*} and mean that database. Millrace accepts their keys for the login too. It refuses

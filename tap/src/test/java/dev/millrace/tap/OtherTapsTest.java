@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.config.ConfigProblem;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -103,12 +104,18 @@ class OtherTapsTest {
     JsonNode config = json("{database: 'shop', auth_database: 'admin'}");
     List<TapStream> streams = catalog("a: 1", "'database-name': 'staff'").selected();
 
-    assertThat(OtherTaps.inSelection(config, streams, new TapState(json("{}")))).isPresent();
+    assertThat(OtherTaps.inSelection(config, streams, Set.of(), new TapState(json("{}"))))
+        .isPresent();
     assertThat(
             OtherTaps.inSelection(
-                config, streams, new TapState(json("{bookmarks: {'staff-a': {version: 1}}}"))))
+                config,
+                streams,
+                Set.of(),
+                new TapState(json("{bookmarks: {'staff-a': {version: 1}}}"))))
         .isEmpty();
-    assertThat(OtherTaps.inSelection(json("{database: 'shop'}"), streams, new TapState(json("{}"))))
+    assertThat(
+            OtherTaps.inSelection(
+                json("{database: 'shop'}"), streams, Set.of(), new TapState(json("{}"))))
         .isEmpty();
   }
 
