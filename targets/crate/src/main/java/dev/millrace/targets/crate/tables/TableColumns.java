@@ -61,6 +61,8 @@ public record TableColumns(
     }
     List<String> key = keyOfTable.get();
     boolean isOld = lacksPolicies(columns.rows());
+    // CrateDB numbers all columns as they are added, so those that a user has declared precede
+    // Millrace's.
     int firstOwn = positionOf(MISFIT, columns.rows());
     boolean mayHaveSizes =
         columns
@@ -78,10 +80,7 @@ public record TableColumns(
     return Optional.of(new TableColumns(tree(columns.rows(), definition, firstOwn), key, isOld));
   }
 
-  /**
-   * CrateDB numbers all columns as they are added, so those that a user has declared precede
-   * Millrace's.
-   */
+  /** Returns the largest integer if the table lacks the column. */
   private static int positionOf(String ownColumn, JsonNode rows) {
     return rows.valueStream()
         .filter(row -> row.get(0).asString().equals(ownColumn))

@@ -78,6 +78,7 @@ final class NativeJson {
       return plain(type, at);
     }
     if (dimensions > 0) {
+      // An empty array in a provisional column needs data_misfit, which only NativeForms asks for.
       return type == BsonBytes.ARRAY
           && !column.isProvisionalArray()
           && array(at, column, dimensions - 1);
