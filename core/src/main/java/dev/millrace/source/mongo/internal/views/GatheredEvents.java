@@ -2,6 +2,11 @@ package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.source.mongo.internal.views.plan.View;
+import dev.millrace.source.mongo.internal.views.query.InputChanges;
+import dev.millrace.source.mongo.internal.views.query.KeyChanges;
+import dev.millrace.source.mongo.internal.views.query.ViewQueries;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.views;
 
+import dev.millrace.source.mongo.internal.views.query.UsualTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

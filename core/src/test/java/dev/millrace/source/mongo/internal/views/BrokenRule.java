@@ -3,6 +3,14 @@ package dev.millrace.source.mongo.internal.views;
 import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.source.mongo.internal.views.plan.Copied;
+import dev.millrace.source.mongo.internal.views.plan.FieldPath;
+import dev.millrace.source.mongo.internal.views.plan.Fields;
+import dev.millrace.source.mongo.internal.views.plan.Input;
+import dev.millrace.source.mongo.internal.views.plan.View;
+import dev.millrace.source.mongo.internal.views.query.KeyChanges;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
+import dev.millrace.source.mongo.internal.views.query.ViewWork;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
@@ -24,7 +32,7 @@ final class BrokenRule {
             "an update has no former key",
             new ViewRules.WithoutPauses() {
               @Override
-              boolean hadFormerKey(Operation operation) {
+              public boolean hadFormerKey(Operation operation) {
                 return operation == Operation.DELETE || operation == Operation.REPLACE;
               }
             }),
@@ -32,7 +40,7 @@ final class BrokenRule {
             "an index in a path hides the field",
             new ViewRules.WithoutPauses() {
               @Override
-              boolean affectsRows(Input input, List<FieldPath> written) {
+              public boolean affectsRows(Input input, List<FieldPath> written) {
                 return written.stream().anyMatch(it -> !input.used.at(it).isNone());
               }
             }),
@@ -40,7 +48,7 @@ final class BrokenRule {
             RARE,
             new ViewRules.WithoutPauses() {
               @Override
-              boolean sharesRead(boolean hasNewKeySince) {
+              public boolean sharesRead(boolean hasNewKeySince) {
                 return true;
               }
             }),
@@ -48,7 +56,7 @@ final class BrokenRule {
             "an array is joined only whole",
             new ViewRules.WithoutPauses() {
               @Override
-              List<BsonValue> elements(BsonArray key) {
+              public List<BsonValue> elements(BsonArray key) {
                 return List.of();
               }
             }),
@@ -56,7 +64,7 @@ final class BrokenRule {
             "a missing key joins nothing",
             new ViewRules.WithoutPauses() {
               @Override
-              List<BsonDocument> emptyKeys(String field) {
+              public List<BsonDocument> emptyKeys(String field) {
                 return List.of();
               }
             }),
@@ -64,7 +72,7 @@ final class BrokenRule {
             "$out needs no snapshot",
             new ViewRules.WithoutPauses() {
               @Override
-              boolean needsSnapshot(Change.Streamed event, Namespace collection) {
+              public boolean needsSnapshot(Change.Streamed event, Namespace collection) {
                 return false;
               }
             }),
@@ -72,7 +80,7 @@ final class BrokenRule {
             "the position passes unfinished work",
             new ViewRules.WithoutPauses() {
               @Override
-              long holdsPositionAt(long oldestOpenEvent) {
+              public long holdsPositionAt(long oldestOpenEvent) {
                 return KeyChanges.NONE_OPEN;
               }
             }));
@@ -85,7 +93,7 @@ final class BrokenRule {
             "a row that has left the result stays",
             new ViewRules.WithoutPauses() {
               @Override
-              boolean differs(byte[] former, byte[] present) {
+              public boolean differs(byte[] former, byte[] present) {
                 return present != null && super.differs(former, present);
               }
             }),
@@ -93,7 +101,7 @@ final class BrokenRule {
             "a start knows the rows of the last one",
             new ViewRules.WithoutPauses() {
               @Override
-              ViewWork.Snapshot snapshotOfRememberedView() {
+              public ViewWork.Snapshot snapshotOfRememberedView() {
                 return ViewWork.Snapshot.NONE;
               }
             }),
@@ -101,7 +109,7 @@ final class BrokenRule {
             "a query returns only whole groups",
             new ViewRules.WithoutPauses() {
               @Override
-              List<BsonDocument> keepingOnly(List<BsonValue> groups) {
+              public List<BsonDocument> keepingOnly(List<BsonValue> groups) {
                 return List.of();
               }
             }),
@@ -109,7 +117,7 @@ final class BrokenRule {
             "a date is in the middle of its period",
             new ViewRules.WithoutPauses() {
               @Override
-              Duration maxDistanceInGroup(Duration period) {
+              public Duration maxDistanceInGroup(Duration period) {
                 return period.dividedBy(2);
               }
             }),
@@ -117,7 +125,7 @@ final class BrokenRule {
             "a joined document leads to its group",
             new ViewRules.WithoutPauses() {
               @Override
-              boolean leadsToRows(View view, Input input) {
+              public boolean leadsToRows(View view, Input input) {
                 return true;
               }
             }),
@@ -125,7 +133,7 @@ final class BrokenRule {
             "only the first key can change",
             new ViewRules.WithoutPauses() {
               @Override
-              Fields keyFields(Input input) {
+              public Fields keyFields(Input input) {
                 return Fields.NONE.with(input.keys.getFirst(), Fields.ALL);
               }
             }),
@@ -133,7 +141,7 @@ final class BrokenRule {
             "the text of an ObjectId has one case",
             new ViewRules.WithoutPauses() {
               @Override
-              List<BsonValue> spellings(BsonValue key, Copied.Conversion ofStored) {
+              public List<BsonValue> spellings(BsonValue key, Copied.Conversion ofStored) {
                 return super.spellings(key, ofStored).stream()
                     .filter(it -> !it.isRegularExpression())
                     .toList();
@@ -143,7 +151,7 @@ final class BrokenRule {
             "a first match always exists",
             new ViewRules.WithoutPauses() {
               @Override
-              boolean findsEmptyKey(Copied stored) {
+              public boolean findsEmptyKey(Copied stored) {
                 return true;
               }
             }));

@@ -10,6 +10,9 @@ import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Updates;
 import dev.millrace.internal.views.ViewState;
 import dev.millrace.lab.Lab;
+import dev.millrace.source.mongo.internal.views.plan.Bson;
+import dev.millrace.source.mongo.internal.views.plan.View;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.SystemTest;
@@ -195,7 +198,7 @@ class DifferencesTest {
     ViewRules rules =
         new ViewRules.WithoutPauses() {
           @Override
-          BsonDocument concernOfTotals(long time) {
+          public BsonDocument concernOfTotals(long time) {
             return super.concernOfTotals(
                 hasHistory.get() ? time : new BsonTimestamp(1, 1).getValue());
           }
@@ -321,7 +324,7 @@ class DifferencesTest {
     ViewRules rules =
         new SmallReserves() {
           @Override
-          BsonDocument concernOfTotals(long lastEvent) {
+          public BsonDocument concernOfTotals(long lastEvent) {
             if (isArmed.getAndSet(false)) {
               transfer(0);
             }
@@ -349,7 +352,7 @@ class DifferencesTest {
     ViewRules rules =
         new SmallReserves() {
           @Override
-          boolean needsWholeTimes(View view) {
+          public boolean needsWholeTimes(View view) {
             return keepsRule && super.needsWholeTimes(view);
           }
         };

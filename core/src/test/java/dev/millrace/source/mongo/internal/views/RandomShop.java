@@ -5,6 +5,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.ReplaceOptions;
 import dev.millrace.lab.Lab;
+import dev.millrace.source.mongo.internal.views.plan.Bson;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

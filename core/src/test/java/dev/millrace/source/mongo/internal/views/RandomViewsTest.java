@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.lab.Lab;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.Repeats;

@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.MongoSocketReadException;
 import com.mongodb.ServerAddress;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.Stream;
@@ -13,27 +14,27 @@ import org.junit.jupiter.api.Named;
 /** Rules under which a handful of documents uses up reserves, and exceeds the memory for groups. */
 class SmallReserves extends ViewRules.WithoutPauses {
   @Override
-  int reserveOfValues() {
+  public int reserveOfValues() {
     return 1;
   }
 
   @Override
-  int reserveOfLeaders() {
+  public int reserveOfLeaders() {
     return 2;
   }
 
   @Override
-  int reserveAfterRefill(long groups) {
+  public int reserveAfterRefill(long groups) {
     return 2;
   }
 
   @Override
-  long bytesOfOpenGroups() {
+  public long bytesOfOpenGroups() {
     return 3_000;
   }
 
   @Override
-  boolean followsLaterJoins(long groups) {
+  public boolean followsLaterJoins(long groups) {
     return groups % 2 == 0;
   }
 
@@ -42,7 +43,7 @@ class SmallReserves extends ViewRules.WithoutPauses {
     Random random = new Random(seed);
     return new SmallReserves() {
       @Override
-      BsonDocument concernOfTotals(long time) {
+      public BsonDocument concernOfTotals(long time) {
         return switch (random.nextInt(300)) {
           case 0 -> throw new MongoSocketReadException(ViewTables.CUT, new ServerAddress());
           case 1, 2, 3 -> super.concernOfTotals(new BsonTimestamp(1, 1).getValue());
@@ -60,7 +61,7 @@ class SmallReserves extends ViewRules.WithoutPauses {
             "a change counts twice",
             new SmallReserves() {
               @Override
-              List<List<BsonValue>> pagesOf(List<BsonValue> ids) {
+              public List<List<BsonValue>> pagesOf(List<BsonValue> ids) {
                 return List.of(ids, ids);
               }
             }),
@@ -68,7 +69,7 @@ class SmallReserves extends ViewRules.WithoutPauses {
             "the first change of a round does not count",
             new SmallReserves() {
               @Override
-              long timeOfFormerTerms(long ofTotals, long firstEvent) {
+              public long timeOfFormerTerms(long ofTotals, long firstEvent) {
                 return firstEvent;
               }
             }),
@@ -76,12 +77,12 @@ class SmallReserves extends ViewRules.WithoutPauses {
             "a top list knows all candidates",
             new SmallReserves() {
               @Override
-              int reserveOfLeaders() {
+              public int reserveOfLeaders() {
                 return 1;
               }
 
               @Override
-              boolean hasUnseenRivals(boolean knowsAll) {
+              public boolean hasUnseenRivals(boolean knowsAll) {
                 return false;
               }
             }),
@@ -89,7 +90,7 @@ class SmallReserves extends ViewRules.WithoutPauses {
             "a joined document keeps its key",
             new SmallReserves() {
               @Override
-              List<Long> timesOfJoinKeys(long beforeChanges, long afterChanges) {
+              public List<Long> timesOfJoinKeys(long beforeChanges, long afterChanges) {
                 return List.of(afterChanges);
               }
             }));

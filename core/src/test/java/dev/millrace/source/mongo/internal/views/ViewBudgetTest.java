@@ -2,6 +2,8 @@ package dev.millrace.source.mongo.internal.views;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.source.mongo.internal.views.query.ThrottledQueue;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
@@ -146,7 +148,7 @@ class ViewBudgetTest {
         new ThrottledQueue<>(
             new ViewRules() {
               @Override
-              long nanoTime() {
+              public long nanoTime() {
                 return millis * MILLISECOND;
               }
             });

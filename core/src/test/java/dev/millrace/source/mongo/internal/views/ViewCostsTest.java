@@ -8,6 +8,7 @@ import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Views;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.ViewOpener;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.SystemTest;

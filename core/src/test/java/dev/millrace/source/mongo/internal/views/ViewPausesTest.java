@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Position;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;
 import dev.millrace.testing.SystemTest;
@@ -30,12 +31,12 @@ class ViewPausesTest {
 
   private class Pausing extends ViewRules.WithoutPauses {
     @Override
-    long nanoTime() {
+    public long nanoTime() {
       return clock.get();
     }
 
     @Override
-    long pauseNanos(long workNanos) {
+    public long pauseNanos(long workNanos) {
       return 1;
     }
   }
@@ -136,7 +137,7 @@ class ViewPausesTest {
     ViewRules impatient =
         new ViewRules.WithoutPauses() {
           @Override
-          Duration queryLimit() {
+          public Duration queryLimit() {
             return Duration.ofSeconds(4);
           }
         };

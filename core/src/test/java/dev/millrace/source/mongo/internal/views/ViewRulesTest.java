@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.views;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.lab.Lab;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;

@@ -7,6 +7,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Origin;

@@ -1,0 +1,142 @@
+package dev.millrace.source.mongo.internal.views.remembered;
+
+import dev.millrace.model.RawValue;
+import dev.millrace.source.mongo.internal.views.plan.Bson;
+import dev.millrace.source.mongo.internal.views.plan.DividedStages;
+import dev.millrace.source.mongo.internal.views.plan.FieldPath;
+import dev.millrace.source.mongo.internal.views.plan.GroupKey;
+import dev.millrace.source.mongo.internal.views.plan.View;
+import dev.millrace.source.mongo.internal.views.plan.Way;
+import dev.millrace.source.mongo.internal.views.query.AffectedRowsUnknownException;
+import dev.millrace.source.mongo.internal.views.query.Aggregations;
+import dev.millrace.source.mongo.internal.views.query.GroupQueries;
+import dev.millrace.source.mongo.internal.views.query.IndexAdvice;
+import dev.millrace.source.mongo.internal.views.query.ViewQueries;
+import dev.millrace.source.mongo.internal.views.query.ViewRules;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonInt64;
+import org.bson.BsonValue;
+import org.bson.RawBsonDocument;
+
+/**
+ * The queries of a view that is kept by differences. Each reads at exactly the cluster time {@code
+ * at}, and throws the driver's exceptions.
+ *
+ * @param cover the {@code IndexCover.stages}
+ */
+record TotalQueries(
+    View view, Aggregations aggregations, ViewRules rules, List<BsonDocument> cover, long at) {
+  /** Keeps MongoDB from moving a later filter to the front, where it could choose another index. */
+  private static final BsonDocument BARRIER = Bson.of("$limit", new BsonInt64(1L << 53));
+
+  private static final int PAGE_BYTES = 1 << 20;
+
+  /** Leaves room for the stages in a command of 16 MB. */
+  private static final int MAX_BYTES = 12 << 20;
+
+  TotalQueries asOf(long time) {
+    return new TotalQueries(view, aggregations, rules, cover, time);
+  }
+
+  void run(List<BsonDocument> stages, Consumer<RawValue> each) {
+    aggregations.run(view, stages, rules.concernOfTotals(at), each);
+  }
+
+  /** Runs stages on all root documents. An index can serve the leading filters. */
+  void onAll(List<BsonDocument> stages, Consumer<RawValue> each) {
+    run(covered(stages), each);
+  }
+
+  void onIds(List<BsonValue> ids, List<BsonDocument> stages, Consumer<RawValue> each) {
+    List<BsonDocument> pipeline = covered(stages);
+    pipeline.addAll(0, List.of(Bson.of("$match", ViewQueries.withIds(ids)), BARRIER));
+    run(pipeline, each);
+  }
+
+  private List<BsonDocument> covered(List<BsonDocument> stages) {
+    List<BsonDocument> all = new ArrayList<>(stages);
+    all.addAll((int) stages.stream().takeWhile(it -> it.containsKey("$match")).count(), cover);
+    return all;
+  }
+
+  /** Runs stages on the results of groups, in pages if the stages treat each by itself. */
+  void onResults(
+      Stream<RawBsonDocument> results, List<BsonDocument> stages, Consumer<RawValue> each) {
+    if (stages.isEmpty()) {
+      results.map(RawValue::of).forEach(each);
+      return;
+    }
+    boolean needsAll = DividedStages.firstOfSeveral(stages) < stages.size();
+    Iterator<RawBsonDocument> all = results.iterator();
+    do {
+      BsonArray page = new BsonArray();
+      for (long bytes = 0; all.hasNext() && bytes < (needsAll ? MAX_BYTES : PAGE_BYTES); ) {
+        RawBsonDocument next = all.next();
+        page.add(next);
+        bytes += next.getByteBuffer().remaining() + Long.BYTES;
+      }
+      if (needsAll && all.hasNext()) {
+        throw new AffectedRowsUnknownException(
+            "its later stages need more than 12 MB of groups at once");
+      }
+      aggregations.onDocuments(page, stages, rules.concernOfTotals(at), each);
+    } while (all.hasNext());
+  }
+
+  /**
+   * Lets MongoDB compute the sums of groups, and a reserve for each {@code $min} and {@code $max}.
+   *
+   * @param filters find the documents of the wanted groups; none to compute all groups
+   */
+  void wholeGroups(
+      DividedStages.Grouping stages,
+      List<BsonDocument> filters,
+      int reserve,
+      Consumer<RawValue> each) {
+    BsonDocument group = Bson.of("_id", stages.key());
+    stages
+        .accumulators()
+        .forEach((name, it) -> {
+          BsonDocument best =
+              Bson.of("input", Bson.body(it.asDocument())).append("n", new BsonInt32(reserve));
+          switch (Bson.operator(it)) {
+            case "$min", "$max" -> group.put(name, Bson.of(Bson.operator(it) + "N", best));
+            case "$addToSet" -> {}
+            default -> group.put(name, it);
+          }
+        });
+    List<BsonDocument> pipeline = new ArrayList<>();
+    if (!filters.isEmpty()) {
+      pipeline.add(
+          Bson.of(
+              "$match", view.inputs().getFirst().narrowed(Bson.of("$or", new BsonArray(filters)))));
+      // The last digit of a sum depends on the order, except in the newer query engine of MongoDB 8
+      // (tried on 8.0.23). An $unwind rules that engine out, and so would the stages for the order.
+      if (!aggregations.isAtLeastVersion8()
+          || stages.before().stream().anyMatch(it -> it.containsKey("$unwind"))) {
+        pipeline.addAll(GroupQueries.IN_STORED_ORDER);
+      }
+    }
+    pipeline.addAll(filters.isEmpty() ? stages.before() : covered(stages.before()));
+    pipeline.add(Bson.of("$group", group));
+    run(pipeline, each);
+  }
+
+  /** The key by which an index finds the documents of a group, if the view has such an index. */
+  Optional<GroupKey> indexedKey() {
+    return ((Way.ByDifferences) view.way()).key().filter(key -> hasIndex(key.searched()));
+  }
+
+  boolean hasIndex(List<FieldPath> fields) {
+    return aggregations.indexesOf(view.root()).stream()
+        .anyMatch(it -> IndexAdvice.serves(it, fields, view.inputs().getFirst()));
+  }
+}
