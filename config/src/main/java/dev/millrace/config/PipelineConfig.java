@@ -7,12 +7,10 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.ScanLimit;
-import dev.millrace.source.Scanning;
 import dev.millrace.source.StartFrom;
 import dev.millrace.targets.Target;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,10 +64,10 @@ public record PipelineConfig(
 
   /** Returns this pipeline with a pause between scans that no process outlasts. */
   public PipelineConfig scanningOnce() {
-    Scanning once = new Scanning(source.scanning().when(), ChronoUnit.DECADES.getDuration());
+
     return new PipelineConfig(
         name,
-        source.with(source.scanLimit(), once),
+        source.with(source.scanLimit(), source.scanning().once()),
         checkpoint,
         target,
         limits,

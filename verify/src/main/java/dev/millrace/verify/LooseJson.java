@@ -15,8 +15,6 @@ import tools.jackson.core.JsonToken;
 
 /** Compares two rows of a view, and accepts the differences that its {@link Leeway} allows. */
 final class LooseJson {
-  /** A double has about 16 digits, and the order of a sum changes only the last few. */
-  private static final double RELATIVE_ERROR = 1e-13;
 
   /** A decimal with fewer digits was not rounded. */
   private static final int DECIMAL_DIGITS = 34;
@@ -49,15 +47,7 @@ final class LooseJson {
         && b != null
         && a.shape().equals(b.shape())
         && IntStream.range(0, a.numbers().size())
-            .allMatch(i -> areClose(a.numbers().get(i), b.numbers().get(i)));
-  }
-
-  /** Two whole numbers must be equal, because they may be counts, ids or dates. */
-  private boolean areClose(BigDecimal a, BigDecimal b) {
-    boolean areWhole = a.stripTrailingZeros().scale() <= 0 && b.stripTrailingZeros().scale() <= 0;
-    return (leeway.lastDigits() && !areWhole)
-        ? Math.abs(a.doubleValue() - b.doubleValue()) <= RELATIVE_ERROR * Math.abs(a.doubleValue())
-        : a.compareTo(b) == 0;
+            .allMatch(i -> leeway.areClose(a.numbers().get(i), b.numbers().get(i)));
   }
 
   private Value value(JsonParser json) {

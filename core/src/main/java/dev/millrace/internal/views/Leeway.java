@@ -2,6 +2,7 @@ package dev.millrace.internal.views;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
+import java.math.BigDecimal;
 
 /**
  * How two right results of a view can differ, because MongoDB promises no order of documents.
@@ -11,6 +12,17 @@ import dev.millrace.source.CopySource;
  */
 public record Leeway(boolean order, boolean lastDigits) {
   public static final Leeway NONE = new Leeway(false, false);
+
+  /** A double has about 16 digits, and the order of a sum changes only the last few. */
+  private static final double RELATIVE_ERROR = 1e-13;
+
+  /** Two whole numbers must be equal, because they may be counts, ids or dates. */
+  public boolean areClose(BigDecimal a, BigDecimal b) {
+    boolean areWhole = a.stripTrailingZeros().scale() <= 0 && b.stripTrailingZeros().scale() <= 0;
+    return (lastDigits && !areWhole)
+        ? Math.abs(a.doubleValue() - b.doubleValue()) <= RELATIVE_ERROR * Math.abs(a.doubleValue())
+        : a.compareTo(b) == 0;
+  }
 
   /** A source that can have views. */
   public interface InSource {

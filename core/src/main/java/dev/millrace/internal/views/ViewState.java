@@ -53,4 +53,10 @@ public record ViewState(
             .formatted(reason, method);
     return new ViewState(name, "whole", "whole", text, missingIndexes, cost);
   }
+
+  /** As {@link #readWhole}, for a view that does not return to its method. */
+  public ViewState readWholeForGood(String reason) {
+    String text = "whole, because %s. Millrace no longer reads it %s".formatted(reason, method);
+    return new ViewState(name, "whole", "whole", text, missingIndexes, cost);
+  }
 }

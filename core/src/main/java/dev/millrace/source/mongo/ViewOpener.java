@@ -36,6 +36,7 @@ import dev.millrace.source.mongo.internal.views.ViewSource;
 import dev.millrace.source.mongo.internal.views.ViewStream;
 import dev.millrace.source.mongo.internal.views.ViewTypes;
 import dev.millrace.source.mongo.internal.views.plan.Topology;
+import dev.millrace.source.mongo.internal.views.query.AbandonedTotals;
 import dev.millrace.source.mongo.internal.views.query.ResolvedViews;
 import dev.millrace.source.mongo.internal.views.remembered.RememberedViews;
 import dev.millrace.table.DeclaredTypes;
@@ -64,7 +65,7 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
   /** See {@link ResolvedViews.Request#remembered}. */
   private final Set<Namespace> remembered = ConcurrentHashMap.newKeySet();
 
-  private final Set<Namespace> withoutDifferences = ConcurrentHashMap.newKeySet();
+  private final AbandonedTotals abandoned = new AbandonedTotals();
   private final RequestTimes times = new RequestTimes(System::nanoTime);
 
   /** The last start; null before the first. */
@@ -125,12 +126,18 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
     boolean hasStreamed = checkpoint.filter(it -> !it.position().isOfScan()).isPresent();
     remembered.addAll(hasStreamed ? ResolvedViews.rememberedIn(stored) : List.of());
     return passingOnClient(client -> {
-      ResolvedViews views = validated(client, edits);
+      ResolvedViews usual = validated(client, edits);
+      // A pipeline that ends once it has caught up has too few changes to pay for a load of totals.
+      ResolvedViews views =
+          scanning.isOnce()
+              ? ResolvedViews.validated(client, request(client, edits, false))
+              : usual;
       List<ViewState> states = List.of();
       if (!compares) {
-        ViewCheck check = new ViewCheck(client, views);
-        report(check.run(), checkpoint.isPresent(), views);
-        states = check.states();
+        // The user needs no advice for a way that serves only those few changes.
+        ViewCheck check = new ViewCheck(client, usual);
+        report(check.run(), checkpoint.isPresent(), usual);
+        states = (scanning.isOnce() ? new ViewCheck(client, views) : check).states();
       }
       // The opener learns how long a slow server needs, and has the clock of scans, so keep it.
       Start before = last;
@@ -291,13 +298,20 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
   }
 
   private ResolvedViews.Request request(MongoClient client, CopyState.Edits edits) {
-    MongoSourceOptions edited = options.edited(edits);
-    if (compares) {
-      // A comparison has no totals. The way by group still tells it which rows a change affects.
-      withoutDifferences.addAll(edited.scope().named());
-    }
+    // A comparison has no totals. The way by group still tells it which rows a change affects.
+    return request(client, edits, !compares);
+  }
+
+  private ResolvedViews.Request request(
+      MongoClient client, CopyState.Edits edits, boolean usesDifferences) {
     return new ResolvedViews.Request(
-        edited, configured, topology(client), scanning.every(), remembered, withoutDifferences);
+        options.edited(edits),
+        configured,
+        topology(client),
+        scanning.every(),
+        remembered,
+        usesDifferences,
+        abandoned);
   }
 
   private Topology topology(MongoClient client) {

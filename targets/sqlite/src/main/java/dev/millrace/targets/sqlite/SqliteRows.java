@@ -37,6 +37,9 @@ final class SqliteRows implements RowWriter {
       DateTimeFormatter.ofPattern("uuuu-MM-dd HH:mm:ss.SSSSSS", Locale.ROOT)
           .withZone(ZoneOffset.UTC);
 
+  /** The driver keeps an array for the largest batch of a statement, which adds up over tables. */
+  private static final int MOST_ROWS_OF_KEPT_STATEMENT = 2_000;
+
   private final ChangeClock clock;
   private final OptionalColumns columns;
   private final String name;
@@ -48,7 +51,8 @@ final class SqliteRows implements RowWriter {
 
   private final FieldValues values;
   private final RestWriter rest;
-  private final PreparedStatement upsert;
+  private final String upsertSql;
+  private PreparedStatement upsert;
   private final PreparedStatement delete;
   private long lastMicros = -1;
   private String lastChangeTime = "";
@@ -65,7 +69,8 @@ final class SqliteRows implements RowWriter {
     this.fields = shape.fields();
     this.values = shape.newValues(SqliteValues.INSTANCE);
     this.rest = new RestWriter(SqliteValues.INSTANCE, shape);
-    this.upsert = connection.prepareStatement(upsertSql(shape));
+    this.upsertSql = upsertSql(shape);
+    this.upsert = connection.prepareStatement(upsertSql);
     PreparedStatement second;
     try {
       second = connection.prepareStatement(deleteSql());
@@ -162,6 +167,11 @@ final class SqliteRows implements RowWriter {
       // After an error, the statements still hold the rows that were not run.
       upsert.clearBatch();
       delete.clearBatch();
+    }
+    if (rows.size() > MOST_ROWS_OF_KEPT_STATEMENT) {
+      try (PreparedStatement large = upsert) {
+        upsert = large.getConnection().prepareStatement(upsertSql);
+      }
     }
   }
 

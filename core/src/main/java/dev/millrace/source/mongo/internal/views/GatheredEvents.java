@@ -3,12 +3,13 @@ package dev.millrace.source.mongo.internal.views;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.source.mongo.internal.views.plan.View;
-import dev.millrace.source.mongo.internal.views.query.InputChanges;
 import dev.millrace.source.mongo.internal.views.query.KeyChanges;
 import dev.millrace.source.mongo.internal.views.query.ViewQueries;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -18,12 +19,15 @@ import java.util.concurrent.TimeUnit;
 final class GatheredEvents {
   private static final long MAX_BYTES = 2 << 20;
 
+  /** All views share an event, but each has keys of its own. So a view takes few at a time. */
+  private static final int EVENTS_AT_ONCE = 2_000;
+
   /** Far less than the five minutes for which MongoDB knows former keys. */
   private static final long LONGEST_WAIT_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final View view;
   private final ViewRules rules;
-  private final List<Change.Streamed> events = new ArrayList<>();
+  private List<Change.Streamed> events = new ArrayList<>();
   private long bytes;
   private long beganAt;
 
@@ -32,25 +36,40 @@ final class GatheredEvents {
     this.rules = rules;
   }
 
-  void add(List<Change.Streamed> reply) {
+  void add(DecodedReply reply) {
     beganAt = events.isEmpty() ? rules.nanoTime() : beganAt;
-    if (events.addAll(reply.stream().filter(this::mayAffectView).toList())) {
-      // One event keeps its whole reply in memory.
-      bytes += reply.stream().mapToLong(it -> it.event().raw().length()).sum();
+    int before = events.size();
+    Map<DecodedReply.Write, Boolean> affectsView = new HashMap<>();
+    for (int i = 0; i < reply.events().size(); i++) {
+      Change.Streamed event = reply.events().get(i);
+      if (event instanceof Change.OnDocument
+          ? affectsView.computeIfAbsent(reply.write(i), this::affectsRows)
+          : needsSnapshot(event)) {
+        events.add(event);
+      }
     }
+    // One event keeps its whole reply in memory.
+    bytes += events.size() > before ? reply.bytes() : 0;
   }
 
-  private boolean mayAffectView(Change.Streamed event) {
+  private boolean affectsRows(DecodedReply.Write write) {
     return view.inputs().stream()
-        .anyMatch(input ->
-            event instanceof Change.OnDocument
-                ? event.namespace().equals(view.collectionOf(input))
-                    && rules.affectsRows(input, InputChanges.written(event))
-                : rules.needsSnapshot(event, view.collectionOf(input)));
+        .anyMatch(it ->
+            write.collection().equals(view.collectionOf(it))
+                && rules.affectsRows(it, write.paths()));
+  }
+
+  private boolean needsSnapshot(Change.Streamed event) {
+    return view.inputs().stream().anyMatch(it -> rules.needsSnapshot(event, view.collectionOf(it)));
   }
 
   boolean isEmpty() {
     return events.isEmpty();
+  }
+
+  /** Whether the view has not kept up with the replies, so that the stream should wait. */
+  boolean isFull() {
+    return events.size() > EVENTS_AT_ONCE;
   }
 
   boolean canWait() {
@@ -70,16 +89,19 @@ final class GatheredEvents {
   }
 
   /**
-   * Leaves the events of an unfinished cluster time here, unless they alone cannot wait.
+   * Takes the first events. Leaves those of an unfinished cluster time here, unless they alone
+   * cannot wait.
    *
    * @param frontier all events before it were added
    */
   List<Change.Streamed> take(long frontier) {
+    List<Change.Streamed> first = events.subList(0, Math.min(events.size(), EVENTS_AT_ONCE));
     List<Change.Streamed> finished =
-        events.stream().takeWhile(it -> !isUnfinished(it, frontier)).toList();
-    List<Change.Streamed> taken = finished.isEmpty() && !canWait() ? List.copyOf(events) : finished;
+        first.stream().takeWhile(it -> !isUnfinished(it, frontier)).toList();
+    List<Change.Streamed> taken = finished.isEmpty() && !canWait() ? List.copyOf(first) : finished;
     if (!taken.isEmpty()) {
-      events.subList(0, taken.size()).clear();
+      // A list that is only cleared would keep the capacity of the largest reply.
+      events = new ArrayList<>(events.subList(taken.size(), events.size()));
       bytes = 0;
       beganAt = rules.nanoTime();
     }

@@ -87,16 +87,23 @@ public final class ViewCheck {
                       unfollowed(view).isEmpty()
                           ? ""
                           : ", and for a change of %s the whole view".formatted(unfollowed(view)));
-          case Way.ByDifferences any ->
-              ": for a change of %s, MongoDB reads only the documents that it affects"
-                  .formatted(names(view, it -> true));
+          case Way.ByDifferences it ->
+              ": for a change of %s, MongoDB reads only the documents that it affects%s"
+                  .formatted(
+                      names(view, input -> true),
+                      it.needsAllGroups() ? ", and runs the later stages on all groups" : "");
           case Way.Whole it when views.topology() == Topology.SCANNED ->
               ": MongoDB computes all of it for each scan";
           case Way.Whole it ->
               ", because %s: MongoDB computes all of it %s, for at most a tenth of the time"
                   .formatted(it.reason(), occasions(view));
         };
-    return view.way().title() + how;
+    return view.way().title()
+        + how
+        + views
+            .abandonedBecause(view)
+            .map(it -> ". Millrace no longer reads it by differences, because " + it)
+            .orElse("");
   }
 
   private String occasions(View view) {

@@ -51,6 +51,11 @@ public final class ViewCodes implements CodeSection {
             "Millrace cannot find the rows or groups that a change affects, so it reads the whole view after a pause. It writes only the rows that differ.",
             "If it recurs for a large view, switch on pre-images, or correct the documents that the message describes."),
         new Code(
+            "MR-VIEW-TOTALS",
+            Reaction.CONTINUES,
+            "Millrace has ceased to keep a view by differences, because its totals differed from the view, took too long to load, or met an unexpected error. It reads the view by group or whole, until the view is redefined or the process ends. The table stays right, but a change costs MongoDB more.",
+            "Create an index on the key of the view's `$group`, so that Millrace can read it by group. If loads take too long, raise MongoDB's `minSnapshotHistoryWindowInSeconds`. Otherwise please report the view's stages and indexes."),
+        new Code(
             "MR-VIEW-SLOW",
             Reaction.CONTINUES,
             "MongoDB needs more than 25 s for the row of one document. The row becomes a dead letter, and the other rows and views continue.",

@@ -9,9 +9,12 @@ import dev.millrace.source.mongo.internal.views.plan.Way;
 import dev.millrace.source.mongo.internal.views.query.KeyChanges;
 import dev.millrace.source.mongo.internal.views.query.KeyReads;
 import dev.millrace.source.mongo.internal.views.query.ServerTime;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory.Claim;
 import dev.millrace.source.mongo.internal.views.query.ViewQueries;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.source.mongo.internal.views.query.ViewWork;
+import dev.millrace.source.mongo.internal.views.remembered.Differences;
 import dev.millrace.source.mongo.internal.views.remembered.RememberedView;
 import java.util.List;
 import java.util.Optional;
@@ -22,8 +25,8 @@ import org.jspecify.annotations.Nullable;
  * Collects the changes of one view while its {@link ViewWork} is busy on another thread, or pauses.
  * Only the thread that reads the stream uses it.
  */
-final class ViewFollower {
-  /** Limits the memory of changes that wait. */
+final class ViewFollower implements AutoCloseable {
+  /** Limits the changes that wait, however large the heap is. */
   private static final int MAX_KEYS = 50_000;
 
   private static final int BACKLOG_OF_TOTALS = MAX_KEYS / 10;
@@ -37,7 +40,17 @@ final class ViewFollower {
   private final ViewBudget.Account account;
   private final ViewRules rules;
   private final GatheredEvents gathered;
+  private final Claim memory;
+
+  /** Counts the rows of a step until they are in a batch. */
+  private final Claim ofRows;
+
   private KeyChanges waiting = new KeyChanges();
+
+  /** The changes of the round that has not ended. */
+  private KeyChanges handedOver = new KeyChanges();
+
+  private boolean exceedsMemory;
   private boolean isRunning;
   private boolean awaitsEndOfTime;
 
@@ -68,42 +81,85 @@ final class ViewFollower {
     this.remembered = remembered;
     this.account = budget.open();
     this.rules = rules;
+    this.memory = rules.memory().claim(ViewMemory.Use.CHANGES);
+    this.ofRows = rules.memory().claim(ViewMemory.Use.BUFFERS);
     this.gathered = new GatheredEvents(view, rules);
   }
 
-  void add(List<Change.Streamed> events) {
-    gathered.add(events);
+  void add(DecodedReply reply) {
+    gathered.add(reply);
   }
 
-  private void readKeys(KeyReads reads, long frontier) {
+  /** Returns whether it has taken any event. */
+  private boolean readKeys(KeyReads reads, long frontier) {
     List<Change.Streamed> events = gathered.take(frontier);
     if (events.isEmpty()) {
-      return;
+      return false;
     }
     long last = events.getLast().event().clusterTime();
     dividedTime = gathered.isUnfinished(events.getLast(), frontier) ? last : dividedTime;
-    boolean needsKeys =
-        remembered == null
-            || view.way() instanceof Way.ByDifferences
-            || (remembered.needsChanges() && ClusterTime.isAfter(last, remembered.covers()));
-    long before = ServerTime.nanosOfThisThread();
-    waiting.add(view, events, needsKeys, reads, rules);
-    long workNanos = ServerTime.nanosOfThisThread() - before;
-    account.charge(workNanos);
-    meter.count(workNanos);
-    if (isFull() && !(view.way() instanceof Way.ByRow)) {
-      waiting.affectAll("");
+    if (isCovered(waiting.until)) {
+      waiting.keepOnlyTimes();
     }
+    if (waiting.affectsAllBecause != null || isCovered(last)) {
+      waiting.noteEvent(events.getFirst().event().clusterTime());
+      waiting.noteEvent(last);
+    } else {
+      boolean needsKeys =
+          remembered == null
+              || view.way() instanceof Way.ByDifferences
+              || remembered.needsChanges();
+      long before = ServerTime.nanosOfThisThread();
+      waiting.add(view, events, needsKeys, reads, rules);
+      long workNanos = ServerTime.nanosOfThisThread() - before;
+      account.charge(workNanos);
+      meter.count(workNanos);
+    }
+    countMemory();
+    if (!(view.way() instanceof Way.ByRow) && (hasTooManyKeys() || isBurst())) {
+      affectAll(last, "");
+      differences().ifPresent(it -> it.noteBurst(last));
+    }
+    return true;
+  }
+
+  /** Whether a whole read reflects the events up to this time. */
+  private boolean isCovered(long time) {
+    return remembered != null && !ClusterTime.isAfter(time, remembered.covers());
+  }
+
+  /** Whether so many documents have changed that a whole read is cheaper than their differences. */
+  private boolean isBurst() {
+    return !waiting.keys().isEmpty()
+        && differences()
+            .filter(
+                it -> waiting.keys().size() + handedOver.keys().size() > it.mostDocumentsOfRound())
+            .isPresent();
+  }
+
+  private Optional<Differences> differences() {
+    return remembered == null ? Optional.empty() : remembered.differences();
+  }
+
+  private void countMemory() {
+    exceedsMemory = !memory.hold(waiting.bytes() + handedOver.bytes());
   }
 
   /** Notes that any row may have changed at this time. */
   void affectAll(long time, String reason) {
     waiting.noteEvent(time);
     waiting.affectAll(reason);
+    countMemory();
   }
 
+  /** Whether the stream must wait for this view. */
   boolean isFull() {
-    return waiting.keys.size() >= MAX_KEYS;
+    return hasTooManyKeys() || gathered.isFull();
+  }
+
+  /** The keys of one query may always wait, so that other views cannot stop this one. */
+  private boolean hasTooManyKeys() {
+    return waiting.keys().size() >= (exceedsMemory ? ViewQueries.MAX_IDS : MAX_KEYS);
   }
 
   boolean isRunning() {
@@ -117,18 +173,25 @@ final class ViewFollower {
 
   /** Adds the cost, and what the view does at present. Any thread may call it. */
   ViewState described(ViewState planned) {
-    String reason = wholeBecause();
-    return (reason.isEmpty() ? planned : planned.readWhole(reason)).with(Optional.of(meter.cost()));
+    return differences()
+        .map(it -> it.described(planned))
+        .orElse(planned)
+        .with(Optional.of(meter.cost()));
   }
 
   /** Returns the next step, for another thread; empty if one runs, or nothing is due. */
   Optional<Callable<Step>> nextStep(long streamTime, long frontier, KeyReads reads) {
+    boolean takesChanges = !isRunning && work.takesChanges();
+    if (takesChanges && !handedOver.isEmpty()) {
+      handedOver = new KeyChanges();
+      countMemory();
+    }
     boolean isReady =
-        !isRunning
-            && work.takesChanges()
+        takesChanges
             && (!rules.hasBudget() || hasBacklog() || account.allowsRound(paysPerChange()));
-    if (!gathered.isEmpty() && (isReady || !gathered.canWait())) {
-      readKeys(reads, frontier);
+    boolean hasMore = !gathered.isEmpty();
+    while (hasMore && !hasTooManyKeys() && (isReady || !gathered.canWait())) {
+      hasMore = readKeys(reads, frontier) && !gathered.isEmpty();
     }
     boolean isDivided =
         dividedTime != ClusterTime.NONE && !ClusterTime.isAfter(frontier, dividedTime);
@@ -140,30 +203,30 @@ final class ViewFollower {
       return Optional.empty();
     }
     KeyChanges changes = handsOver ? waiting : new KeyChanges();
-    waiting = handsOver ? new KeyChanges() : waiting;
+    if (handsOver) {
+      handedOver = waiting;
+      waiting = new KeyChanges();
+    }
     workOpenSince = KeyChanges.earlier(workOpenSince, changes.since);
     isRunning = true;
     return Optional.of(() -> {
       long before = ServerTime.nanosOfThisThread();
       ViewWork.Result result = work.step(changes, streamTime);
+      ofRows.hold(result.bytes());
       return new Step(this, result, ServerTime.nanosOfThisThread() - before);
     });
   }
 
-  private String wholeBecause() {
-    return remembered == null ? "" : remembered.wholeBecause();
-  }
-
   private boolean paysPerChange() {
     return view.way() instanceof Way.ByRow
-        || (view.way() instanceof Way.ByDifferences && wholeBecause().isEmpty());
+        || differences().filter(Differences::expectsCheapRounds).isPresent();
   }
 
   /** Whether waiting would hold up the stream, or save nothing because a query is full. */
   private boolean hasBacklog() {
     return isFull()
-        || (view.way() instanceof Way.ByRow && waiting.keys.size() >= ViewQueries.MAX_IDS)
-        || (view.way() instanceof Way.ByDifferences && waiting.keys.size() >= BACKLOG_OF_TOTALS);
+        || (view.way() instanceof Way.ByRow && waiting.keys().size() >= ViewQueries.MAX_IDS)
+        || (view.way() instanceof Way.ByDifferences && waiting.keys().size() >= BACKLOG_OF_TOTALS);
   }
 
   /**
@@ -177,6 +240,7 @@ final class ViewFollower {
     if (remembered != null) {
       remembered.recent().sentAfter(previous);
     }
+    ofRows.hold(0);
     isRunning = false;
     workOpenSince = work.openSince();
   }
@@ -200,5 +264,22 @@ final class ViewFollower {
       deliveredRead = remembered.covers();
     }
     return deliveredRead;
+  }
+
+  /**
+   * @param frontier all events before it were added
+   */
+  void noteFrontier(long frontier) {
+    if (frontier != ClusterTime.NONE) {
+      differences()
+          .ifPresent(
+              it -> it.noteApplied(ClusterTime.before(KeyChanges.earlier(openSince(), frontier))));
+    }
+  }
+
+  @Override
+  public void close() {
+    memory.close();
+    ofRows.close();
   }
 }

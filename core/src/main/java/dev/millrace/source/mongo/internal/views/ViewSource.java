@@ -26,7 +26,6 @@ import dev.millrace.source.mongo.internal.views.query.ResolvedViews;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.source.mongo.internal.views.query.ViewWork;
 import dev.millrace.source.mongo.internal.views.remembered.RememberedViews;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -231,8 +230,8 @@ public final class ViewSource extends ViewStream {
 
   private void readStream(long waitMillis) {
     Batch reply = super.poll(waitMillis);
-    List<Change.Streamed> events = new ArrayList<>();
-    reply.changes().forEachRemaining(events::add);
+    DecodedReply decoded = new DecodedReply(reply);
+    List<Change.Streamed> events = decoded.events();
     if (System.nanoTime() - checkedAt > CHECK_DEFINITIONS_EVERY
         || !events.stream().allMatch(Change.OnDocument.class::isInstance)) {
       views.requireCurrent(client);
@@ -243,7 +242,7 @@ public final class ViewSource extends ViewStream {
     nothingOpenAt = openSince() == KeyChanges.NONE_OPEN ? streamReadAt : nothingOpenAt;
     if (!events.isEmpty()) {
       lastEvent = Landmark.of(events.getLast().event());
-      followers.forEach(it -> it.add(events));
+      followers.forEach(it -> it.add(decoded));
     }
     position.read(reply, lastEvent == null ? ClusterTime.NONE : lastEvent.time());
     sourceTime = reply.sourceTime();
@@ -283,6 +282,7 @@ public final class ViewSource extends ViewStream {
     if (ended != null) {
       ended.follower().stepEnded(ended, position.last());
     }
+    followers.forEach(it -> it.noteFrontier(position.frontier()));
     long openSince = rules.holdsPositionAt(openSince());
     return new ViewBatch(
         new ViewChanges(
@@ -336,6 +336,7 @@ public final class ViewSource extends ViewStream {
       remembered.keepForRestart(stored, opened(), position.last());
     }
     threads.shutdownNow();
+    followers.forEach(ViewFollower::close);
     super.close();
     MongoClients.closePromptly(this::disconnect);
   }

@@ -4,30 +4,38 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
-import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.IndexOptions;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.Updates;
 import dev.millrace.internal.views.ViewState;
 import dev.millrace.lab.Lab;
+import dev.millrace.model.CopyState;
+import dev.millrace.source.PrivateFields;
+import dev.millrace.source.Scanning;
+import dev.millrace.source.Source;
+import dev.millrace.source.StartFrom;
+import dev.millrace.source.Views;
+import dev.millrace.source.mongo.ViewOpener;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.View;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.NeedsServers;
-import dev.millrace.testing.Origin;
 import dev.millrace.testing.SystemTest;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,55 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** What random totals do not show: costs, unusual ids and numbers, and the states in between. */
 @NeedsServers
 @SystemTest
-class DifferencesTest {
-  private static final String TOTAL =
-      "{$group: {_id: null, sum: {$sum: '$v'}, mean: {$avg: '$v'}}}";
-
-  private final Origin origin = new Origin(Lab.mongo(), Lab.freshName("differences"));
-  private final MongoDatabase database = origin.database();
-  private final MongoCollection<BsonDocument> orders =
-      database.getCollection("orders", BsonDocument.class);
-
-  @AfterEach
-  void dropDatabase() {
-    origin.close();
-  }
-
-  private void insert(int from, int to, IntFunction<String> fields) {
-    orders.insertMany(
-        IntStream.range(from, to)
-            .mapToObj(i -> BsonDocument.parse("{_id: %d, %s}".formatted(i, fields.apply(i))))
-            .toList());
-  }
-
-  private ViewTables follow(String stages, ViewRules rules) {
-    database.createView("v", "orders", Bson.stages(BsonArray.parse("[" + stages + "]")));
-    return new ViewTables(database, List.of("v"), rules);
-  }
-
-  /** Changes one order, and returns how many documents or index keys MongoDB has read for that. */
-  private long costOfChange(int id, ViewTables tables) {
-    tables.catchUp();
-    orders.updateOne(Filters.eq(id), Updates.inc("v", 1));
-    return costOfCatchingUp(tables);
-  }
-
-  private long costOfCatchingUp(ViewTables tables) {
-    database.getCollection("system.profile").drop();
-    database.runCommand(BsonDocument.parse("{profile: 2}"));
-    tables.catchUp();
-    database.runCommand(BsonDocument.parse("{profile: 0}"));
-    assertThat(tables.difference()).isEmpty();
-    return database
-        .getCollection("system.profile")
-        .find(Filters.eq("command.aggregate", "orders"))
-        .into(new ArrayList<>())
-        .stream()
-        .mapToLong(
-            it -> Math.max(it.getInteger("docsExamined", 0), it.getInteger("keysExamined", 0)))
-        .sum();
-  }
-
+class DifferencesTest extends OrderTotals {
   @ParameterizedTest
   @ValueSource(
       strings = {
@@ -165,7 +125,9 @@ class DifferencesTest {
         follow("{$match: {paid: 1}}, " + group, new ViewRules.WithoutPauses())) {
       assertThat(costOfChange(1, tables)).isEqualTo(2);
       orders.createIndex(Indexes.ascending("paid", "v", "c"));
-      assertThat(costOfChange(2, tables)).isGreaterThan(30);
+      assertThat(costOfChange(2, tables)).isGreaterThanOrEqualTo(30);
+      // The next change loads the totals, unless a quiet time has come first.
+      costOfChange(2, tables);
       assertThat(costOfChange(2, tables)).isEqualTo(2);
     }
   }
@@ -449,6 +411,109 @@ class DifferencesTest {
       orders.drop();
       assertThat(tables.difference()).isEmpty();
       assertThat(tables.state().method()).isEqualTo("by differences");
+    }
+  }
+
+  @Test
+  void aLaterFilterSeesThatASparseIndexLacksADocument() {
+    orders.createIndex(Indexes.ascending("partner"), new IndexOptions().sparse(true));
+    insert(0, 50, i -> i < 5 ? "partner: " + i : "v: 1");
+    try (ViewTables tables =
+        follow(
+            "{$unset: 'password'}, {$match: {partner: {$exists: true}}}, {$count: 'n'}",
+            new ViewRules.WithoutPauses())) {
+      insert(50, 52, i -> i == 50 ? "partner: 7" : "v: 1");
+      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.state().method()).isEqualTo("by differences");
+    }
+  }
+
+  @Test
+  void aPipelineThatEndsOnceItHasCaughtUpLoadsNoTotalsAndWarnsOfNoIndex() {
+    insert(0, 3, i -> "v: 1");
+    database.createView(
+        "v", "orders", List.of(BsonDocument.parse("{$group: {_id: '$k', v: {$sum: '$v'}}}")));
+    ViewOpener opener =
+        new ViewOpener(
+            ViewTables.options(database, List.of("v"), PrivateFields.NONE),
+            Views.NONE,
+            false,
+            Scanning.NEVER.once(),
+            Optional.empty());
+    try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), CopyState.Edits.NONE)) {
+      assertThat(ViewState.of(source)).extracting(ViewState::method).containsExactly("by group");
+    }
+    assertThat(opener.check().findings()).allMatch(ViewOpener::describesWay);
+  }
+
+  @Test
+  void aTotalOfOneDocumentIsKeptByDifferences() {
+    insert(0, 3, i -> "v: 1");
+    origin.collection("lines").createIndex(Indexes.ascending("order"));
+    try (ViewTables tables =
+        follow(
+            "{$match: {_id: 1}}, {$lookup: {from: 'lines', localField: '_id', foreignField: 'order', as: 'l'}}, {$unwind: '$l'}, {$count: 'n'}",
+            new ViewRules.WithoutPauses())) {
+      origin.collection("lines").insertOne(BsonDocument.parse("{order: 1}"));
+      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.state().method()).isEqualTo("by differences");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", ", pipeline: [{$limit: 1}]"})
+  void aJoinWithSeveralMatchesDoesNotMatterToThePositionInAnother(String pipeline) {
+    insert(0, 20, i -> "v: 1, shop: " + i % 2);
+    origin
+        .collection("shops")
+        .insertMany(Bson.stages(BsonArray.parse("[{_id: 0, city: 'a'}, {_id: 1, city: 'b'}]")));
+    origin.collection("lines").insertMany(Bson.stages(BsonArray.parse("[{order: 1}, {order: 1}]")));
+    try (ViewTables tables =
+        follow(
+            "{$lookup: {from: 'lines', localField: '_id', foreignField: 'order', as: 'l'}}, {$lookup: {from: 'shops', localField: 'shop', foreignField: '_id', as: 's'%s}}, {$group: {_id: {$first: '$s.city'}, n: {$sum: {$size: '$l'}}}}"
+                .formatted(pipeline),
+            new ViewRules.WithoutPauses())) {
+      origin.collection("lines").insertOne(BsonDocument.parse("{order: 1}"));
+      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.state().method()).isEqualTo("by differences");
+    }
+  }
+
+  @Test
+  void aDocumentThatIsJoinedToOneOfFewGroupsCostsTheMatchesOfThatGroup() {
+    orders.createIndex(Indexes.ascending("k"));
+    insert(0, 400, i -> "k: " + i / 2);
+    MongoCollection<BsonDocument> reviews = origin.collection("reviews");
+    reviews.createIndex(Indexes.ascending("k"));
+    reviews.insertMany(
+        IntStream.range(0, 20_000).mapToObj(i -> Bson.of("k", new BsonInt32(i % 200))).toList());
+    try (ViewTables tables =
+        follow(
+            "{$group: {_id: '$k', n: {$sum: 1}}}, {$lookup: {from: 'reviews', localField: '_id', foreignField: 'k', as: 'r'}}, {$set: {r: {$size: '$r'}}}",
+            new ViewRules.WithoutPauses())) {
+      reviews.insertOne(Bson.of("k", Bson.ONE));
+      assertThat(profiled(tables::catchUp, tables).stream().mapToLong(OrderTotals::examined).sum())
+          .isBetween(100L, 1_000L);
+    }
+  }
+
+  @Test
+  void theViewItselfRunsInPlaceOfAJoinThatIsSlowerForGroups() {
+    ViewRules impatient =
+        new ViewRules.WithoutPauses() {
+          @Override
+          public Duration limitOfLaterJoins(long wholeNanos) {
+            return Duration.ofMillis(1);
+          }
+        };
+    insert(0, 2_000, i -> "v: 1");
+    try (ViewTables tables =
+        follow(
+            "{$group: {_id: '$_id', v: {$sum: '$v'}}}, {$set: {k: {$add: ['$_id', 1]}}}, {$lookup: {from: 'orders', localField: 'k', foreignField: '_id', as: 'next'}}, {$group: {_id: null, v: {$sum: {$first: '$next.v'}}}}",
+            impatient)) {
+      costOfChange(7, tables);
+      assertThat(tables.state().description()).contains("joins its groups more slowly");
+      assertThat(tables.abandonedTotals()).isEmpty();
     }
   }
 

@@ -128,6 +128,14 @@ class RandomViewsTest {
           }
         }
         assertThat(tables.delivered).isPositive();
+        // Whole reads would hide wrong totals, and a check that finds right ones wrong.
+        Optional<String> abandoned =
+            tables.abandonedTotals().stream()
+                .filter(it -> it.contains("differed") || it.contains("unexpected"))
+                .findFirst();
+        if (abandoned.isPresent()) {
+          return abandoned.map(it -> it + " in " + shop.definitions);
+        }
         return views.stream()
             .filter(it -> !tables.compared(it).keySet().equals(tables.table(it).keySet()))
             .map(it -> "verify expects other ids in " + shop.definitions.get(it))

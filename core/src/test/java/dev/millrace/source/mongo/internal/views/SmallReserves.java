@@ -34,7 +34,7 @@ class SmallReserves extends ViewRules.WithoutPauses {
   }
 
   @Override
-  public boolean followsLaterJoins(long groups) {
+  public boolean followsLaterJoins(long groups, long searchNanos, long joinNanos) {
     return groups % 2 == 0;
   }
 

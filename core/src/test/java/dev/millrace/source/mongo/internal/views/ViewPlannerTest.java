@@ -145,7 +145,14 @@ class ViewPlannerTest {
           {$group: {_id: {$year: {date: '$at', timezone: '$zone'}}}} | by differences, or whole
           {$group: {_id: null}} | by differences, or whole
           BUYER, {$group: {_id: {c: '$customer', n: '$buyer.name'}}} | by differences, or whole
-          {$group: {_id: '$a', b: {$last: '$b'}}}, {$group: {_id: '$b'}} | a second $group
+          {$group: {_id: '$a', b: {$last: '$b'}}}, {$group: {_id: '$b'}} | uses $last (write $max instead
+          {$group: {_id: '$a', b: {$first: '$b'}}}, {$sort: {b: 1}}, {$limit: 3} | whole: its $group uses $first (write $max instead
+          {$group: {_id: '$a', b: {$push: '$b'}}}, {$limit: 3} | uses $push (write $addToSet instead
+          {$bucket: {groupBy: '$a', boundaries: [0, 1], output: {b: {$stdDevPop: '$b'}}}} | its $bucket uses $stdDevPop
+          {$sort: {a: 1, _id: 1}}, {$limit: 5000} | no $limit of up to 1,000
+          {$unwind: '$a'}, {$sort: {a: 1, _id: 1}}, {$limit: 5} | a $unwind before its $limit
+          {$sort: {a: 1, _id: 1}}, {$match: {b: 1}}, {$limit: 5} | move the $sort after it
+          {$lookup: {from: 'lines', pipeline: [], as: 'all'}}, {$sortByCount: '$a'}, {$limit: 3} | does not compare two stored fields
           {$group: {_id: null, a: {$first: '$a'}}} | whole: its $group
           {$group: {_id: '$a'}}, {$group: {_id: '$b'}} | by differences, or whole
           {$unwind: '$a'}, {$sortByCount: '$a'}, {$limit: 3}, BUYER | by differences, or whole

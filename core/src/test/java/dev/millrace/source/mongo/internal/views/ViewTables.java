@@ -39,6 +39,7 @@ import dev.millrace.source.mongo.internal.connection.RequestTimes;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.source.mongo.internal.snapshot.MongoSnapshotSource;
 import dev.millrace.source.mongo.internal.views.plan.Topology;
+import dev.millrace.source.mongo.internal.views.query.AbandonedTotals;
 import dev.millrace.source.mongo.internal.views.query.ResolvedViews;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.time.Duration;
@@ -111,8 +112,7 @@ final class ViewTables implements AutoCloseable {
     this.database = database;
     this.rules = rules;
     options = options(database, names, PrivateFields.NONE);
-    request = request(options, Views.NONE, Topology.REPLICA_SET);
-    request.withoutDifferences().addAll(usesDifferences ? List.of() : options.scope().named());
+    request = request(options, Views.NONE, Topology.REPLICA_SET, usesDifferences);
     open(new StartFrom.Now());
     position = source.opened();
     snapshotAll();
@@ -127,13 +127,19 @@ final class ViewTables implements AutoCloseable {
 
   static ResolvedViews.Request request(
       MongoSourceOptions options, Views configured, Topology topology) {
+    return request(options, configured, topology, true);
+  }
+
+  private static ResolvedViews.Request request(
+      MongoSourceOptions options, Views configured, Topology topology, boolean usesDifferences) {
     return new ResolvedViews.Request(
         options,
         configured,
         topology,
         Duration.ofMinutes(1),
         ConcurrentHashMap.newKeySet(),
-        ConcurrentHashMap.newKeySet());
+        usesDifferences,
+        new AbandonedTotals());
   }
 
   /** The cluster time at which a remembered view was last read whole. */
@@ -146,8 +152,12 @@ final class ViewTables implements AutoCloseable {
 
   /** What the status says of the first view. */
   ViewState state() {
+    return states().getFirst();
+  }
+
+  List<ViewState> states() {
     source.checked(new ViewCheck(Lab.mongo().client(), views).states());
-    return source.viewStates().getFirst();
+    return source.viewStates();
   }
 
   /** Asks as the check of a sweep does, which reads the view again. */
@@ -155,6 +165,25 @@ final class ViewTables implements AutoCloseable {
     snapshots.find(
         new CopySource.Wanted(
             new Namespace(database.getName(), view), List.of(id), snapshots.now(), false, true));
+  }
+
+  /** Asks for rows as a repair does, and writes them. */
+  void repair(String view, List<BsonValue> ids) {
+    Outcome outcome =
+        snapshots.find(
+            new CopySource.Wanted(
+                new Namespace(database.getName(), view), ids, snapshots.now(), false, false));
+    ids.forEach(it -> table(view).remove(CanonicalKey.of(it)));
+    ((Outcome.Rows) outcome)
+        .rows()
+        .forEach(it -> table(view).put(CanonicalKey.of(it.id()), decoded(it.document())));
+  }
+
+  /** The reason for each view that is no longer kept by differences. */
+  List<String> abandonedTotals() {
+    return views.usable().values().stream()
+        .flatMap(it -> views.abandonedBecause(it).stream())
+        .toList();
   }
 
   Position position() {

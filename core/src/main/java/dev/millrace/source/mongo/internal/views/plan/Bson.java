@@ -56,7 +56,7 @@ public final class Bson {
   }
 
   /** The arguments of an operator. MongoDB allows a single one without the array around it. */
-  static List<BsonValue> arguments(BsonValue expression) {
+  public static List<BsonValue> arguments(BsonValue expression) {
     BsonValue operand = body(expression.asDocument());
     return operand.isArray() ? operand.asArray() : List.of(operand);
   }

@@ -21,7 +21,7 @@ public sealed interface DividedStages {
       List<BsonDocument> before, BsonValue key, BsonDocument accumulators, List<BsonDocument> after)
       implements DividedStages {
     private static final BsonDocument COUNTING = Bson.of("$sum", Bson.ONE);
-    private static final Set<String> REVERSIBLE = Bson.operators("sum avg min max addToSet");
+    static final Set<String> REVERSIBLE = Bson.operators("sum avg min max addToSet");
 
     /** Returns empty unless each field has an {@code Accumulator}. */
     static Optional<Grouping> of(List<BsonDocument> stages) {

@@ -56,7 +56,7 @@ public record Fields(boolean others, Map<String, Fields> named) {
   }
 
   /** Whether both sets have some value. A mere count is none. */
-  boolean overlaps(Fields other) {
+  public boolean overlaps(Fields other) {
     return (others && other.others)
         || Stream.concat(named.keySet().stream(), other.named.keySet().stream())
             .anyMatch(name -> !name.equals(OF_COUNT) && child(name).overlaps(other.child(name)));

@@ -34,7 +34,7 @@ public final class References {
         : Optional.empty();
   }
 
-  static Fields ofExpression(BsonValue expression) {
+  public static Fields ofExpression(BsonValue expression) {
     return switch (expression) {
       case BsonString text ->
           field(text).map(it -> Fields.NONE.with(it, Fields.ALL)).orElse(Fields.NONE);

@@ -95,7 +95,7 @@ public final class ViewPlanner {
     View plain = choose(allowsDifferences);
     View view =
         allowsDifferences && plain.way() instanceof Way.Whole
-            ? byDifferences(plain).orElse(plain)
+            ? byDifferences(plain).orElseGet(() -> withObstacleToDifferences(plain))
             : plain;
     FieldTrace.noteUsedFields(flow);
     if (view.isTimed() || !facts.reasonsForWhole.isEmpty()) {
@@ -119,10 +119,7 @@ public final class ViewPlanner {
     if (stages == null || grouping.filter(this::listsValuesOfIndex).isPresent()) {
       return Optional.empty();
     }
-    ViewReader ofBefore = new ViewReader(catalog);
-    ofBefore.read(
-        name.collection(), new Views.Definition(flow.input().collection, stages.before()));
-    if (!ofBefore.reasonsAgainstRows.isEmpty()) {
+    if (!reasonsAgainstRowsOf(stages.before()).isEmpty()) {
       return Optional.empty();
     }
     List<Input> inputs =
@@ -168,17 +165,24 @@ public final class ViewPlanner {
                 index -> Bson.reference(index.getDocument("key").getFirstKey()).equals(it.key()));
   }
 
-  /** Names the usual reason why a top list is read whole, which users can easily remove. */
-  private String obstacleToTopList(Step step) {
-    int index = steps.indexOf(step);
-    boolean followsOpenSort =
-        index > 0
-            && steps.get(index - 1).written().get("$sort") instanceof BsonDocument keys
-            && !keys.containsKey("_id");
-    boolean sortsDocuments = steps.stream().noneMatch(it -> it.name().equals("$group"));
-    return step.name().equals("$limit") && followsOpenSort && sortsDocuments
-        ? ", and its $sort lacks _id"
-        : "";
+  /** The stage that rules out the other ways, such as a $limit, is often not the one to change. */
+  private View withObstacleToDifferences(View whole) {
+    if (topology != Topology.REPLICA_SET || whole.isTimed() || !facts.reasonsForWhole.isEmpty()) {
+      return whole;
+    }
+    return ObstaclesToDifferences.in(written())
+        .or(() ->
+            reasonsAgainstRowsOf(written().subList(0, DividedStages.firstOfSeveral(written())))
+                .stream()
+                .findFirst())
+        .map(it -> whole.readBy(new Way.Whole(it, false)))
+        .orElse(whole);
+  }
+
+  private List<String> reasonsAgainstRowsOf(List<BsonDocument> firstStages) {
+    ViewReader reader = new ViewReader(catalog);
+    reader.read(name.collection(), new Views.Definition(flow.input().collection, firstStages));
+    return reader.reasonsAgainstRows;
   }
 
   private View choose(boolean allowsDifferences) {
@@ -203,8 +207,7 @@ public final class ViewPlanner {
     Optional<Step> other =
         multiDocumentSteps.stream().filter(it -> !it.name().equals("$group")).findFirst();
     if (other.isPresent()) {
-      return whole(
-          "it has the stage " + other.get().name() + obstacleToTopList(other.get()), false);
+      return whole("it has the stage " + other.get().name(), false);
     }
     return multiDocumentSteps.size() == 1
         ? byGroup(steps.indexOf(multiDocumentSteps.getFirst()), allowsDifferences)

@@ -38,7 +38,14 @@ public sealed interface Way {
       Optional<GroupKey> key,
       List<Input> inputs,
       Way otherwise)
-      implements Way {}
+      implements Way {
+    /** Whether a later stage, such as a second {@code $group}, gets every group in each round. */
+    public boolean needsAllGroups() {
+      return stages instanceof DividedStages.Grouping it
+          && topGroups.isEmpty()
+          && DividedStages.firstOfSeveral(it.after()) < it.after().size();
+    }
+  }
 
   /**
    * Millrace reads the whole view after changes.

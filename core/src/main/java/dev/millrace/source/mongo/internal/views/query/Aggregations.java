@@ -21,6 +21,7 @@ import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.Topology;
 import dev.millrace.source.mongo.internal.views.plan.View;
 import dev.millrace.source.mongo.internal.views.plan.Way;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory.Claim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -47,13 +48,26 @@ public final class Aggregations {
   public static final int PLAN_KILLED = 175;
 
   /** More than fit into a reply, so that the server sees the end and closes the cursor. */
-  private static final int BATCH_ROWS = 1_000_000;
+  private static final int ALL_ROWS = 1_000_000;
+
+  /** The size of a first reply, whose documents tell how many fit into the next. */
+  private static final int FIRST_ROWS = 101;
+
+  /** Limits the harm of first documents that are much smaller than the later ones. */
+  private static final int GROWTH_OF_REPLIES = 16;
+
+  private static final long LARGEST_REPLY_BYTES = 4 << 20;
+
+  /** The driver has a reply in a buffer of its own too. */
+  private static final int COPIES_OF_REPLY = 2;
 
   private static final int WIRE_VERSION_OF_8 = 25;
 
   private final MongoClient client;
   private final ResolvedViews views;
   private final Duration limit;
+
+  private final int firstRows;
 
   /**
    * @param exactlyAt the cluster time that the whole result shows; 0 if there is none
@@ -66,6 +80,11 @@ public final class Aggregations {
    * @param limit how long MongoDB may work for one query. The client must wait longer than that.
    */
   public Aggregations(MongoClient client, ResolvedViews views, Duration limit) {
+    this(client, views, limit, FIRST_ROWS);
+  }
+
+  private Aggregations(MongoClient client, ResolvedViews views, Duration limit, int firstRows) {
+    this.firstRows = firstRows;
     this.client = client;
     this.views = views;
     this.limit = limit;
@@ -75,8 +94,15 @@ public final class Aggregations {
     return limit;
   }
 
-  Aggregations limitedTo(Duration shorter) {
-    return shorter.compareTo(limit) < 0 ? new Aggregations(client, views, shorter) : this;
+  public Aggregations limitedTo(Duration shorter) {
+    return shorter.compareTo(limit) < 0
+        ? new Aggregations(client, views, shorter, firstRows)
+        : this;
+  }
+
+  /** For queries that return about this many small documents, which one reply can hold. */
+  public Aggregations expecting(int rows) {
+    return new Aggregations(client, views, limit, Math.max(FIRST_ROWS, rows + 1));
   }
 
   public List<BsonDocument> indexesOf(Namespace collection) {
@@ -157,7 +183,8 @@ public final class Aggregations {
       BsonDocument concern,
       boolean readsAll,
       Consumer<RawValue> each) {
-    return read(on, command(new BsonString(on.collection()), pipeline, concern), readsAll, each);
+    BsonDocument command = command(new BsonString(on.collection()), pipeline, concern);
+    return read(on, readsAll ? command : withFirstRows(command, ALL_ROWS), readsAll, each);
   }
 
   /** Runs stages on documents that need not be stored any more. */
@@ -187,15 +214,20 @@ public final class Aggregations {
     BsonDocument command =
         Bson.of("aggregate", on)
             .append("pipeline", new BsonArray(pipeline))
-            .append("cursor", Bson.of("batchSize", new BsonInt32(BATCH_ROWS)))
             .append("allowDiskUse", BsonBoolean.TRUE)
             .append("maxTimeMS", new BsonInt64(limit.toMillis()));
-    return concern.isEmpty() ? command : command.append("readConcern", concern);
+    return withFirstRows(
+        concern.isEmpty() ? command : command.append("readConcern", concern), firstRows);
+  }
+
+  private static BsonDocument withFirstRows(BsonDocument command, int rows) {
+    return command.append("cursor", Bson.of("batchSize", new BsonInt32(rows)));
   }
 
   private Read read(Namespace on, BsonDocument command, boolean readsAll, Consumer<RawValue> each) {
     MongoDatabase database = client.getDatabase(on.database());
-    try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION)) {
+    try (ClientSession session = client.startSession(MongoClients.PLAIN_SESSION);
+        Claim memory = ViewMemory.OF_PROCESS.claim(ViewMemory.Use.BUFFERS)) {
       RawReply reply = ServerTime.counting(client, () -> RawReply.run(database, session, command));
       long exactlyAt = reply.atClusterTime;
       if (reply.cursorId != 0 && !readsAll) {
@@ -203,19 +235,31 @@ public final class Aggregations {
         return new Read(exactlyAt, reply.readAt(), false);
       }
       while (true) {
-        for (ReplyOffsets offsets = new ReplyOffsets(reply); offsets.hasNext(); ) {
+        memory.hold((long) COPIES_OF_REPLY * reply.bytes.length);
+        long rows = 0;
+        for (ReplyOffsets offsets = new ReplyOffsets(reply); offsets.hasNext(); rows++) {
           int at = offsets.next();
           try {
             each.accept(RawValue.document(reply.bytes, at, BsonBytes.readInt32(reply.bytes, at)));
-          } catch (AffectedRowsUnknownException e) {
-            RawReply.run(database, session, ReadCommands.killCursor(on, reply.cursorId));
+          } catch (RuntimeException e) {
+            if (reply.cursorId != 0) {
+              RawReply.run(database, session, ReadCommands.killCursor(on, reply.cursorId));
+            }
             throw e;
           }
         }
         if (reply.cursorId == 0) {
           return new Read(exactlyAt, reply.readAt(), true);
         }
-        BsonDocument more = ReadCommands.more(on, reply.cursorId, BATCH_ROWS);
+        long nextBytes = Math.min(LARGEST_REPLY_BYTES, memory.room() / COPIES_OF_REPLY);
+        int nextRows =
+            Math.clamp(
+                rows
+                    * Math.min(nextBytes, (long) GROWTH_OF_REPLIES * reply.bytes.length)
+                    / reply.bytes.length,
+                1,
+                ALL_ROWS);
+        BsonDocument more = ReadCommands.more(on, reply.cursorId, nextRows);
         reply = ServerTime.counting(client, () -> RawReply.run(database, session, more));
       }
     }
@@ -249,8 +293,8 @@ public final class Aggregations {
       pipeline.addFirst(Bson.of("$match", ViewQueries.withIds(List.of())));
     }
     BsonDocument command =
-        command(new BsonString(view.root().collection()), pipeline, new BsonDocument())
-            .append("cursor", Bson.of("batchSize", new BsonInt32(0)));
+        withFirstRows(
+            command(new BsonString(view.root().collection()), pipeline, new BsonDocument()), 0);
     Optional.ofNullable(view.query().collation()).ifPresent(it -> command.append("collation", it));
     try {
       read(view.root(), command, false, row -> {});

@@ -60,7 +60,7 @@ public final class GroupParts implements Parts {
 
   @Override
   public void add(KeyChanges changes) {
-    for (KeyChanges.Key key : changes.keys) {
+    for (KeyChanges.Key key : changes.keys()) {
       if (key.input().link == null) {
         documents.add(key.fields());
       } else {

@@ -21,7 +21,8 @@ import org.bson.BsonValue;
  */
 public final class IndexCover {
   /** Matches every document, but no index can tell that, so MongoDB reads the documents. */
-  static final BsonDocument FETCHED = BsonDocument.parse("{__millrace_absent: {$exists: false}}");
+  public static final BsonDocument FETCHED =
+      BsonDocument.parse("{__millrace_absent: {$exists: false}}");
 
   /** MongoDB can choose another plan as the data changes. */
   private static final long PLAN_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -60,25 +61,33 @@ public final class IndexCover {
   public List<BsonDocument> stages() {
     List<BsonDocument> present = candidates(view, aggregations);
     if (!present.equals(indexes) || System.nanoTime() - explainedAt > PLAN_NANOS) {
-      stages = present.isEmpty() ? List.of() : List.of(stageFor(aggregations.explain(view)));
+      stages = present.isEmpty() ? List.of() : stagesFor(aggregations.explain(view));
       indexes = present;
       explainedAt = System.nanoTime();
     }
     return stages;
   }
 
-  private BsonDocument stageFor(BsonDocument explained) {
+  private List<BsonDocument> stagesFor(BsonDocument explained) {
     BsonValue plan = valuesOf("winningPlan", explained).findFirst().orElse(BsonNull.VALUE);
     List<BsonValue> steps = valuesOf("stage", plan).toList();
     BsonDocument nulls = new BsonDocument();
+    // A plan for one document, such as EXPRESS_IXSCAN, has the pattern as a text, and fetches.
     valuesOf("keyPattern", plan)
+        .filter(BsonValue::isDocument)
         .flatMap(it -> it.asDocument().keySet().stream())
         .filter(it ->
             !it.startsWith("$") && !view.inputs().getFirst().used.at(FieldPath.of(it)).isNone())
         .forEach(it ->
             nulls.put(it, Bson.of("$ifNull", Bson.array(Bson.reference(it), BsonNull.VALUE))));
     boolean fetches = nulls.isEmpty() || steps.contains(new BsonString("FETCH"));
-    return fetches ? Bson.of("$match", FETCHED) : Bson.of("$set", nulls);
+    if (fetches) {
+      return List.of(Bson.of("$match", FETCHED));
+    }
+    // MongoDB moves later filters to the front, where they still see that a field is missing. A
+    // sparse or a partial index can then answer $exists.
+    BsonValue filter = valuesOf("parsedQuery", explained).findFirst().orElse(new BsonDocument());
+    return List.of(Bson.of("$match", filter), Bson.of("$set", nulls));
   }
 
   private static Stream<BsonValue> valuesOf(String field, BsonValue in) {

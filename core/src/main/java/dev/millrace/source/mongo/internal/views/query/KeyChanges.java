@@ -2,10 +2,13 @@ package dev.millrace.source.mongo.internal.views.query;
 
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.views.plan.Input;
 import dev.millrace.source.mongo.internal.views.plan.View;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
@@ -19,9 +22,48 @@ public final class KeyChanges {
   public static final long NONE_OPEN = -1;
 
   /** The former or present {@linkplain Input#keys keys} of a changed document. */
-  public record Key(Input input, BsonDocument fields) {}
+  public static final class Key {
+    /** The heap for its objects, and for its entry in a set. */
+    private static final int OVERHEAD_BYTES = 96;
 
-  public final Set<Key> keys = new LinkedHashSet<>();
+    private final Input input;
+
+    /** Decoded, the fields would take three times the heap. */
+    private final byte[] encoded;
+
+    Key(Input input, BsonDocument fields) {
+      this.input = input;
+      this.encoded = RawValue.of(fields).bytes();
+    }
+
+    public Input input() {
+      return input;
+    }
+
+    public BsonDocument fields() {
+      return ExactBson.document(RawValue.document(encoded, 0, encoded.length));
+    }
+
+    @Override
+    public boolean equals(@Nullable Object other) {
+      return other instanceof Key it
+          && input.equals(it.input)
+          && Arrays.equals(encoded, it.encoded);
+    }
+
+    @Override
+    public int hashCode() {
+      // Arrays.hashCode gives many consecutive numbers and ObjectIds the same value.
+      int hash = 0;
+      for (byte each : encoded) {
+        hash = 257 * hash + each;
+      }
+      return hash;
+    }
+  }
+
+  private Set<Key> keys = new LinkedHashSet<>();
+  private long bytes;
 
   /** The cluster times of the first and the last event. */
   public long since = NONE_OPEN;
@@ -38,6 +80,15 @@ public final class KeyChanges {
     return ClusterTime.isAfter(a, b) ? b : a;
   }
 
+  public Set<Key> keys() {
+    return keys;
+  }
+
+  /** The heap that the keys take. */
+  public long bytes() {
+    return bytes;
+  }
+
   public boolean isEmpty() {
     return since == NONE_OPEN;
   }
@@ -48,8 +99,21 @@ public final class KeyChanges {
   }
 
   public void affectAll(String reason) {
-    keys.clear();
-    affectsAllBecause = Objects.requireNonNullElse(affectsAllBecause, reason);
+    String first = Objects.requireNonNullElse(affectsAllBecause, reason);
+    keepOnlyTimes();
+    affectsAllBecause = first;
+  }
+
+  /** For events whose effect on the rows is known already. */
+  public void keepOnlyTimes() {
+    // A cleared set would keep its table.
+    keys = new LinkedHashSet<>();
+    bytes = 0;
+    affectsAllBecause = null;
+  }
+
+  private void add(Key key) {
+    bytes += keys.add(key) ? Key.OVERHEAD_BYTES + key.encoded.length : 0;
   }
 
   /**
@@ -85,7 +149,7 @@ public final class KeyChanges {
       }
       try {
         if (affectsAllBecause == null) {
-          changes.keys(until).forEach(it -> keys.add(new Key(input, input.keysOf(it))));
+          changes.keys(until).forEach(it -> add(new Key(input, input.keysOf(it))));
         }
       } catch (AffectedRowsUnknownException e) {
         affectAll(e.reason());

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.views.query;
 
+import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.PrivateFingerprints;
@@ -22,6 +23,7 @@ import dev.millrace.source.mongo.internal.views.plan.Topology;
 import dev.millrace.source.mongo.internal.views.plan.UnsupportedViewException;
 import dev.millrace.source.mongo.internal.views.plan.View;
 import dev.millrace.source.mongo.internal.views.plan.ViewPlanner;
+import dev.millrace.source.mongo.internal.views.plan.Way;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -35,6 +37,7 @@ import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 
@@ -70,7 +73,7 @@ public final class ResolvedViews {
    * @param remembered the views that must be remembered whatever their stages are. The set must be
    *     thread-safe. {@code requireSingleRows} adds each view that turns out to have several rows
    *     for one root document.
-   * @param withoutDifferences the views that must take another way. {@code readByGroup} adds to it.
+   * @param usesDifferences false if no round would follow a load of totals, as in a comparison
    */
   public record Request(
       MongoSourceOptions options,
@@ -78,7 +81,8 @@ public final class ResolvedViews {
       Topology topology,
       Duration interval,
       Set<Namespace> remembered,
-      Set<Namespace> withoutDifferences) {}
+      boolean usesDifferences,
+      AbandonedTotals abandoned) {}
 
   /**
    * @throws com.mongodb.MongoException if the definitions cannot be read
@@ -93,18 +97,37 @@ public final class ResolvedViews {
     Catalog catalog = new Catalog(client.getDatabase(database()), expected);
 
     for (Namespace name : options.scope().named()) {
-      Views.Definition defined = request.configured().defined().get(name.collection());
       try {
-        View view =
-            new ViewPlanner(
-                    catalog, request.topology(), name, defined, it -> privateFields(name, it))
-                .plan(!request.withoutDifferences().contains(name));
+        View view = plan(catalog, name);
         usable.put(name, request.remembered().contains(name) ? view.remembered() : view);
       } catch (UnsupportedViewException e) {
         refused.put(name, refusal(name, e.code(), String.valueOf(e.getMessage())));
       }
     }
     this.names = Set.copyOf(catalog.asked());
+  }
+
+  private View plan(Catalog catalog, Namespace name) {
+    Views.Definition defined = request.configured().defined().get(name.collection());
+    Function<Boolean, View> planner =
+        allowsDifferences ->
+            new ViewPlanner(
+                    catalog, request.topology(), name, defined, it -> privateFields(name, it))
+                .plan(allowsDifferences);
+    View plain = planner.apply(false);
+    if (!request.usesDifferences()
+        || plain.way() instanceof Way.ByRow
+        || abandonedBecause(plain).isPresent()) {
+      return plain;
+    }
+    try {
+      return planner.apply(true);
+    } catch (MongoException e) {
+      throw e;
+    } catch (RuntimeException e) {
+      abandonTotals(plain, AbandonedTotals.reasonOf(e));
+      return plain;
+    }
   }
 
   /**
@@ -161,9 +184,19 @@ public final class ResolvedViews {
     }
   }
 
+  /** Makes later starts keep this view in another way than by differences. */
+  public void abandonTotals(View view, String reason) {
+    request.abandoned().add(view, reason);
+  }
+
+  /** The reason that {@link #abandonTotals} was given for this view. */
+  public Optional<String> abandonedBecause(View view) {
+    return request.abandoned().reasonFor(view);
+  }
+
   /** Returns the exception that restarts the pipeline, with this view read by group. */
   public MillraceException readByGroup(View view, String reason) {
-    request.withoutDifferences().add(view.name());
+    abandonTotals(view, reason);
     return restart("view %s will be read by group, because %s".formatted(view.name(), reason));
   }
 

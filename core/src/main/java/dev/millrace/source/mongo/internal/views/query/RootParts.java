@@ -56,7 +56,7 @@ public final class RootParts implements Parts {
 
   @Override
   public void add(KeyChanges changes) {
-    changes.keys.forEach(it -> keys.offer(it, changes.since));
+    changes.keys().forEach(it -> keys.offer(it, changes.since));
   }
 
   /** Whether {@code step} has work: an unfinished round, or a key or root whose pause is over. */

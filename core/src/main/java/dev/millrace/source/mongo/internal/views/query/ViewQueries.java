@@ -96,7 +96,8 @@ public final class ViewQueries {
         Answer answer = attempt(view, ids.subList(0, count), at, exact);
         if (answer != null) {
           long grown = count < wanted ? count : Math.max(allowed, 2L * count);
-          long fitting = REPLY_BYTES * count / Math.max(1, answer.bytes());
+          long room = ViewMemory.OF_PROCESS.room(ViewMemory.Use.BUFFERS);
+          long fitting = Math.min(REPLY_BYTES, room) * count / Math.max(1, answer.bytes());
           idsPerQuery.put(view.name(), Math.clamp(Math.min(grown, fitting), 1, MAX_IDS));
           return answer;
         }

@@ -74,6 +74,10 @@ public class ViewRules {
     return PAUSE_PER_WORK * Math.max(0, workNanos - FREE_NANOS);
   }
 
+  public ViewMemory memory() {
+    return ViewMemory.OF_PROCESS;
+  }
+
   /** Whether views wait for the {@code ViewBudget}. */
   public boolean hasBudget() {
     return true;
@@ -257,17 +261,27 @@ public class ViewRules {
     return !knowsAll;
   }
 
-  /** The heap for the groups that a load or a round works on. */
+  /** The most heap for the groups that a load or a round works on. */
   public long bytesOfOpenGroups() {
     return 8 << 20;
   }
 
   /**
-   * For a changed document that is joined after the grouping: whether reading the documents of its
-   * groups is cheaper than joining all groups again.
+   * For changed documents that are joined after the grouping: whether searching for their groups is
+   * cheaper than joining all groups again.
    */
-  public boolean followsLaterJoins(long groups) {
-    return groups > 500;
+  public boolean followsLaterJoins(long groups, long searchNanos, long joinNanos) {
+    return groups > 500 || searchNanos + FREE_NANOS < joinNanos;
+  }
+
+  /** How long MongoDB may take to join groups, before it rather runs the whole view. */
+  public Duration limitOfLaterJoins(long wholeNanos) {
+    return Duration.ofNanos(wholeNanos).multipliedBy(2).plusMillis(500);
+  }
+
+  /** What a load counts for a document, given the key and the terms that MongoDB has computed. */
+  public BsonDocument loadedTerms(BsonDocument terms) {
+    return terms;
   }
 
   /** Divides ids among queries. Each must be in exactly one. */

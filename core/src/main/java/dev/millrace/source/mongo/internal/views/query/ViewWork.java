@@ -2,6 +2,7 @@ package dev.millrace.source.mongo.internal.views.query;
 
 import dev.millrace.model.RawValue;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,7 +28,15 @@ public interface ViewWork {
   /**
    * @param notBefore the earliest cluster time that the versions of the rows may have
    */
-  record Result(List<RowChange> rows, long notBefore, Snapshot snapshot) {}
+  record Result(List<RowChange> rows, long notBefore, Snapshot snapshot) {
+    public long bytes() {
+      return rows.stream()
+          .map(RowChange::document)
+          .filter(Objects::nonNull)
+          .mapToLong(RawValue::length)
+          .sum();
+    }
+  }
 
   boolean takesChanges();
 

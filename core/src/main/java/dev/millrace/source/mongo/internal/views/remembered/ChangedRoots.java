@@ -26,27 +26,25 @@ final class ChangedRoots {
   private final Aggregations aggregations;
   private final ViewRules rules;
   private final long at;
-  private final Consumer<BsonValue> found;
+  private final Runnable watch;
+  private final Consumer<BsonDocument> found;
 
   /**
-   * @param at the later of the two times
-   * @param found gets the id of each root document, at least once
+   * @param present reads at the later of the two times
+   * @param found gets queries that together match the root documents at that time
    */
-  ChangedRoots(
-      View view, Aggregations aggregations, ViewRules rules, long at, Consumer<BsonValue> found) {
-    this.view = view;
-    this.aggregations = aggregations;
-    this.rules = rules;
-    this.at = at;
+  ChangedRoots(TotalQueries present, Consumer<BsonDocument> found) {
+    this.view = present.view();
+    this.aggregations = present.aggregations();
+    this.rules = present.rules();
+    this.at = present.at();
+    this.watch = present.watch();
     this.found = found;
   }
 
-  /** Follows the documents of one input that have changed after the time {@code before}. */
+  /** Follows the documents of a joined input that have changed after the time {@code before}. */
   void follow(Input input, List<BsonValue> ids, long before) {
-    if (input.link == null) {
-      ids.forEach(found);
-      return;
-    }
+
     for (List<BsonValue> some : rules.pagesOf(ids)) {
       toRoots(input, ViewQueries.withIds(some), rules.timesOfJoinKeys(before, at));
     }
@@ -55,7 +53,7 @@ final class ChangedRoots {
   private void toRoots(Input input, BsonDocument filter, List<Long> times) {
     Input.Link link = input.link;
     if (link == null) {
-      read(input, filter, Bson.of("_id", Bson.ONE), at, it -> found.accept(Bson.body(it)));
+      found.accept(filter);
       return;
     }
     BsonDocument fields = new BsonDocument();
@@ -94,6 +92,7 @@ final class ChangedRoots {
       BsonDocument fields,
       long time,
       Consumer<BsonDocument> each) {
+    watch.run();
     aggregations.run(
         view.collectionOf(input),
         List.of(Bson.of("$match", filter), Bson.of("$project", fields)),

@@ -1,38 +1,46 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
+import dev.millrace.source.mongo.internal.views.query.AffectedRowsUnknownException;
 import dev.millrace.source.mongo.internal.views.query.KeyChanges;
 import dev.millrace.source.mongo.internal.views.query.Parts;
 import dev.millrace.source.mongo.internal.views.query.Parts.Answer;
 import dev.millrace.source.mongo.internal.views.query.ServerTime;
 import dev.millrace.source.mongo.internal.views.query.UsualTime;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Paces a view that is kept by {@link Differences}. A round replaces the remembered rows itself,
  * and answers with no parts.
  */
 public final class DifferenceParts implements Parts {
-  /**
-   * The estimated time for reading one changed document. It does not count towards the pause,
-   * because a pause would only postpone that read.
-   */
-  private static final long NANOS_PER_DOCUMENT = 50_000;
+
+  /** How often a load asks for its turn. */
+  private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
+
+  /** After a whole read, so much quiet shows that a burst has ended. */
+  private static final Duration QUIET_BEFORE_LOAD = Duration.ofSeconds(5);
 
   private final RememberedView rows;
+  private final Differences differences;
   private final ViewRules rules;
   private final UsualTime rounds = new UsualTime();
   private KeyChanges open = new KeyChanges();
   private long pausedUntil;
+  private long retryAt;
 
   public DifferenceParts(RememberedView rows, ViewRules rules) {
     this.rows = rows;
     this.rules = rules;
+    this.differences = rows.differences().orElseThrow();
     this.pausedUntil = rules.nanoTime();
+    this.retryAt = pausedUntil;
   }
 
   @Override
   public boolean takesKeys() {
-    return !isDue() && rules.nanoTime() - pausedUntil >= 0;
+    return open.isEmpty() && rules.nanoTime() - pausedUntil >= 0;
   }
 
   @Override
@@ -47,16 +55,39 @@ public final class DifferenceParts implements Parts {
 
   @Override
   public boolean isDue() {
-    return !open.isEmpty();
+    return rules.nanoTime() - retryAt >= 0
+        && (!open.isEmpty()
+            || (differences.wantsLoadInAdvance() && rows.wasReadLongerAgoThan(QUIET_BEFORE_LOAD)));
   }
 
   @Override
   public Answer step(long after) {
+    if (open.isEmpty()) {
+      rows.loadInAdvance();
+      return retryingLater();
+    }
     long before = ServerTime.nanosOfThisThread();
-    rows.applyDifferences(open);
-    long work = ServerTime.nanosOfThisThread() - before - NANOS_PER_DOCUMENT * open.keys.size();
+    try {
+      rows.applyDifferences(open);
+    } catch (AffectedRowsUnknownException e) {
+      // The changes take what comes first: the turn of their load, or the next whole read.
+      if (differences.awaitsTurn() && !rows.hasPausedFor(rules.shortestPause())) {
+        return retryingLater();
+      }
+      throw e;
+    }
+    // The reads of changed documents do not count, because a pause would only postpone them.
+    long work =
+        ServerTime.nanosOfThisThread()
+            - before
+            - Differences.NANOS_PER_DOCUMENT * open.keys().size();
     pausedUntil = rules.nanoTime() + rules.pauseNanos(rounds.count(Math.max(0, work)));
     clear();
+    return Answer.NONE;
+  }
+
+  private Answer retryingLater() {
+    retryAt = differences.awaitsTurn() ? rules.nanoTime() + RETRY_NANOS : retryAt;
     return Answer.NONE;
   }
 

@@ -1,10 +1,8 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
-import com.mongodb.MongoCommandException;
-import com.mongodb.MongoExecutionTimeoutException;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.json.CanonicalKey;
+import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
@@ -21,51 +19,65 @@ import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import org.bson.BsonMaximumSizeExceededException;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
-import org.h2.mvstore.MVStoreException;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Moves the {@link Totals} of a view from one cluster time to the next. A change must count exactly
- * once, so any failure discards them, and they are loaded again after the next whole read. One
- * thread at a time may use it, apart from {@link #wholeBecause} and {@link #close}.
+ * once, so any {@link Setback} discards them, and they are loaded again after the next whole read.
+ * They are only an optimization: totals that differ from the view end their use for good.
+ *
+ * <p>Any thread may call the public methods, and those that only ask. The others need the lock of
+ * the {@link RememberedView}.
  */
-final class Differences implements AutoCloseable {
-  /** Limits the memory of a round. */
-  private static final int MAX_IDS = 100_000;
+public final class Differences implements AutoCloseable {
+  /** The estimated time for reading one changed document. */
+  static final long NANOS_PER_DOCUMENT = 50_000;
 
-  private static final int MOST_SKIPPED_LOADS = 64;
+  /** So few changes are never a burst, because their round is quick in any case. */
+  private static final int SMALL_ROUND_DOCUMENTS = 5_000;
+
+  /** A round costs about as much for one document as a load does for this many. */
+  private static final int LOADED_PER_CHANGED = 4;
 
   /**
-   * If a whole read takes longer, the totals are not loaded. The load reads as of the same cluster
-   * time, which MongoDB keeps for only five minutes.
+   * If a whole read takes longer, the totals are not loaded. The load reads as of one cluster time,
+   * which MongoDB keeps for only five minutes.
    */
   private static final long SLOWEST_READ_NANOS = TimeUnit.MINUTES.toNanos(2);
-
-  /** During a slower load, so many changes may gather that they need the next whole read. */
-  private static final long SLOW_LOAD_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   private final View view;
   private final Way.ByDifferences way;
   private final ResolvedViews views;
+  private final Aggregations aggregations;
   private final ViewRules rules;
   private final IndexCover cover;
-  private volatile @Nullable Totals totals;
-  private volatile String wholeBecause = "";
-
-  /** Reads at the time that the totals show. */
-  private TotalQueries queries;
-
-  /** Counts the failures and the slow loads since the last round that has succeeded. */
-  private int setbacks;
-
-  private int loadsToSkip;
-  private boolean isLoadDue;
-  private int wholeReadsInARow;
+  private final LoadAttempts attempts = new LoadAttempts();
   private final WarnOnce warnings = new WarnOnce(Differences.class);
+  private volatile @Nullable Totals totals;
+
+  /** Why MongoDB reads all documents for the view's changes at present; null if it does not. */
+  private volatile @Nullable Setback setback;
+
+  /** The cluster time that the rows and the totals show. */
+  private long at = ClusterTime.NONE;
+
+  /** The {@link IndexCover#stages} with which the totals were loaded. */
+  private List<BsonDocument> loadedCover = List.of();
+
+  private volatile boolean isLoadDue;
+  private int wholeReadsInARow;
+  private volatile long wholeNanos;
+  private volatile long documents;
+  private volatile long burstAt = ClusterTime.NONE;
+  private volatile long appliedUpTo = ClusterTime.NONE;
+  private volatile boolean isClosed;
 
   Differences(
       View view,
@@ -76,14 +88,43 @@ final class Differences implements AutoCloseable {
     this.view = view;
     this.way = way;
     this.views = views;
+    this.aggregations = aggregations;
     this.rules = rules;
     this.cover = new IndexCover(view, aggregations);
-    this.queries = new TotalQueries(view, aggregations, rules, List.of(), ClusterTime.NONE);
   }
 
-  /** Why MongoDB reads all documents for the view's changes at present; empty if it does not. */
-  String wholeBecause() {
-    return wholeBecause;
+  /** Adds to the status what the view does at present. */
+  public ViewState described(ViewState planned) {
+    Setback it = setback;
+    if (it == null) {
+      return planned;
+    }
+    return it.kind() == Setback.Kind.FINAL
+        ? planned.readWholeForGood(it.reason())
+        : planned.readWhole(it.reason());
+  }
+
+  /** Whether a round can soon take the place of whole reads, if it has not yet. */
+  public boolean expectsCheapRounds() {
+    Setback it = setback;
+    return it == null || it.kind() == Setback.Kind.POSTPONED;
+  }
+
+  /** More changed documents are a <em>burst</em>: a whole read and a new load then cost less. */
+  public long mostDocumentsOfRound() {
+    return Math.max(
+        SMALL_ROUND_DOCUMENTS,
+        Math.max(documents / LOADED_PER_CHANGED, wholeNanos / NANOS_PER_DOCUMENT));
+  }
+
+  /** Ends the load or the round that runs, because the events of this time need a whole read. */
+  public void noteBurst(long time) {
+    burstAt = time;
+  }
+
+  /** Notes that no event up to this cluster time waits for a round. */
+  public void noteApplied(long time) {
+    appliedUpTo = time;
   }
 
   /**
@@ -91,47 +132,109 @@ final class Differences implements AutoCloseable {
    * than further attempts.
    */
   void beforeWholeReadOfChanges() {
-    if (setbacks > 1
+    Setback last = setback;
+    if ((isAbandoned() || attempts.keepFailing())
         && way.otherwise() instanceof Way.ByGroup
-        && queries.indexedKey().isPresent()) {
+        && queries(() -> {}).indexedKey().isPresent()) {
+      boolean isExplained = last != null && last.kind() != Setback.Kind.POSTPONED;
       throw views.readByGroup(
-          view, wholeBecause.isEmpty() ? "loading its totals takes too long" : wholeBecause);
+          view, Objects.requireNonNull(isExplained ? last : Setback.SLOW_LOADS).reason());
     }
-    if (++wholeReadsInARow > 1 && setbacks == 0) {
-      wholeBecause = "its collections are replaced, or change in large bursts";
+    if (++wholeReadsInARow > 1 && last == null) {
+      setback = Setback.BURST;
     }
   }
 
+  private boolean isAbandoned() {
+    Setback it = setback;
+    return it != null && it.kind() == Setback.Kind.FINAL;
+  }
+
   /**
-   * @param at the exact cluster time of a whole read; 0 if it had none
+   * @param exactlyAt the cluster time of a whole read; 0 if it had none
    */
-  void afterWholeRead(long at, long wholeNanos) {
-    if (loadsToSkip > 0) {
-      loadsToSkip--;
-    } else if (at == ClusterTime.NONE || wholeNanos > SLOWEST_READ_NANOS) {
-      setbacks += wholeNanos > SLOWEST_READ_NANOS ? 1 : 0;
-      giveUp("MongoDB cannot read all its documents as of one time");
+  void afterWholeRead(long exactlyAt, long nanos) {
+    if (at != ClusterTime.NONE && ClusterTime.isAfter(burstAt, at)) {
+      attempts.afterBurst();
+    }
+    at = ClusterTime.later(at, exactlyAt);
+    wholeNanos = nanos;
+    if (isAbandoned() || !attempts.allowsLoad()) {
+      return;
+    }
+    if (nanos > SLOWEST_READ_NANOS) {
+      // A load would be slower still, so one such read counts as two failures.
+      attempts.afterFailure();
+    }
+    if (exactlyAt == ClusterTime.NONE || nanos > SLOWEST_READ_NANOS) {
+      suffer(Setback.failure("MongoDB cannot read all its documents as of one time"));
     } else {
-      queries = queries.asOf(at);
       isLoadDue = true;
     }
   }
 
-  /** Loads the totals, if a whole read has called for that. */
-  void load() {
-    if (isLoadDue) {
-      isLoadDue = false;
-      long began = rules.nanoTime();
-      attempt(() -> {
-        queries =
-            new TotalQueries(view, queries.aggregations(), rules, cover.stages(), queries.at());
-        Totals loaded = newTotals();
-        totals = loaded;
-        loaded.load(queries);
-        wholeBecause = wholeReadsInARow > 1 ? wholeBecause : "";
-      });
-      setbacks += rules.nanoTime() - began > SLOW_LOAD_NANOS ? 1 : 0;
+  /** Whether a load is due, but has to let those of other views end first. */
+  boolean awaitsTurn() {
+    return isLoadDue && Setback.OTHER_LOADS.equals(setback);
+  }
+
+  /** A view whose whole reads served no change may never need its totals. */
+  boolean wantsLoadInAdvance() {
+    return awaitsTurn() || (isLoadDue && wholeReadsInARow > 0);
+  }
+
+  void loadInAdvance(Totals.Rows rows) {
+    at = isLoadDue ? ClusterTime.later(at, appliedUpTo) : at;
+    load(rows);
+  }
+
+  /** Loads the totals if a whole read has called for that, and compares them with its rows. */
+  void load(Totals.Rows rows) {
+    if (!isLoadDue) {
+      return;
     }
+    isLoadDue = false;
+    long began = rules.nanoTime();
+    try (LoadTurn turn = new LoadTurn(rules.memory())) {
+      Optional<Setback> outcome =
+          attempt(() -> {
+            turn.expect(documents);
+            loadedCover = cover.stages();
+            TotalQueries queries =
+                queries(() -> {
+                  requireStillWanted();
+                  turn.countResult();
+                });
+            Totals loaded = newTotals();
+            totals = loaded;
+            loaded.load(queries);
+            documents = loaded.documents();
+            // A new index can change the view without an event, so the rows may be the wrong ones.
+            if (!loaded.give(rows, queries)) {
+              compareWithView(loaded, queries, rows);
+            }
+          });
+      isLoadDue = outcome.equals(Optional.of(Setback.OTHER_LOADS));
+      if (isLoadDue) {
+        documents = turn.results();
+      } else {
+        attempts.afterLoad(
+            rules.nanoTime() - began,
+            turn.results() > 1 && outcome.equals(Optional.of(Setback.LOST_HISTORY)));
+      }
+      outcome.ifPresentOrElse(this::suffer, () -> setback = null);
+    }
+  }
+
+  /** Ends work whose result is of no use any more. */
+  private void requireStillWanted() {
+    if (isClosed || ClusterTime.isAfter(burstAt, at)) {
+      throw new Setback.Signal(Setback.BURST);
+    }
+  }
+
+  private TotalQueries queries(Runnable watch) {
+    return new TotalQueries(view, aggregations, rules, loadedCover, at, watch);
   }
 
   private Totals newTotals() {
@@ -142,119 +245,166 @@ final class Differences implements AutoCloseable {
               view,
               it,
               way.topGroups().map(list -> new Leaders(list, rules)).orElse(null),
-              new GroupStore(it, rules, !views.options().privateFields().isNone()));
+              new GroupStore(it, rules, !views.options().privateFields().isNone()),
+              wholeNanos);
     };
+  }
+
+  /** Replaces the rows with those of the view itself, which the totals must give too. */
+  private static void compareWithView(Totals loaded, TotalQueries queries, Totals.Rows rows) {
+    rows.replace(null, queries::wholeView);
+    if (!loaded.give(rows, queries) && !loaded.differOnlyInTies(queries)) {
+      throw new Setback.Signal(Setback.WRONG_TOTALS);
+    }
+  }
+
+  /**
+   * For a repair: replaces the rows with those of the view itself, as of the time of the totals,
+   * and checks the totals. Returns false if the view must be read whole instead.
+   */
+  boolean readForRepair(Totals.Rows rows) {
+    Totals loaded = totals;
+    if (loaded == null) {
+      return false;
+    }
+    at = ClusterTime.later(at, appliedUpTo);
+    Optional<Setback> outcome =
+        attempt(() -> {
+          requireSameCover();
+          compareWithView(loaded, queries(this::requireStillWanted), rows);
+        });
+    outcome.ifPresent(this::suffer);
+    return outcome.stream().allMatch(Setback.WRONG_TOTALS::equals);
   }
 
   /**
    * Brings the totals to the time of the last of these changes.
    *
-   * @param changes all since the last call or load, including all events of their last time
+   * @param changes all since the last call or whole read, including all events of their last time
    * @throws AffectedRowsUnknownException if the view must be read whole
    */
   void update(KeyChanges changes, Totals.Rows rows) {
-    queries = queries.asOf(rules.timeOfFormerTerms(queries.at(), changes.since));
-    load();
+    if (totals != null || isLoadDue) {
+      at = rules.timeOfFormerTerms(at, changes.since);
+    }
+    load(rows);
     Totals loaded = totals;
     if (loaded != null) {
-      attempt(() -> {
-        if (!cover.stages().equals(queries.cover())) {
-          throw new AffectedRowsUnknownException("MongoDB has chosen another index for it");
-        }
-        Totals.Round round = round(changes, loaded.size());
-        wholeBecause = loaded.update(round, rows);
-        if (!wholeBecause.isEmpty()) {
-          warnings.warn(
-              view.name(),
-              () ->
-                  Warning.of(
-                      "MR-VIEW-WHOLE",
-                      "MongoDB reads all documents of view {view} for some changes, because {}",
-                      view.name(),
-                      wholeBecause));
-        }
-        queries = round.present();
-        setbacks = 0;
-        wholeReadsInARow = 0;
-      });
+      attempt(() -> round(loaded, changes, rows)).ifPresent(this::suffer);
     }
     if (totals == null) {
-      throw new AffectedRowsUnknownException(wholeBecause);
+      Setback it = setback;
+      throw new AffectedRowsUnknownException(
+          it != null && it.kind() == Setback.Kind.FAILED ? it.reason() : "");
     }
   }
 
-  private Totals.Round round(KeyChanges changes, long groups) {
-    Map<String, BsonValue> roots = new LinkedHashMap<>();
-    ChangedRoots walk =
-        new ChangedRoots(
-            view, queries.aggregations(), rules, changes.until, id -> addBounded(roots, id));
-    boolean affectsAllRows = false;
-    for (Input input : view.inputs()) {
-      List<BsonValue> ids =
-          changes.keys.stream()
-              .filter(it -> it.input() == input)
-              .map(it -> Bson.id(it.fields()))
-              .toList();
-      if (way.inputs().contains(input) || (input.link != null && rules.followsLaterJoins(groups))) {
-        walk.follow(input, ids, queries.at());
-      } else {
-        affectsAllRows |= !ids.isEmpty();
+  private void round(Totals loaded, KeyChanges changes, Totals.Rows rows) {
+    requireSameCover();
+    TotalQueries former = queries(this::requireStillWanted);
+    TotalQueries present = former.asOf(changes.until);
+    String scanReason;
+    try (AffectedIds roots = new AffectedIds(rules.memory())) {
+      Consumer<BsonValue> addRoot =
+          id -> {
+            roots.add(id);
+            if (roots.size() > mostDocumentsOfRound()) {
+              attempts.afterBurst();
+              throw new Setback.Signal(Setback.BURST);
+            }
+          };
+      ChangedRoots walk = new ChangedRoots(present, filter -> present.idsOf(filter, addRoot));
+      Map<Input, List<BsonValue>> joinedLater = new LinkedHashMap<>();
+      for (Input input : view.inputs()) {
+        Stream<BsonValue> ids =
+            changes.keys().stream()
+                .filter(it -> it.input() == input)
+                .map(it -> Bson.id(it.fields()));
+        if (!way.inputs().contains(input)) {
+          joinedLater.put(input, ids.toList());
+        } else if (input.link == null) {
+          ids.forEach(roots::add);
+        } else {
+          walk.follow(input, ids.toList(), at);
+        }
       }
+      joinedLater.values().removeIf(List::isEmpty);
+      scanReason = loaded.update(new Totals.Round(former, present, roots, joinedLater), rows);
     }
-    return new Totals.Round(queries, queries.asOf(changes.until), roots, affectsAllRows);
+    at = changes.until;
+    documents = loaded.documents();
+    attempts.afterRound();
+    wholeReadsInARow = 0;
+    setback = scanReason.isEmpty() ? null : Setback.failure(scanReason);
+    if (!scanReason.isEmpty()) {
+      warnings.warn(
+          view.name(),
+          () ->
+              Warning.of(
+                  "MR-VIEW-WHOLE",
+                  "MongoDB reads all documents of view {view} for some changes, because {}",
+                  view.name(),
+                  scanReason));
+    }
   }
 
-  /** Adds the id of a document or a group. Equal ids, such as 1 and 1.0, must count once. */
-  static void addBounded(Map<String, BsonValue> ids, BsonValue id) {
-    ids.put(CanonicalKey.of(id), id);
-    if (ids.size() > MAX_IDS) {
-      throw new AffectedRowsUnknownException("its last changes affected too many documents");
+  private void requireSameCover() {
+    if (!cover.stages().equals(loadedCover)) {
+      throw new AffectedRowsUnknownException("MongoDB has chosen another index for it");
     }
   }
 
-  /** Gives up if the work fails. Only a whole read shows whether the view itself fails. */
-  private void attempt(Runnable work) {
+  private Optional<Setback> attempt(Runnable work) {
     try {
       work.run();
-    } catch (AffectedRowsUnknownException e) {
-      giveUp(e.reason());
-    } catch (MVStoreException e) {
-      giveUp(
-          "Millrace cannot write its groups to %s. Free space there"
-              .formatted(ScratchFile.folder()));
-    } catch (BsonMaximumSizeExceededException e) {
-      giveUp("a query for its differences exceeds 16 MB");
-    } catch (MongoCommandException | MongoExecutionTimeoutException e) {
-      close();
-      boolean isTooOld = e instanceof MongoCommandException it && MongoFailures.isNotAtThatTime(it);
-      if (!isTooOld && e.getCode() != Aggregations.PLAN_KILLED) {
-        MongoFailures.throwIfWorthRetrying(e);
-      }
-      if (isTooOld) {
-        giveUp("MongoDB no longer has the former state of its documents");
-      } else if (String.valueOf(e.getMessage()).contains(JoinOrder.IS_OPEN)) {
-        giveUp(JoinOrder.REASON);
-      } else {
-        giveUp("MongoDB cannot compute its differences (code %d)".formatted(e.getCode()));
-      }
+      return Optional.empty();
     } catch (RuntimeException e) {
-      close();
-      throw e;
+      discard();
+      if (isClosed) {
+        // Closing takes the files away from work that still runs, which may then fail in any way.
+        throw MongoFailures.closed("reading view " + view.name(), null);
+      }
+      return Optional.of(Setback.of(e));
     }
   }
 
-  /** After repeated failures, ever more whole reads leave out the costly load. */
-  private void giveUp(String reason) {
-    close();
-    wholeBecause = reason;
-    loadsToSkip = (int) Math.min(Math.pow(2, setbacks++) - 1, MOST_SKIPPED_LOADS);
+  private void suffer(Setback cause) {
+    if (cause.kind() == Setback.Kind.FAILED) {
+      attempts.afterFailure();
+    }
+    Setback outcome =
+        cause.kind() != Setback.Kind.FINAL && attempts.areHopeless() ? Setback.SLOW_LOADS : cause;
+    setback = outcome;
+    if (outcome.kind() == Setback.Kind.FINAL) {
+      discard();
+      views.abandonTotals(view, outcome.reason());
+      Warning.of(
+              "MR-VIEW-TOTALS",
+              "the table of view {view} stays right, but Millrace no longer reads it by differences, because {}",
+              view.name(),
+              outcome.reason())
+          .log(Differences.class);
+    }
   }
 
-  /** Discards the totals. The next whole read can load them again. */
-  @Override
-  public void close() {
+  /** See {@link ScratchFile#beginIdling}. */
+  void beginIdling() {
+    Totals loaded = totals;
+    if (loaded != null) {
+      attempt(loaded::beginIdling).ifPresent(this::suffer);
+    }
+  }
+
+  /** The next whole read can call for another load. */
+  void discard() {
     Optional.ofNullable(totals).ifPresent(Totals::close);
     totals = null;
     isLoadDue = false;
+  }
+
+  @Override
+  public void close() {
+    isClosed = true;
+    discard();
   }
 }

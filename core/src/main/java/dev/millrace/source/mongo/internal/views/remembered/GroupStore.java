@@ -6,6 +6,8 @@ import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.DividedStages;
 import dev.millrace.source.mongo.internal.views.plan.Tolerance;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory.Claim;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.table.RowKey;
 import java.util.Collection;
@@ -34,6 +36,9 @@ final class GroupStore implements AutoCloseable {
   private static final byte[] NOTHING = {};
   private static final int LONGEST_KEY = 100;
 
+  /** A group takes about this many times its stored size while it is restored and saved. */
+  private static final int EXPANSION = 8;
+
   private final BsonDocument fields;
   private final Map<String, Tolerance> tolerances = new HashMap<>();
   private final ViewRules rules;
@@ -56,7 +61,7 @@ final class GroupStore implements AutoCloseable {
     fields.keySet().forEach(it -> tolerances.put(it, new Tolerance(it, stages.after())));
     this.rules = rules;
     this.isPrivate = isPrivate;
-    this.file = new ScratchFile(isPrivate);
+    this.file = new ScratchFile(rules.memory(), isPrivate);
     this.states = file.newMap();
     this.results = file.newMap();
     this.doubtful = file.newMap();
@@ -70,10 +75,13 @@ final class GroupStore implements AutoCloseable {
     final Map<String, Accumulator> all = new LinkedHashMap<>();
 
     Group(String key) {
+      this(key, states.get(key));
+    }
+
+    Group(String key, byte @Nullable [] state) {
       this.key = key;
       all.put("_id", new CountedValues(null, 0));
       fields.forEach((name, it) -> all.put(name, accumulator(name, Bson.operator(it))));
-      byte[] state = states.get(key);
       if (state != null) {
         BsonDocument saved = decoded(state);
         all.forEach((name, it) -> it.restore(saved.getArray(name).iterator()));
@@ -142,9 +150,15 @@ final class GroupStore implements AutoCloseable {
    */
   final class Update implements AutoCloseable {
     private final Map<String, Group> open = new HashMap<>();
+    private final Claim ofOpen = rules.memory().claim(ViewMemory.Use.BUFFERS);
+
+    /** One group must be in memory, however large it is. */
+    private final Claim ofLargest = rules.memory().claim(ViewMemory.Use.ROUNDS);
+
     private @Nullable ScratchFile spill;
     private @Nullable SortedLoad deferred;
     private long bytes;
+    private final long limit = Math.min(rules.bytesOfOpenGroups(), ofOpen.room());
     private long sequence;
 
     /**
@@ -154,19 +168,25 @@ final class GroupStore implements AutoCloseable {
       String key = keyOf(Bson.id(terms));
       Group group = open.get(key);
       // Half of the memory is left for the growth of the open groups.
-      if (bytes < rules.bytesOfOpenGroups() / (group == null ? 2 : 1)) {
+      if (ofOpen.hold(bytes) && bytes < limit / (group == null ? 2 : 1)) {
         bytes -= group == null ? 0 : group.bytes();
-        group = open.computeIfAbsent(key, Group::new);
+        group = open.computeIfAbsent(key, this::restored);
         group.change(terms, sign);
         bytes += group.bytes();
         return;
       }
       if (deferred == null) {
-        spill = new ScratchFile(isPrivate);
-        deferred = new SortedLoad(spill);
+        spill = new ScratchFile(rules.memory(), isPrivate);
+        deferred = new SortedLoad(spill, rules.memory());
       }
       String place = key + '\0' + HexFormat.of().toHexDigits(sequence++) + (sign > 0 ? '+' : '-');
       deferred.put(place, RawValue.of(terms).bytes());
+    }
+
+    private Group restored(String key) {
+      byte[] state = states.get(key);
+      ofLargest.await(state == null ? 0 : (long) EXPANSION * state.length);
+      return new Group(key, state);
     }
 
     void commit() {
@@ -176,9 +196,10 @@ final class GroupStore implements AutoCloseable {
         String key = each.getKey().substring(0, each.getKey().indexOf('\0'));
         if (last.isEmpty() || !last.get().key.equals(key)) {
           last.ifPresent(it -> it.save(new BsonDocument()));
-          last = Optional.of(Objects.requireNonNullElseGet(open.remove(key), () -> new Group(key)));
+          last = Optional.of(Objects.requireNonNullElseGet(open.remove(key), () -> restored(key)));
         }
         last.get().change(decoded(each.getValue()), each.getKey().endsWith("+") ? 1 : -1);
+        ofLargest.await(last.get().bytes());
       }
       Stream.concat(last.stream(), open.values().stream())
           .forEach(it -> it.save(new BsonDocument()));
@@ -186,7 +207,13 @@ final class GroupStore implements AutoCloseable {
 
     @Override
     public void close() {
-      Optional.ofNullable(spill).ifPresent(ScratchFile::close);
+      ofOpen.close();
+      ofLargest.close();
+      try {
+        Optional.ofNullable(deferred).ifPresent(SortedLoad::close);
+      } finally {
+        Optional.ofNullable(spill).ifPresent(ScratchFile::close);
+      }
     }
   }
 
@@ -245,6 +272,10 @@ final class GroupStore implements AutoCloseable {
         .map(it -> results.get(keyOf(it)))
         .filter(Objects::nonNull)
         .map(RawBsonDocument::new);
+  }
+
+  void beginIdling() {
+    file.beginIdling();
   }
 
   private static BsonDocument decoded(byte[] bytes) {

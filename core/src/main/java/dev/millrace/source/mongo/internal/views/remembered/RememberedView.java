@@ -11,6 +11,7 @@ import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.views.plan.View;
+import dev.millrace.source.mongo.internal.views.plan.Way;
 import dev.millrace.source.mongo.internal.views.query.Aggregations;
 import dev.millrace.source.mongo.internal.views.query.KeyChanges;
 import dev.millrace.source.mongo.internal.views.query.Parts;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongFunction;
@@ -42,6 +44,9 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RememberedView implements AutoCloseable {
   private static final long PAGE_BYTES = 4 << 20;
+
+  /** A repair asks for a few hundred rows at a time. For this long, its requests share one read. */
+  private static final long REPAIR_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   enum State {
     UNREAD,
@@ -86,6 +91,9 @@ public final class RememberedView implements AutoCloseable {
 
   /** Whether {@code page} has returned rows since the whole view was last read. */
   private boolean wasPagedSinceRead;
+
+  /** When the last read for a repair ended. */
+  private OptionalLong repairReadAt = OptionalLong.empty();
 
   private volatile boolean hasChanges;
   private volatile long wholeNanos;
@@ -143,6 +151,10 @@ public final class RememberedView implements AutoCloseable {
     return rules.nanoTime() - wholeReadEndedAt >= Math.max(minimum.toNanos(), pauseNanos);
   }
 
+  boolean wasReadLongerAgoThan(Duration duration) {
+    return rules.nanoTime() - wholeReadEndedAt >= duration.toNanos();
+  }
+
   /**
    * Waits until any running read has ended, and returns the state. All later reads will reflect the
    * events up to this cluster time.
@@ -159,8 +171,8 @@ public final class RememberedView implements AutoCloseable {
     return locked(() -> {
       reader.differences().ifPresent(Differences::beforeWholeReadOfChanges);
       try {
+        // The rows should not wait for a load of totals, so that load follows later.
         read(readAt);
-        loadTotals();
       } catch (UnreadableViewException e) {
         state = State.OUTDATED;
       }
@@ -200,7 +212,7 @@ public final class RememberedView implements AutoCloseable {
 
   private void loadTotals() {
     if (isFollowed) {
-      reader.differences().ifPresent(Differences::load);
+      reader.differences().ifPresent(it -> it.load(reader.rowsIn(store)));
     }
   }
 
@@ -226,11 +238,16 @@ public final class RememberedView implements AutoCloseable {
   void applyDifferences(KeyChanges changes) {
     locked(() -> {
       if (ClusterTime.isAfter(changes.until, covers)) {
-        reader
-            .differences()
-            .orElseThrow()
-            .update(changes, (groups, query) -> reader.replace(store, groups, query));
+        reader.differences().orElseThrow().update(changes, reader.rowsIn(store));
       }
+      return state;
+    });
+  }
+
+  /** Loads the totals in a quiet time, so that the next change need not wait for that. */
+  void loadInAdvance() {
+    locked(() -> {
+      reader.differences().orElseThrow().loadInAdvance(reader.rowsIn(store));
       return state;
     });
   }
@@ -247,9 +264,9 @@ public final class RememberedView implements AutoCloseable {
     });
   }
 
-  /** See {@link Differences#wholeBecause}. */
-  public String wholeBecause() {
-    return reader.differences().map(Differences::wholeBecause).orElse("");
+  /** Empty unless the view is kept by differences. */
+  public Optional<Differences> differences() {
+    return reader.differences();
   }
 
   public RecentRows recent() {
@@ -342,13 +359,31 @@ public final class RememberedView implements AutoCloseable {
           isFollowed
               ? wanted.idsAlone() && wasPagedSinceRead && !view.hasIdsOfRoot()
               : ClusterTime.isAfter(wanted.at(), covers);
-      if (state != State.CURRENT || needsRead) {
+      if (isFollowed
+          && !wanted.idsAlone()
+          && !(view.way() instanceof Way.ByRow)
+          && isRepairReadDue()) {
+        readForRepair(wanted.at());
+      } else if (state != State.CURRENT || needsRead) {
         // The target may wait with an open transaction, so the next change loads the totals.
         read(wanted.at());
       }
       Iterator<Row> found = wanted.ids().stream().flatMap(id -> store.find(id).stream()).iterator();
       return serve(found, Integer.MAX_VALUE, wanted.at());
     });
+  }
+
+  private boolean isRepairReadDue() {
+    return repairReadAt.isEmpty()
+        || rules.nanoTime() - repairReadAt.getAsLong() >= Math.max(REPAIR_NANOS, pauseNanos);
+  }
+
+  /** Asks the view itself, because the copy would repeat the mistake that is to be repaired. */
+  private void readForRepair(long after) {
+    if (reader.differences().filter(it -> it.readForRepair(reader.rowsIn(store))).isEmpty()) {
+      read(after);
+    }
+    repairReadAt = OptionalLong.of(rules.nanoTime());
   }
 
   private Outcome.Rows serve(Iterator<Row> all, int count, long at) {
@@ -377,6 +412,8 @@ public final class RememberedView implements AutoCloseable {
       }
       T result = work.get();
       hasChanges = store.hasChanges();
+      store.file().beginIdling();
+      reader.differences().ifPresent(Differences::beginIdling);
       return result;
     } catch (MVStoreException e) {
       throw Failure.transientFailure(

@@ -12,6 +12,7 @@ import dev.millrace.source.mongo.internal.views.plan.Way;
 import dev.millrace.source.mongo.internal.views.query.ContentHash;
 import dev.millrace.source.mongo.internal.views.query.Parts;
 import dev.millrace.source.mongo.internal.views.query.RowIds;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.source.mongo.internal.views.query.ViewWork;
 import dev.millrace.table.RowKey;
@@ -48,17 +49,19 @@ final class RowStore implements AutoCloseable {
 
   private final View view;
   private final ViewRules rules;
-  private ScratchFile file = new ScratchFile();
-  private MVMap<String, byte[]> rows = file.newMap();
+  private volatile ScratchFile file;
+  private MVMap<String, byte[]> rows;
 
   /** Has the part and the key of each row whose id is not that of its part. */
-  private MVMap<String, byte[]> byPart = file.newMap();
+  private MVMap<String, byte[]> byPart;
 
   /** For the shared id and the number of a changed row, a document with its {@code _id}. */
-  private MVMap<String, byte[]> changed = file.newMap();
+  private MVMap<String, byte[]> changed;
 
   /** Keeps the keys of equal rows apart. */
   private long sequence;
+
+  private volatile boolean isClosed;
 
   private record Stored(NumberedId id, Row shared) {
     Row row() {
@@ -73,6 +76,14 @@ final class RowStore implements AutoCloseable {
   RowStore(View view, ViewRules rules) {
     this.view = view;
     this.rules = rules;
+    file = newFile();
+    rows = file.newMap();
+    byPart = file.newMap();
+    changed = file.newMap();
+  }
+
+  private ScratchFile newFile() {
+    return new ScratchFile(rules.memory(), /* encrypts= */ false);
   }
 
   /** A complete result of the view, which replaces the rows only when it is committed. */
@@ -81,11 +92,11 @@ final class RowStore implements AutoCloseable {
      * Many rows get a new file. In the old one, a single live page can keep megabytes of former
      * rows from being reused.
      */
-    private final ScratchFile next = file.isWritten() ? new ScratchFile() : file;
+    private final ScratchFile next = file.isWritten() ? newFile() : file;
 
     private final ScratchFile previous = file;
-    private final SortedLoad newRows = new SortedLoad(next);
-    private final SortedLoad newParts = new SortedLoad(next);
+    private final SortedLoad newRows = new SortedLoad(next, rules.memory());
+    private final SortedLoad newParts = new SortedLoad(next, rules.memory());
 
     void add(RawValue part, Row row) {
       put(partKey(part), row, newRows::put, newParts::put);
@@ -114,18 +125,39 @@ final class RowStore implements AutoCloseable {
       }
     }
 
+    /** Compares these rows with the present ones, instead of replacing them. */
+    boolean equalsPresentRows() {
+      LooseBson comparison = new LooseBson(view.query().leeway());
+      MVMap<String, byte[]> loaded = newRows.finish();
+      try {
+        Iterator<Stored> present = from(rows, 0).iterator();
+        return loaded.sizeAsLong() == rows.sizeAsLong()
+            && from(loaded, 0)
+                .allMatch(it -> {
+                  Stored other = present.next();
+                  return it.id().equals(other.id())
+                      && comparison.areEqual(it.shared().document(), other.shared().document());
+                });
+      } finally {
+        next.remove(loaded);
+      }
+    }
+
     private boolean movesToNewFile() {
       return !next.equals(previous);
     }
 
     @Override
     public void close() {
-      try {
+      try (newParts) {
         newRows.close();
-        newParts.close();
       } finally {
         if (movesToNewFile()) {
           (file.equals(next) ? previous : next).close();
+        }
+        if (isClosed) {
+          // Another thread has closed the store while this load was moving it to a new file.
+          next.close();
         }
       }
     }
@@ -225,7 +257,8 @@ final class RowStore implements AutoCloseable {
   /** Removes some of the changes, and returns them with the present state of their rows. */
   List<ViewWork.RowChange> takeChanges(int count) {
     List<ViewWork.RowChange> taken = new ArrayList<>();
-    for (long bytes = 0; hasChanges() && taken.size() < count && bytes < PAGE_BYTES; ) {
+    long limit = Math.min(PAGE_BYTES, rules.memory().room(ViewMemory.Use.BUFFERS));
+    for (long bytes = 0; hasChanges() && taken.size() < count && bytes < limit; ) {
       RawValue id =
           ReplyRows.row(Objects.requireNonNull(changed.remove(changed.firstKey())), 0).id();
       Row row = find(ExactBson.value(id)).orElse(null);
@@ -313,6 +346,7 @@ final class RowStore implements AutoCloseable {
 
   @Override
   public void close() {
+    isClosed = true;
     file.close();
   }
 }

@@ -1,5 +1,7 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
+import dev.millrace.source.mongo.internal.views.query.ViewMemory;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory.Claim;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -14,20 +16,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sorted maps that move to a temporary file once they exceed a few megabytes. They end with the
- * process. Not thread-safe.
+ * Sorted maps that move to a temporary file once they exceed a few megabytes, or their share of the
+ * {@link ViewMemory}. They end with the process. Not thread-safe.
  */
 final class ScratchFile implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ScratchFile.class);
   private static final int MEMORY_BYTES = 8 << 20;
-  private static final int CACHE_MEGABYTES = 2;
-
-  /** A write copies a whole page, so small ones suit keys that arrive in no order. */
-  private static final int PAGE_BYTES = 4 << 10;
 
   private static final int MIN_PERCENT_IN_USE = 40;
 
   private final MVStore store;
+  private final ScratchStorage storage;
+  private final Claim unsaved;
+  private final Claim idle;
 
   /**
    * Empty maps for reuse. The store releases a removed map only some commits later, and a few rows
@@ -43,24 +44,18 @@ final class ScratchFile implements AutoCloseable {
   /** Whether the file was written since its space was last reclaimed. */
   private boolean mayHaveWaste;
 
-  ScratchFile() {
-    this(false);
-  }
-
   /**
    * @param encrypts whether the file needs a key, which only this process knows
    */
-  ScratchFile(boolean encrypts) {
-    store = open(encrypts);
+  ScratchFile(ViewMemory memory, boolean encrypts) {
+    storage = new ScratchStorage(memory);
+    unsaved = memory.claim(ViewMemory.Use.BUFFERS);
+    idle = memory.claim(ViewMemory.Use.IDLE_FILES);
+    store = open(storage, encrypts);
   }
 
-  private static MVStore open(boolean encrypts) {
-    MVStore.Builder builder =
-        new MVStore.Builder()
-            .autoCommitDisabled()
-            .autoCommitBufferSize(0)
-            .cacheSize(CACHE_MEGABYTES)
-            .pageSplitSize(PAGE_BYTES);
+  private static MVStore open(ScratchStorage storage, boolean encrypts) {
+    MVStore.Builder builder = new MVStore.Builder().autoCommitDisabled().autoCommitBufferSize(0);
     File file;
     try {
       file = Files.createTempFile("millrace-view-", ".tmp").toFile();
@@ -69,10 +64,9 @@ final class ScratchFile implements AutoCloseable {
           "Millrace keeps the rows of a view in memory, because it cannot write to {}", folder());
       return builder.open();
     }
-    if (encrypts) {
-      builder.encryptionKey(UUID.randomUUID().toString().toCharArray());
-    }
-    MVStore store = builder.fileName(file.toString()).open();
+    storage.open(
+        file.toString(), false, encrypts ? UUID.randomUUID().toString().toCharArray() : null);
+    MVStore store = builder.adoptFileStore(storage).open();
     // An open file stays usable without its name, and then not even a kill leaves it behind.
     if (!file.delete()) {
       file.deleteOnExit();
@@ -116,10 +110,31 @@ final class ScratchFile implements AutoCloseable {
 
   /** Call it after writes. A map must not change while a cursor of it is used across this call. */
   void limitMemory() {
-    if (store.getUnsavedMemory() > MEMORY_BYTES) {
-      largestCommitBytes = Math.max(largestCommitBytes, store.getUnsavedMemory());
-      store.commit();
-      mayHaveWaste = true;
+    int bytes = store.getUnsavedMemory();
+    if (bytes > MEMORY_BYTES || !unsaved.hold(bytes)) {
+      commit();
+    }
+  }
+
+  private void commit() {
+    int bytes = store.getUnsavedMemory();
+    largestCommitBytes = Math.max(largestCommitBytes, bytes);
+    store.commit();
+    mayHaveWaste = true;
+    unsaved.hold(0);
+    storage.countCached(bytes);
+  }
+
+  /** Call it when the work on the maps pauses. It leaves the memory to those that work. */
+  void beginIdling() {
+    unsaved.hold(0);
+    if (!idle.hold(store.getUnsavedMemory() + storage.beginIdling())) {
+      storage.emptyCache();
+      if (!idle.hold(store.getUnsavedMemory())) {
+        commit();
+        storage.emptyCache();
+        idle.hold(0);
+      }
     }
   }
 
@@ -152,6 +167,9 @@ final class ScratchFile implements AutoCloseable {
 
   @Override
   public void close() {
+    unsaved.close();
+    idle.close();
+    storage.releaseMemory();
     store.closeImmediately();
   }
 }

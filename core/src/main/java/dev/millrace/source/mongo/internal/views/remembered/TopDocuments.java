@@ -1,11 +1,13 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
 import dev.millrace.model.ExactBson;
+import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.DividedStages;
 import dev.millrace.source.mongo.internal.views.plan.FieldPath;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Consumer;
 import org.bson.BsonValue;
 
 /** Keeps a top list of root documents. Running the view on its leaders gives all its rows. */
@@ -21,15 +23,24 @@ record TopDocuments(DividedStages.TopList list, Leaders leaders) implements Tota
   public String update(Round round, Rows rows) {
     TotalQueries queries = round.present();
     boolean hasReserve =
-        leaders.update(round.roots(), (ids, each) -> queries.onIds(ids, leaders.ranking, each));
+        leaders.update(
+            round.roots().byKey(), (ids, each) -> queries.onIds(ids, leaders.ranking, each));
     if (!hasReserve) {
       load(queries);
     }
-    rows.replace(
-        null, each -> queries.onIds(leaders.best(), queries.view().query().pipeline(), each));
+    rows.replace(null, each -> readRows(queries, each));
     return hasReserve || hasIndex(queries)
         ? ""
         : "the changes have used up its reserve of rows. An index for its $sort avoids that";
+  }
+
+  @Override
+  public boolean give(Rows rows, TotalQueries queries) {
+    return rows.areResultOf(each -> readRows(queries, each));
+  }
+
+  private void readRows(TotalQueries queries, Consumer<RawValue> each) {
+    queries.onIds(leaders.best(), queries.view().query().pipeline(), each);
   }
 
   private boolean hasIndex(TotalQueries queries) {

@@ -1,5 +1,6 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
+import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.DividedStages;
@@ -11,6 +12,9 @@ import dev.millrace.source.mongo.internal.views.query.AffectedRowsUnknownExcepti
 import dev.millrace.source.mongo.internal.views.query.Aggregations;
 import dev.millrace.source.mongo.internal.views.query.GroupQueries;
 import dev.millrace.source.mongo.internal.views.query.IndexAdvice;
+import dev.millrace.source.mongo.internal.views.query.IndexCover;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory.Claim;
 import dev.millrace.source.mongo.internal.views.query.ViewQueries;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.util.ArrayList;
@@ -30,10 +34,16 @@ import org.bson.RawBsonDocument;
  * The queries of a view that is kept by differences. Each reads at exactly the cluster time {@code
  * at}, and throws the driver's exceptions.
  *
- * @param cover the {@code IndexCover.stages}
+ * @param cover the {@link IndexCover#stages}
+ * @param watch runs before each query and each result, and may end the work by an exception
  */
 record TotalQueries(
-    View view, Aggregations aggregations, ViewRules rules, List<BsonDocument> cover, long at) {
+    View view,
+    Aggregations aggregations,
+    ViewRules rules,
+    List<BsonDocument> cover,
+    long at,
+    Runnable watch) {
   /** Keeps MongoDB from moving a later filter to the front, where it could choose another index. */
   private static final BsonDocument BARRIER = Bson.of("$limit", new BsonInt64(1L << 53));
 
@@ -42,12 +52,32 @@ record TotalQueries(
   /** Leaves room for the stages in a command of 16 MB. */
   private static final int MAX_BYTES = 12 << 20;
 
+  /** A page is also in memory as a command, and in the driver's buffer. */
+  private static final int COPIES_OF_PAGE = 4;
+
   TotalQueries asOf(long time) {
-    return new TotalQueries(view, aggregations, rules, cover, time);
+    return new TotalQueries(view, aggregations, rules, cover, time, watch);
+  }
+
+  TotalQueries through(Aggregations other) {
+    return new TotalQueries(view, other, rules, cover, at, watch);
   }
 
   void run(List<BsonDocument> stages, Consumer<RawValue> each) {
-    aggregations.run(view, stages, rules.concernOfTotals(at), each);
+    watch.run();
+    aggregations.run(view, stages, rules.concernOfTotals(at), watched(each));
+  }
+
+  private Consumer<RawValue> watched(Consumer<RawValue> each) {
+    return it -> {
+      watch.run();
+      each.accept(it);
+    };
+  }
+
+  /** Runs the view itself. */
+  void wholeView(Consumer<RawValue> each) {
+    run(view.query().pipeline(), each);
   }
 
   /** Runs stages on all root documents. An index can serve the leading filters. */
@@ -58,7 +88,7 @@ record TotalQueries(
   void onIds(List<BsonValue> ids, List<BsonDocument> stages, Consumer<RawValue> each) {
     List<BsonDocument> pipeline = covered(stages);
     pipeline.addAll(0, List.of(Bson.of("$match", ViewQueries.withIds(ids)), BARRIER));
-    run(pipeline, each);
+    through(aggregations.expecting(ids.size())).run(pipeline, each);
   }
 
   private List<BsonDocument> covered(List<BsonDocument> stages) {
@@ -76,19 +106,23 @@ record TotalQueries(
     }
     boolean needsAll = DividedStages.firstOfSeveral(stages) < stages.size();
     Iterator<RawBsonDocument> all = results.iterator();
-    do {
-      BsonArray page = new BsonArray();
-      for (long bytes = 0; all.hasNext() && bytes < (needsAll ? MAX_BYTES : PAGE_BYTES); ) {
-        RawBsonDocument next = all.next();
-        page.add(next);
-        bytes += next.getByteBuffer().remaining() + Long.BYTES;
-      }
-      if (needsAll && all.hasNext()) {
-        throw new AffectedRowsUnknownException(
-            "its later stages need more than 12 MB of groups at once");
-      }
-      aggregations.onDocuments(page, stages, rules.concernOfTotals(at), each);
-    } while (all.hasNext());
+    try (Claim memory = rules.memory().claim(ViewMemory.Use.ROUNDS)) {
+      do {
+        BsonArray page = new BsonArray();
+        for (long bytes = 0; all.hasNext() && bytes < (needsAll ? MAX_BYTES : PAGE_BYTES); ) {
+          RawBsonDocument next = all.next();
+          page.add(next);
+          bytes += next.getByteBuffer().remaining() + Long.BYTES;
+          memory.await(COPIES_OF_PAGE * bytes);
+        }
+        if (needsAll && all.hasNext()) {
+          throw new AffectedRowsUnknownException(
+              "its later stages need more than 12 MB of groups at once");
+        }
+        watch.run();
+        aggregations.onDocuments(page, stages, rules.concernOfTotals(at), watched(each));
+      } while (all.hasNext());
+    }
   }
 
   /**
@@ -128,6 +162,23 @@ record TotalQueries(
     pipeline.addAll(filters.isEmpty() ? stages.before() : covered(stages.before()));
     pipeline.add(Bson.of("$group", group));
     run(pipeline, each);
+  }
+
+  /** Passes on the ids of the root documents that match. */
+  void idsOf(BsonDocument filter, Consumer<BsonValue> each) {
+    run(
+        List.of(Bson.of("$match", filter), Bson.of("$project", Bson.of("_id", Bson.ONE))),
+        it -> each.accept(Bson.id(ExactBson.document(it))));
+  }
+
+  /** Passes on the keys of the groups of the root documents that match. */
+  void groupsOf(DividedStages.Grouping stages, BsonDocument filter, Consumer<BsonValue> each) {
+    List<BsonDocument> pipeline = covered(stages.before());
+    pipeline.removeIf(it -> it.containsKey("$sort"));
+    // An index alone would show a missing field of the key as null, although the view does not.
+    pipeline.addFirst(Bson.of("$match", Bson.of("$and", Bson.array(filter, IndexCover.FETCHED))));
+    pipeline.add(Bson.of("$group", Bson.of("_id", stages.key())));
+    run(pipeline, it -> each.accept(Bson.id(ExactBson.document(it))));
   }
 
   /** The key by which an index finds the documents of a group, if the view has such an index. */

@@ -1,6 +1,7 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
 import dev.millrace.model.RawValue;
+import dev.millrace.source.mongo.internal.views.plan.Input;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -12,22 +13,29 @@ interface Totals extends AutoCloseable {
   /**
    * The changes between two cluster times.
    *
-   * @param roots the ids of the affected root documents, by their {@link CanonicalKey}
-   * @param affectsAllRows whether a document has changed that a later stage may join to any row
+   * @param roots the affected root documents
+   * @param joinedLater the ids of the changed documents that only later stages read
    */
   record Round(
       TotalQueries former,
       TotalQueries present,
-      Map<String, BsonValue> roots,
-      boolean affectsAllRows) {}
+      AffectedIds roots,
+      Map<Input, List<BsonValue>> joinedLater) {}
+
+  /** Reads rows of the view. */
+  interface Query {
+    void run(Consumer<RawValue> each);
+  }
 
   /** The remembered rows of the view. */
   interface Rows {
     /**
      * @param groups the keys of the groups whose rows to replace; null for all rows
-     * @param query passes each new row to its argument
      */
-    void replace(@Nullable List<BsonValue> groups, Consumer<Consumer<RawValue>> query);
+    void replace(@Nullable List<BsonValue> groups, Query query);
+
+    /** Compares with the tolerances of {@code verify}. */
+    boolean areResultOf(Query query);
   }
 
   void load(TotalQueries queries);
@@ -35,10 +43,21 @@ interface Totals extends AutoCloseable {
   /** Returns why MongoDB has read all documents for the round; empty if it has not. */
   String update(Round round, Rows rows);
 
-  /** The number of groups. */
-  default long size() {
+  /** Whether the totals give these rows, which must be of the time of the queries. */
+  boolean give(Rows rows, TotalQueries queries);
+
+  /** For totals that give other rows than the view: whether only a choice among ties differs. */
+  default boolean differOnlyInTies(TotalQueries queries) {
+    return false;
+  }
+
+  /** The number of documents that a load must download. */
+  default long documents() {
     return 0;
   }
+
+  /** See {@link ScratchFile#beginIdling}. */
+  default void beginIdling() {}
 
   @Override
   default void close() {}

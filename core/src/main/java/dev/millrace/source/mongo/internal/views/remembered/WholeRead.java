@@ -65,7 +65,7 @@ final class WholeRead {
    */
   Aggregations.Read into(RowStore store, long after, boolean notesChanges) {
     // The events that this read covers will not reach the totals, so those must not stay.
-    differences.ifPresent(Differences::close);
+    differences.ifPresent(Differences::discard);
     try {
       return aggregations.after(
           after,
@@ -98,9 +98,25 @@ final class WholeRead {
     return differences;
   }
 
-  /** See {@link Totals.Rows}. It leaves the store as it was if the query fails. */
-  void replace(
-      RowStore store, @Nullable List<BsonValue> groups, Consumer<Consumer<RawValue>> query) {
+  /** Lets totals use these rows. A query that fails leaves the store as it was. */
+  Totals.Rows rowsIn(RowStore store) {
+    return new Totals.Rows() {
+      @Override
+      public void replace(@Nullable List<BsonValue> groups, Totals.Query query) {
+        replaceIn(store, groups, query);
+      }
+
+      @Override
+      public boolean areResultOf(Totals.Query query) {
+        try (RowStore.Load load = store.new Load()) {
+          run(query, adding(load));
+          return load.equalsPresentRows();
+        }
+      }
+    };
+  }
+
+  private void replaceIn(RowStore store, @Nullable List<BsonValue> groups, Totals.Query query) {
     if (groups == null) {
       try (RowStore.Load load = store.new Load()) {
         run(query, adding(load));
@@ -125,8 +141,8 @@ final class WholeRead {
     store.replace(List.copyOf(parts.values()));
   }
 
-  private void run(Consumer<Consumer<RawValue>> query, Consumer<RawValue> each) {
-    query.accept(each);
+  private void run(Totals.Query query, Consumer<RawValue> each) {
+    query.run(each);
     if (!view.query().joinedViews().isEmpty()) {
       aggregations.requireSameDefinitions();
     }

@@ -12,6 +12,7 @@ import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.View;
 import dev.millrace.source.mongo.internal.views.plan.Way;
 import dev.millrace.source.mongo.internal.views.query.Parts;
+import dev.millrace.source.mongo.internal.views.query.ViewMemory;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.source.mongo.internal.views.query.ViewWork;
 import dev.millrace.testing.SystemTest;
@@ -78,6 +79,25 @@ class RowStoreTest {
       load(store);
       assertThat(store.hasChanges()).isFalse();
     }
+  }
+
+  /** So many sorted runs need more than one merge. */
+  @Test
+  void aSmallMemoryHoldsManyRows() {
+    ViewMemory memory = new ViewMemory(0);
+    ViewRules rules =
+        new ViewRules() {
+          @Override
+          public ViewMemory memory() {
+            return memory;
+          }
+        };
+    try (RowStore store = new RowStore(VIEW, rules)) {
+      readAgainAndAgain(store, 1_500, 4_000, 2);
+      store.file().beginIdling();
+      assertThat(memory.heldBytes()).isLessThan(256 << 10);
+    }
+    assertThat(memory.heldBytes()).isZero();
   }
 
   @Test
