@@ -154,7 +154,12 @@ final class ViewFollower implements AutoCloseable {
 
   /** Whether the stream must wait for this view. */
   boolean isFull() {
-    return hasTooManyKeys() || gathered.isFull();
+    return refusesKeys() || gathered.isFull();
+  }
+
+  /** Any other view is read whole instead, which needs no keys. */
+  private boolean refusesKeys() {
+    return view.way() instanceof Way.ByRow && hasTooManyKeys();
   }
 
   /** The keys of one query may always wait, so that other views cannot stop this one. */
@@ -190,7 +195,7 @@ final class ViewFollower implements AutoCloseable {
         takesChanges
             && (!rules.hasBudget() || hasBacklog() || account.allowsRound(paysPerChange()));
     boolean hasMore = !gathered.isEmpty();
-    while (hasMore && !hasTooManyKeys() && (isReady || !gathered.canWait())) {
+    while (hasMore && !refusesKeys() && (isReady || !gathered.canWait())) {
       hasMore = readKeys(reads, frontier) && !gathered.isEmpty();
     }
     boolean isDivided =

@@ -15,7 +15,6 @@ import java.util.concurrent.TimeUnit;
  * and answers with no parts.
  */
 public final class DifferenceParts implements Parts {
-
   /** How often a load asks for its turn. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
