@@ -2,9 +2,11 @@ package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
+import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.mongo.internal.views.plan.FieldPath;
 import dev.millrace.source.mongo.internal.views.query.InputChanges;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -17,9 +19,12 @@ final class DecodedReply {
 
   private final List<Change.Streamed> events = new ArrayList<>();
   private final List<Write> writes = new ArrayList<>();
+  private final long sourceTime;
   private long bytes;
 
   DecodedReply(Batch reply) {
+    sourceTime = reply.sourceTime().getValue();
+
     // The events of one updateMany share an object.
     Map<Write, Write> distinct = new HashMap<>();
     reply
@@ -38,6 +43,13 @@ final class DecodedReply {
 
   Write write(int indexOfEvent) {
     return writes.get(indexOfEvent);
+  }
+
+  /** How old its last event was when MongoDB sent it. The reply must have an event. */
+  Duration lag() {
+    return Duration.ofSeconds(
+        ClusterTime.seconds(sourceTime)
+            - ClusterTime.seconds(events.getLast().event().clusterTime()));
   }
 
   long bytes() {

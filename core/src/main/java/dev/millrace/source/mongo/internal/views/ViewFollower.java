@@ -50,6 +50,9 @@ final class ViewFollower implements AutoCloseable {
   /** The changes of the round that has not ended. */
   private KeyChanges handedOver = new KeyChanges();
 
+  /** The keys of the rounds that have ended since the stream was last on time. */
+  private long lateKeys;
+
   private boolean exceedsMemory;
   private boolean isRunning;
   private boolean awaitsEndOfTime;
@@ -88,6 +91,7 @@ final class ViewFollower implements AutoCloseable {
 
   void add(DecodedReply reply) {
     gathered.add(reply);
+    lateKeys = rules.isBehind(reply.lag()) ? lateKeys : 0;
   }
 
   /** Returns whether it has taken any event. */
@@ -128,13 +132,15 @@ final class ViewFollower implements AutoCloseable {
     return remembered != null && !ClusterTime.isAfter(time, remembered.covers());
   }
 
-  /** Whether so many documents have changed that a whole read is cheaper than their differences. */
+  /**
+   * Whether so many documents have changed that a whole read is cheaper than their differences.
+   * Rounds can slow the stream so much that they never meet many changes at once, so late ones add
+   * up.
+   */
   private boolean isBurst() {
+    long changed = waiting.keys().size() + handedOver.keys().size() + lateKeys;
     return !waiting.keys().isEmpty()
-        && differences()
-            .filter(
-                it -> waiting.keys().size() + handedOver.keys().size() > it.mostDocumentsOfRound())
-            .isPresent();
+        && differences().filter(it -> changed > it.mostDocumentsOfRound()).isPresent();
   }
 
   private Optional<Differences> differences() {
@@ -188,6 +194,7 @@ final class ViewFollower implements AutoCloseable {
   Optional<Callable<Step>> nextStep(long streamTime, long frontier, KeyReads reads) {
     boolean takesChanges = !isRunning && work.takesChanges();
     if (takesChanges && !handedOver.isEmpty()) {
+      lateKeys = handedOver.affectsAllBecause == null ? lateKeys + handedOver.keys().size() : 0;
       handedOver = new KeyChanges();
       countMemory();
     }

@@ -11,6 +11,7 @@ import dev.millrace.source.mongo.internal.views.query.ViewMemory.Claim;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -18,6 +19,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What totals do with a small {@link ViewMemory}, and with bursts of changes. */
 @NeedsServers
@@ -77,6 +80,32 @@ class TotalsMemoryTest extends OrderTotals {
       clock.addAndGet(TimeUnit.MINUTES.toNanos(1));
       stepUntilDifferences(tables);
       assertThat(costOfChange(0, tables)).isEqualTo(2);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void smallRoundsAddUpToABurstOnlyWhileTheStreamIsBehind(boolean isBehind) {
+    ViewRules lagging =
+        new ViewRules.WithoutPauses() {
+          @Override
+          public boolean isBehind(Duration lagOfStream) {
+            return isBehind;
+          }
+
+          @Override
+          public long nanoTime() {
+            return 0;
+          }
+        };
+    insert(0, 1, i -> "v: 1");
+    try (ViewTables tables = follow(TOTAL, lagging)) {
+      long loadedAt = tables.lastWholeRead("v");
+      for (int from = 1; from < 6_000; from += 2_000) {
+        insert(from, from + 2_000, i -> "v: 1");
+        assertThat(tables.difference()).isEmpty();
+      }
+      assertThat(tables.lastWholeRead("v") > loadedAt).isEqualTo(isBehind);
     }
   }
 

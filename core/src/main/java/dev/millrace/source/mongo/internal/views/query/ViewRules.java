@@ -274,6 +274,13 @@ public class ViewRules {
     return groups > 500 || searchNanos + FREE_NANOS < joinNanos;
   }
 
+  /**
+   * Whether the stream has fallen so far behind that the changes of its rounds add up to a burst.
+   */
+  public boolean isBehind(Duration lagOfStream) {
+    return lagOfStream.toSeconds() >= 3;
+  }
+
   /** How long MongoDB may take to join groups, before it rather runs the whole view. */
   public Duration limitOfLaterJoins(long wholeNanos) {
     return Duration.ofNanos(wholeNanos).multipliedBy(2).plusMillis(500);
