@@ -36,7 +36,8 @@ final class GatheredEvents {
     this.rules = rules;
   }
 
-  void add(DecodedReply reply) {
+  /** Returns whether any of its events may affect the view. */
+  boolean add(DecodedReply reply) {
     beganAt = events.isEmpty() ? rules.nanoTime() : beganAt;
     int before = events.size();
     Map<DecodedReply.Write, Boolean> affectsView = new HashMap<>();
@@ -50,6 +51,7 @@ final class GatheredEvents {
     }
     // One event keeps its whole reply in memory.
     bytes += events.size() > before ? reply.bytes() : 0;
+    return events.size() > before;
   }
 
   private boolean affectsRows(DecodedReply.Write write) {

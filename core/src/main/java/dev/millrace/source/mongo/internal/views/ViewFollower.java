@@ -90,7 +90,9 @@ final class ViewFollower implements AutoCloseable {
   }
 
   void add(DecodedReply reply) {
-    gathered.add(reply);
+    if (gathered.add(reply)) {
+      differences().ifPresent(it -> it.bursts().noteEvent());
+    }
     lateKeys = rules.isBehind(reply.lag()) ? lateKeys : 0;
   }
 
@@ -122,7 +124,7 @@ final class ViewFollower implements AutoCloseable {
     countMemory();
     if (!(view.way() instanceof Way.ByRow) && (hasTooManyKeys() || isBurst())) {
       affectAll(last, "");
-      differences().ifPresent(it -> it.noteBurst(last));
+      differences().ifPresent(it -> it.bursts().noteBurst(last));
     }
     return true;
   }
@@ -133,14 +135,13 @@ final class ViewFollower implements AutoCloseable {
   }
 
   /**
-   * Whether so many documents have changed that a whole read is cheaper than their differences.
    * Rounds can slow the stream so much that they never meet many changes at once, so late ones add
    * up.
    */
   private boolean isBurst() {
     long changed = waiting.keys().size() + handedOver.keys().size() + lateKeys;
     return !waiting.keys().isEmpty()
-        && differences().filter(it -> changed > it.mostDocumentsOfRound()).isPresent();
+        && differences().filter(it -> it.bursts().isBurst(changed)).isPresent();
   }
 
   private Optional<Differences> differences() {

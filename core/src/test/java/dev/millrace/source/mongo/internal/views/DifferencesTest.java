@@ -499,11 +499,12 @@ class DifferencesTest extends OrderTotals {
 
   @Test
   void theViewItselfRunsInPlaceOfAJoinThatIsSlowerForGroups() {
+    AtomicBoolean isSlow = new AtomicBoolean(true);
     ViewRules impatient =
         new ViewRules.WithoutPauses() {
           @Override
           public Duration limitOfLaterJoins(long wholeNanos) {
-            return Duration.ofMillis(1);
+            return isSlow.get() ? Duration.ofMillis(1) : Duration.ofMinutes(1);
           }
         };
     insert(0, 2_000, i -> "v: 1");
@@ -513,7 +514,11 @@ class DifferencesTest extends OrderTotals {
             impatient)) {
       costOfChange(7, tables);
       assertThat(tables.state().description()).contains("joins its groups more slowly");
-      assertThat(tables.abandonedTotals()).isEmpty();
+
+      isSlow.set(false);
+      orders.createIndex(Indexes.ascending("k"));
+      costOfChange(7, tables);
+      assertThat(tables.state().method()).isEqualTo("by differences");
     }
   }
 

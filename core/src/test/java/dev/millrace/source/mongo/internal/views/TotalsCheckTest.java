@@ -22,6 +22,7 @@ import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Totals are only an optimization: whatever is wrong with them, the table ends equal. */
 @NeedsServers
@@ -110,16 +111,20 @@ class TotalsCheckTest extends OrderTotals {
     }
   }
 
-  @Test
-  void anotherChoiceAmongTiesIsNoDifference() {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{$set: {w: '$v'}}, {$sort: {w: -1}}, {$limit: 1}",
+        "{$group: {_id: null, best: {$max: {v: '$v', k: {$subtract: [0, '$_id']}}}}}"
+      })
+  void anotherChoiceAmongTiesIsNoDifference(String later) {
     insert(0, 4, i -> "v: 0.7, k: " + i);
     ViewRules favouringTheLast =
         loading(it ->
             it.getNumber("_id").intValue() == 3
                 ? it.append("v", new BsonDouble(Math.nextUp(0.7)))
                 : it);
-    try (ViewTables tables =
-        follow(BY_KEY + ", {$set: {w: '$v'}}, {$sort: {w: -1}}, {$limit: 1}", favouringTheLast)) {
+    try (ViewTables tables = follow(BY_KEY + ", " + later, favouringTheLast)) {
       assertThat(tables.state().method()).isEqualTo("by differences");
     }
   }

@@ -6,6 +6,7 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import dev.millrace.lab.Lab;
+import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.query.ViewMemory;
 import dev.millrace.source.mongo.internal.views.query.ViewMemory.Claim;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
@@ -14,6 +15,7 @@ import dev.millrace.testing.SystemTest;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -106,6 +108,44 @@ class TotalsMemoryTest extends OrderTotals {
         assertThat(tables.difference()).isEmpty();
       }
       assertThat(tables.lastWholeRead("v") > loadedAt).isEqualTo(isBehind);
+    }
+  }
+
+  @Test
+  void aTransactionCountsWholeIfOtherViewsTakeTheMemoryWhileItsKeysWait() {
+    ViewMemory large = new ViewMemory(1 << 30);
+    AtomicBoolean isPaused = new AtomicBoolean();
+    ViewRules pausing =
+        new ViewRules.WithoutPauses() {
+          @Override
+          public ViewMemory memory() {
+            return large;
+          }
+
+          @Override
+          public long nanoTime() {
+            return clock.get();
+          }
+
+          @Override
+          public long pauseNanos(long workNanos) {
+            return isPaused.get() ? 1 : 0;
+          }
+        };
+    insert(0, 1, i -> "v: 1");
+    try (ViewTables tables = follow(TOTAL, pausing)) {
+      isPaused.set(true);
+      costOfChange(0, tables);
+      try (ClientSession session = Lab.mongo().client().startSession()) {
+        session.withTransaction(() ->
+            orders.insertMany(
+                session, Stream.generate(() -> Bson.of("v", Bson.ONE)).limit(4_500).toList()));
+      }
+      tables.readStream();
+      large.claim(ViewMemory.Use.CHANGES).hold(1 << 30);
+      isPaused.set(false);
+      clock.incrementAndGet();
+      assertThat(tables.difference()).isEmpty();
     }
   }
 

@@ -49,6 +49,11 @@ public interface Parts {
     return false;
   }
 
+  /** Whether a whole read that is needed may follow the last one without a pause. */
+  default boolean endsPause() {
+    return false;
+  }
+
   void add(KeyChanges changes);
 
   /** Whether a {@link #step} has work whose pause is over. */

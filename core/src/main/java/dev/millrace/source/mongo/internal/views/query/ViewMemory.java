@@ -116,7 +116,7 @@ public final class ViewMemory {
       Thread own = Thread.currentThread();
       synchronized (ViewMemory.this) {
         rounds.put(this, own);
-        while (bytes > Math.max(SMALL_BYTES, leftByOthers()) && !own.equals(exceeding)) {
+        while (bytes > room() && !own.equals(exceeding)) {
           if (exceeding == null) {
             exceeding = own;
           } else {
@@ -133,7 +133,14 @@ public final class ViewMemory {
     }
 
     private long leftByOthers() {
-      return bytesPerUse - heldByUse.getOrDefault(use, 0L) + held;
+      long left = bytesPerUse - heldByUse.getOrDefault(use, 0L) + held;
+      if (use == Use.ROUNDS) {
+        // The round that exceeds the budget comes on top of it, or all others would wait for it.
+        for (Map.Entry<Claim, Thread> it : rounds.entrySet()) {
+          left += it.getValue().equals(exceeding) ? it.getKey().held : 0;
+        }
+      }
+      return left;
     }
 
     private void count(long bytes) {

@@ -15,10 +15,13 @@ import java.util.concurrent.TimeUnit;
  * and answers with no parts.
  */
 public final class DifferenceParts implements Parts {
-  /** How often a load asks for its turn. */
+  /** How often a load asks for its turn, or for the end of a burst. */
   private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(200);
 
-  /** After a whole read, so much quiet shows that a burst has ended. */
+  /** If the events go on for longer after a burst, they are the view's usual changes. */
+  private static final long REST_OF_BURST_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** After so long without an event, a load probably delays no change. */
   private static final Duration QUIET_BEFORE_LOAD = Duration.ofSeconds(5);
 
   private final RememberedView rows;
@@ -26,6 +29,7 @@ public final class DifferenceParts implements Parts {
   private final ViewRules rules;
   private final UsualTime rounds = new UsualTime();
   private KeyChanges open = new KeyChanges();
+  private long openedAt;
   private long pausedUntil;
   private long retryAt;
 
@@ -50,43 +54,61 @@ public final class DifferenceParts implements Parts {
   @Override
   public void add(KeyChanges changes) {
     open = changes;
+    openedAt = rules.nanoTime();
   }
 
   @Override
   public boolean isDue() {
     return rules.nanoTime() - retryAt >= 0
         && (!open.isEmpty()
-            || (differences.wantsLoadInAdvance() && rows.wasReadLongerAgoThan(QUIET_BEFORE_LOAD)));
+            || (differences.wantsLoadInAdvance()
+                && rows.wasReadLongerAgoThan(QUIET_BEFORE_LOAD)
+                && differences.bursts().isQuietFor(QUIET_BEFORE_LOAD)));
   }
 
   @Override
   public Answer step(long after) {
     if (open.isEmpty()) {
       rows.loadInAdvance();
-      return retryingLater();
+      return differences.awaitsTurn() ? retryingLater() : Answer.NONE;
+    }
+    if (differences.isLoadDueAfterBurst()) {
+      if (mayReadWhole()) {
+        throw new AffectedRowsUnknownException("");
+      }
+      if (rules.nanoTime() - openedAt < REST_OF_BURST_NANOS) {
+        return retryingLater();
+      }
     }
     long before = ServerTime.nanosOfThisThread();
     try {
       rows.applyDifferences(open);
     } catch (AffectedRowsUnknownException e) {
       // The changes take what comes first: the turn of their load, or the next whole read.
-      if (differences.awaitsTurn() && !rows.hasPausedFor(rules.shortestPause())) {
+      if (differences.awaitsTurn() && !mayReadWhole()) {
         return retryingLater();
       }
       throw e;
     }
     // The reads of changed documents do not count, because a pause would only postpone them.
     long work =
-        ServerTime.nanosOfThisThread()
-            - before
-            - Differences.NANOS_PER_DOCUMENT * open.keys().size();
+        ServerTime.nanosOfThisThread() - before - Bursts.NANOS_PER_CHANGE * open.keys().size();
     pausedUntil = rules.nanoTime() + rules.pauseNanos(rounds.count(Math.max(0, work)));
     clear();
     return Answer.NONE;
   }
 
+  private boolean mayReadWhole() {
+    return rows.hasPausedFor(rules.shortestPause()) || endsPause();
+  }
+
+  @Override
+  public boolean endsPause() {
+    return differences.bursts().hasJustEnded();
+  }
+
   private Answer retryingLater() {
-    retryAt = differences.awaitsTurn() ? rules.nanoTime() + RETRY_NANOS : retryAt;
+    retryAt = rules.nanoTime() + RETRY_NANOS;
     return Answer.NONE;
   }
 

@@ -37,14 +37,6 @@ import org.jspecify.annotations.Nullable;
  * the {@link RememberedView}.
  */
 public final class Differences implements AutoCloseable {
-  /** The estimated time for reading one changed document. */
-  static final long NANOS_PER_DOCUMENT = 50_000;
-
-  /** So few changes are never a burst, because their round is quick in any case. */
-  private static final int SMALL_ROUND_DOCUMENTS = 5_000;
-
-  /** A round costs about as much for one document as a load does for this many. */
-  private static final int LOADED_PER_CHANGED = 4;
 
   /**
    * If a whole read takes longer, the totals are not loaded. The load reads as of one cluster time,
@@ -58,6 +50,7 @@ public final class Differences implements AutoCloseable {
   private final Aggregations aggregations;
   private final ViewRules rules;
   private final IndexCover cover;
+  private final Bursts bursts;
   private final LoadAttempts attempts = new LoadAttempts();
   private final WarnOnce warnings = new WarnOnce(Differences.class);
   private volatile @Nullable Totals totals;
@@ -73,9 +66,11 @@ public final class Differences implements AutoCloseable {
 
   private volatile boolean isLoadDue;
   private int wholeReadsInARow;
-  private volatile long wholeNanos;
-  private volatile long documents;
-  private volatile long burstAt = ClusterTime.NONE;
+  private long wholeNanos;
+
+  /** The least that the next load will download, as far as that is known. */
+  private long expectedResults;
+
   private volatile long appliedUpTo = ClusterTime.NONE;
   private volatile boolean isClosed;
 
@@ -90,6 +85,7 @@ public final class Differences implements AutoCloseable {
     this.views = views;
     this.aggregations = aggregations;
     this.rules = rules;
+    this.bursts = new Bursts(rules);
     this.cover = new IndexCover(view, aggregations);
   }
 
@@ -110,16 +106,8 @@ public final class Differences implements AutoCloseable {
     return it == null || it.kind() == Setback.Kind.POSTPONED;
   }
 
-  /** More changed documents are a <em>burst</em>: a whole read and a new load then cost less. */
-  public long mostDocumentsOfRound() {
-    return Math.max(
-        SMALL_ROUND_DOCUMENTS,
-        Math.max(documents / LOADED_PER_CHANGED, wholeNanos / NANOS_PER_DOCUMENT));
-  }
-
-  /** Ends the load or the round that runs, because the events of this time need a whole read. */
-  public void noteBurst(long time) {
-    burstAt = time;
+  public Bursts bursts() {
+    return bursts;
   }
 
   /** Notes that no event up to this cluster time waits for a round. */
@@ -152,11 +140,10 @@ public final class Differences implements AutoCloseable {
 
   /**
    * @param exactlyAt the cluster time of a whole read; 0 if it had none
+   * @param covers it reflects all events up to this cluster time
    */
-  void afterWholeRead(long exactlyAt, long nanos) {
-    if (at != ClusterTime.NONE && ClusterTime.isAfter(burstAt, at)) {
-      attempts.afterBurst();
-    }
+  void afterWholeRead(long exactlyAt, long covers, long nanos) {
+    bursts.noteWholeRead(covers, nanos);
     at = ClusterTime.later(at, exactlyAt);
     wholeNanos = nanos;
     if (isAbandoned() || !attempts.allowsLoad()) {
@@ -171,6 +158,11 @@ public final class Differences implements AutoCloseable {
     } else {
       isLoadDue = true;
     }
+  }
+
+  /** Whether the next changes would have to wait for a load that follows a burst. */
+  boolean isLoadDueAfterBurst() {
+    return isLoadDue && bursts.mayHaveRest();
   }
 
   /** Whether a load is due, but has to let those of other views end first. */
@@ -198,7 +190,7 @@ public final class Differences implements AutoCloseable {
     try (LoadTurn turn = new LoadTurn(rules.memory())) {
       Optional<Setback> outcome =
           attempt(() -> {
-            turn.expect(documents);
+            turn.expect(expectedResults);
             loadedCover = cover.stages();
             TotalQueries queries =
                 queries(() -> {
@@ -208,7 +200,7 @@ public final class Differences implements AutoCloseable {
             Totals loaded = newTotals();
             totals = loaded;
             loaded.load(queries);
-            documents = loaded.documents();
+            noteSize(loaded);
             // A new index can change the view without an event, so the rows may be the wrong ones.
             if (!loaded.give(rows, queries)) {
               compareWithView(loaded, queries, rows);
@@ -216,7 +208,7 @@ public final class Differences implements AutoCloseable {
           });
       isLoadDue = outcome.equals(Optional.of(Setback.OTHER_LOADS));
       if (isLoadDue) {
-        documents = turn.results();
+        expectedResults = turn.results();
       } else {
         attempts.afterLoad(
             rules.nanoTime() - began,
@@ -226,9 +218,14 @@ public final class Differences implements AutoCloseable {
     }
   }
 
+  private void noteSize(Totals loaded) {
+    expectedResults = loaded.documents();
+    bursts.noteTotals(expectedResults);
+  }
+
   /** Ends work whose result is of no use any more. */
   private void requireStillWanted() {
-    if (isClosed || ClusterTime.isAfter(burstAt, at)) {
+    if (isClosed || bursts.awaitsWholeRead()) {
       throw new Setback.Signal(Setback.BURST);
     }
   }
@@ -308,8 +305,8 @@ public final class Differences implements AutoCloseable {
       Consumer<BsonValue> addRoot =
           id -> {
             roots.add(id);
-            if (roots.size() > mostDocumentsOfRound()) {
-              attempts.afterBurst();
+            if (bursts.isBurst(roots.size())) {
+              bursts.noteBurst(changes.until);
               throw new Setback.Signal(Setback.BURST);
             }
           };
@@ -332,7 +329,7 @@ public final class Differences implements AutoCloseable {
       scanReason = loaded.update(new Totals.Round(former, present, roots, joinedLater), rows);
     }
     at = changes.until;
-    documents = loaded.documents();
+    noteSize(loaded);
     attempts.afterRound();
     wholeReadsInARow = 0;
     setback = scanReason.isEmpty() ? null : Setback.failure(scanReason);

@@ -35,7 +35,7 @@ final class GroupTotals implements Totals {
   /** Their results depend on the order of the groups, which ties can leave open. */
   private static final Set<String> CHOOSING =
       Bson.operators(
-          "limit skip first last firstN lastN top topN bottom bottomN push setWindowFields bucketAuto");
+          "limit skip min max minN maxN first last firstN lastN top topN bottom bottomN push setWindowFields bucketAuto");
 
   private final DividedStages.Grouping stages;
   private final LaterStages later;

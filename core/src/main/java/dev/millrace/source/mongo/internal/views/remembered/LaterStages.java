@@ -7,6 +7,7 @@ import dev.millrace.source.mongo.internal.views.query.ServerTime;
 import dev.millrace.source.mongo.internal.views.query.ViewRules;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
@@ -25,8 +26,7 @@ final class LaterStages {
   /** One slow answer can come from a busy server. */
   private static final int TIMEOUTS_OF_SLOW_JOIN = 2;
 
-  /** MongoDB's estimated time for one document of a search. */
-  private static final long NANOS_PER_DOCUMENT = 1_000;
+  private static final long RETRY_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   private final List<BsonDocument> stages;
   private final boolean hasJoin;
@@ -36,6 +36,10 @@ final class LaterStages {
   private long allGroupsNanos;
 
   private int timeoutsOfAllGroups;
+
+  // A slow join gets another try after a while, or with other indexes.
+  private long timedOutAt;
+  private List<BsonDocument> indexesAtTimeout = List.of();
 
   /**
    * @param wholeNanos how long a read of the whole view takes
@@ -67,14 +71,29 @@ final class LaterStages {
 
   /** As {@link #onSome}, for all groups that can give a row. */
   boolean onAll(TotalQueries queries, Stream<RawBsonDocument> groups, Consumer<Totals.Query> use) {
-    if (timeoutsOfAllGroups == TIMEOUTS_OF_SLOW_JOIN) {
+    if (timeoutsOfAllGroups >= TIMEOUTS_OF_SLOW_JOIN
+        && queries.rules().nanoTime() - timedOutAt < RETRY_NANOS
+        && indexesAtTimeout.equals(indexes(queries))) {
       return false;
     }
     long before = ServerTime.nanosOfThisThread();
     boolean hasEnded = onSome(queries, groups, use);
     allGroupsNanos = ServerTime.nanosOfThisThread() - before;
     timeoutsOfAllGroups = hasEnded ? 0 : timeoutsOfAllGroups + 1;
+    if (!hasEnded) {
+      timedOutAt = queries.rules().nanoTime();
+      indexesAtTimeout = indexes(queries);
+    }
     return hasEnded;
+  }
+
+  private static List<BsonDocument> indexes(TotalQueries queries) {
+    return queries.view().inputs().stream()
+        .filter(it -> !it.collection.isEmpty())
+        .map(queries.view()::collectionOf)
+        .distinct()
+        .flatMap(it -> queries.aggregations().indexesOf(it).stream())
+        .toList();
   }
 
   /**
@@ -83,6 +102,6 @@ final class LaterStages {
    * @param searched how many root documents that search reads
    */
   boolean searchesGroups(ViewRules rules, long groups, long searched) {
-    return rules.followsLaterJoins(groups, NANOS_PER_DOCUMENT * searched, allGroupsNanos);
+    return rules.followsLaterJoins(groups, Bursts.NANOS_PER_SCANNED * searched, allGroupsNanos);
   }
 }

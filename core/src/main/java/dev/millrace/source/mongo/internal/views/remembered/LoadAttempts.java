@@ -32,11 +32,6 @@ final class LoadAttempts {
     return !skips;
   }
 
-  /** The last changes of a burst are few, but should not wait for a load either. */
-  void afterBurst() {
-    loadsToSkip = Math.max(loadsToSkip, 1);
-  }
-
   /**
    * @param outlastedHistory whether MongoDB has dropped the state that the load was reading
    */

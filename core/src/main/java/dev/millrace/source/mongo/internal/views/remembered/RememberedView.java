@@ -207,7 +207,7 @@ public final class RememberedView implements AutoCloseable {
       wholeNanos = wholeReadEndedAt - began;
       pauseNanos = rules.pauseNanos(wholeReads.count(wholeNanos));
     }
-    reader.differences().ifPresent(it -> it.afterWholeRead(read.exactlyAt(), wholeNanos));
+    reader.differences().ifPresent(it -> it.afterWholeRead(read.exactlyAt(), covers, wholeNanos));
   }
 
   private void loadTotals() {

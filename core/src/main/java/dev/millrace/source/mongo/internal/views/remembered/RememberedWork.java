@@ -66,7 +66,7 @@ public final class RememberedWork implements ViewWork {
   private boolean isWholeDue() {
     return forWhole.isEmpty()
         ? interval != null && rows.needsChanges() && rows.hasPausedFor(interval)
-        : rows.hasPausedFor(rules.shortestPause());
+        : rows.hasPausedFor(rules.shortestPause()) || (parts != null && parts.endsPause());
   }
 
   @Override

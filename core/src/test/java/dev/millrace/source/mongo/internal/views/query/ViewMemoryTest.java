@@ -44,7 +44,7 @@ class ViewMemoryTest {
     Thread other =
         Thread.ofPlatform()
             .daemon()
-            .start(() -> memory.claim(ViewMemory.Use.ROUNDS).await(MEGABYTE));
+            .start(() -> memory.claim(ViewMemory.Use.ROUNDS).await(5 * MEGABYTE));
     while (other.isAlive() && other.getState() != Thread.State.WAITING) {
       Thread.onSpinWait();
     }
@@ -52,7 +52,17 @@ class ViewMemoryTest {
 
     outer.close();
     other.join();
-    assertThat(memory.heldBytes()).isEqualTo(MEGABYTE);
+    assertThat(memory.heldBytes()).isEqualTo(5 * MEGABYTE);
+  }
+
+  @Test
+  void aRoundThatFitsDoesNotWaitForTheOneThatExceedsTheBudget() throws InterruptedException {
+    memory.claim(ViewMemory.Use.ROUNDS).await(50 * MEGABYTE);
+    Thread.ofPlatform()
+        .daemon()
+        .start(() -> memory.claim(ViewMemory.Use.ROUNDS).await(3 * MEGABYTE))
+        .join();
+    assertThat(memory.heldBytes()).isEqualTo(53 * MEGABYTE);
   }
 
   @Test
