@@ -55,7 +55,7 @@ class TotalsCheckTest extends OrderTotals {
   void aFalsifiedLoadEndsTheUseOfDifferences(
       String field, String index, String method, String later) {
     orders.createIndex(Indexes.ascending(index));
-    insert(0, 20, i -> "v: 1, k: " + i % 5);
+    insert(0, 20, i -> "v: %d, k: %d".formatted(i, i % 5));
     try (ViewTables tables =
         follow(BY_KEY + later, loading(it -> it.append(field, new BsonInt32(2))))) {
       IntStream.range(0, 3).forEach(id -> costOfChange(id, tables));

@@ -25,6 +25,9 @@ public final class Bursts {
   /** A burst has ended once no event has come for this long. */
   private static final Duration GAP = Duration.ofSeconds(1);
 
+  /** One for the end of a burst, and one for its last few changes. */
+  private static final int READS_WITHOUT_PAUSE = 2;
+
   private final ViewRules rules;
 
   /** The cluster time of the event that has last completed a burst. */
@@ -34,6 +37,10 @@ public final class Bursts {
   private boolean wasReadForBurst;
   private long lastEventNanos;
   private long wholeNanos;
+  private long wholeEndedNanos;
+
+  /** Bursts that keep coming get no new ones, or MongoDB would run the view all the time. */
+  private int readsWithoutPause = READS_WITHOUT_PAUSE;
 
   /** How many documents a load downloads; empty before the first. */
   private OptionalLong documents = OptionalLong.empty();
@@ -66,7 +73,14 @@ public final class Bursts {
   /**
    * @param covers the cluster time up to which it reflects all events
    */
-  synchronized void noteWholeRead(long covers, long nanos) {
+  synchronized void noteWholeRead(long covers, long nanos, boolean hasSkippedPause) {
+    long idleNanos = rules.nanoTime() - nanos - wholeEndedNanos;
+    if (hasSkippedPause) {
+      readsWithoutPause--;
+    } else if (idleNanos > 2 * rules.pauseNanos(wholeNanos)) {
+      readsWithoutPause = READS_WITHOUT_PAUSE;
+    }
+    wholeEndedNanos = rules.nanoTime();
     wasReadForBurst = wholeReadAt != ClusterTime.NONE && awaitsWholeRead();
     wholeReadAt = ClusterTime.later(wholeReadAt, covers);
     wholeNanos = nanos;
@@ -89,7 +103,7 @@ public final class Bursts {
 
   /** Whether one more whole read would make the table current, and so deserves no pause. */
   synchronized boolean hasJustEnded() {
-    return (awaitsWholeRead() || wasReadForBurst) && isQuietFor(GAP);
+    return readsWithoutPause > 0 && (awaitsWholeRead() || wasReadForBurst) && isQuietFor(GAP);
   }
 
   synchronized boolean isQuietFor(Duration duration) {

@@ -140,10 +140,8 @@ public final class Differences implements AutoCloseable {
 
   /**
    * @param exactlyAt the cluster time of a whole read; 0 if it had none
-   * @param covers it reflects all events up to this cluster time
    */
-  void afterWholeRead(long exactlyAt, long covers, long nanos) {
-    bursts.noteWholeRead(covers, nanos);
+  void afterWholeRead(long exactlyAt, long nanos) {
     at = ClusterTime.later(at, exactlyAt);
     wholeNanos = nanos;
     if (isAbandoned() || !attempts.allowsLoad()) {
@@ -172,7 +170,7 @@ public final class Differences implements AutoCloseable {
 
   /** A view whose whole reads served no change may never need its totals. */
   boolean wantsLoadInAdvance() {
-    return awaitsTurn() || (isLoadDue && wholeReadsInARow > 0);
+    return awaitsTurn() || (isLoadDue && wholeReadsInARow > 0 && attempts.allowsLoadInAdvance());
   }
 
   void loadInAdvance(Totals.Rows rows) {
@@ -368,9 +366,11 @@ public final class Differences implements AutoCloseable {
   private void suffer(Setback cause) {
     if (cause.kind() == Setback.Kind.FAILED) {
       attempts.afterFailure();
+    } else if (cause.equals(Setback.BURST)) {
+      attempts.afterBurst();
     }
-    Setback outcome =
-        cause.kind() != Setback.Kind.FINAL && attempts.areHopeless() ? Setback.SLOW_LOADS : cause;
+    boolean hasWastedWork = cause.kind() == Setback.Kind.FAILED || cause.equals(Setback.BURST);
+    Setback outcome = (hasWastedWork && attempts.areHopeless()) ? Setback.SLOW_LOADS : cause;
     setback = outcome;
     if (outcome.kind() == Setback.Kind.FINAL) {
       discard();

@@ -18,7 +18,8 @@ final class LoadAttempts {
   /** A load can also lose its history because it has begun late, as after an outage. */
   private static final int MOST_LOST_HISTORIES = 3;
 
-  // A round that succeeds resets these three.
+  // A round that succeeds resets these.
+  private int loads;
   private int setbacks;
   private int lostHistories;
   private long loadNanos;
@@ -36,6 +37,7 @@ final class LoadAttempts {
    * @param outlastedHistory whether MongoDB has dropped the state that the load was reading
    */
   void afterLoad(long nanos, boolean outlastedHistory) {
+    loads++;
     loadNanos += nanos;
     setbacks += nanos > SLOW_LOAD_NANOS ? 1 : 0;
     lostHistories += outlastedHistory ? 1 : 0;
@@ -43,10 +45,25 @@ final class LoadAttempts {
 
   /** After repeated failures, ever more whole reads leave out the load. */
   void afterFailure() {
-    loadsToSkip = (int) Math.min(Math.pow(2, setbacks++) - 1, MOST_SKIPPED_LOADS);
+    skipLoads(setbacks++);
+  }
+
+  /** The same holds if bursts keep ending loads, or the first round after them. */
+  void afterBurst() {
+    skipLoads(Math.max(0, loads - 1));
+  }
+
+  private void skipLoads(int wastedBefore) {
+    loadsToSkip = (int) Math.min(Math.pow(2, wastedBefore) - 1, MOST_SKIPPED_LOADS);
+  }
+
+  /** A collection that is only ever replaced, as by {@code $out}, has no use for totals. */
+  boolean allowsLoadInAdvance() {
+    return loads < 2;
   }
 
   void afterRound() {
+    loads = 0;
     setbacks = 0;
     lostHistories = 0;
     loadNanos = 0;

@@ -184,6 +184,7 @@ public final class RememberedView implements AutoCloseable {
     if (failure != null && !hasPausedFor(Duration.ZERO)) {
       throw failure;
     }
+    boolean skipsPause = !hasPausedFor(Duration.ZERO);
     long began = rules.nanoTime();
     long from = ClusterTime.later(readAt, after);
     Aggregations.Read read;
@@ -207,7 +208,12 @@ public final class RememberedView implements AutoCloseable {
       wholeNanos = wholeReadEndedAt - began;
       pauseNanos = rules.pauseNanos(wholeReads.count(wholeNanos));
     }
-    reader.differences().ifPresent(it -> it.afterWholeRead(read.exactlyAt(), covers, wholeNanos));
+    reader
+        .differences()
+        .ifPresent(it -> {
+          it.bursts().noteWholeRead(covers, wholeNanos, skipsPause);
+          it.afterWholeRead(read.exactlyAt(), wholeNanos);
+        });
   }
 
   private void loadTotals() {
