@@ -135,12 +135,10 @@ class TotalsMemoryTest extends OrderTotals {
     insert(0, 1, i -> "v: 1");
     try (ViewTables tables = follow(TOTAL, pausing)) {
       isPaused.set(true);
-      costOfChange(0, tables);
-      try (ClientSession session = Lab.mongo().client().startSession()) {
-        session.withTransaction(() ->
-            orders.insertMany(
-                session, Stream.generate(() -> Bson.of("v", Bson.ONE)).limit(4_500).toList()));
-      }
+      // The view counts its memory again when it releases the keys of this round.
+      insertTogether(500);
+      tables.catchUp();
+      insertTogether(4_500);
       tables.readStream();
       large.claim(ViewMemory.Use.CHANGES).hold(1 << 30);
       isPaused.set(false);
@@ -175,6 +173,14 @@ class TotalsMemoryTest extends OrderTotals {
     others.forEach(it -> it.await(1 << 30));
     try (ViewTables tables = follow(TOTAL, rules)) {
       assertThat(costOfChange(0, tables)).isEqualTo(2);
+    }
+  }
+
+  private void insertTogether(int count) {
+    try (ClientSession session = Lab.mongo().client().startSession()) {
+      session.withTransaction(() ->
+          orders.insertMany(
+              session, Stream.generate(() -> Bson.of("v", Bson.ONE)).limit(count).toList()));
     }
   }
 
