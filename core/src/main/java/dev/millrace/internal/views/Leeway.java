@@ -16,7 +16,10 @@ public record Leeway(boolean order, boolean lastDigits) {
   /** A double has about 16 digits, and the order of a sum changes only the last few. */
   private static final double RELATIVE_ERROR = 1e-13;
 
-  /** Two whole numbers must be equal, because they may be counts, ids or dates. */
+  /**
+   * Whether two numbers count as equal. Whole numbers get no tolerance, because they may be counts,
+   * ids or dates.
+   */
   public boolean areClose(BigDecimal a, BigDecimal b) {
     boolean areWhole = a.stripTrailingZeros().scale() <= 0 && b.stripTrailingZeros().scale() <= 0;
     return (lastDigits && !areWhole)

@@ -503,7 +503,7 @@ class DifferencesTest extends OrderTotals {
     ViewRules impatient =
         new ViewRules.WithoutPauses() {
           @Override
-          public Duration limitOfLaterJoins(long wholeNanos) {
+          public Duration limitOfGroupQuery(long wholeNanos) {
             return isSlow.get() ? Duration.ofMillis(1) : Duration.ofMinutes(1);
           }
         };

@@ -110,8 +110,12 @@ public final class ViewPlanner {
    * Differences need a replica set. On shards, a transaction can be visible before its events, so a
    * read just before them may not show the former state.
    */
+  private boolean rulesOutDifferences(View view) {
+    return topology != Topology.REPLICA_SET || view.isTimed() || !facts.reasonsForWhole.isEmpty();
+  }
+
   private Optional<View> byDifferences(View view) {
-    if (topology != Topology.REPLICA_SET || view.isTimed() || !facts.reasonsForWhole.isEmpty()) {
+    if (rulesOutDifferences(view)) {
       return Optional.empty();
     }
     Optional<DividedStages.Grouping> grouping = DividedStages.Grouping.of(view.query().pipeline());
@@ -167,7 +171,7 @@ public final class ViewPlanner {
 
   /** The stage that rules out the other ways, such as a $limit, is often not the one to change. */
   private View withObstacleToDifferences(View whole) {
-    if (topology != Topology.REPLICA_SET || whole.isTimed() || !facts.reasonsForWhole.isEmpty()) {
+    if (rulesOutDifferences(whole)) {
       return whole;
     }
     return ObstaclesToDifferences.in(written())

@@ -58,7 +58,9 @@ public final class Aggregations {
 
   private static final long LARGEST_REPLY_BYTES = 4 << 20;
 
-  /** The driver has a reply in a buffer of its own too. */
+  /**
+   * A reply is in the heap twice: in our array, and in the buffer that the driver has read it into.
+   */
   private static final int COPIES_OF_REPLY = 2;
 
   private static final int WIRE_VERSION_OF_8 = 25;
@@ -100,7 +102,7 @@ public final class Aggregations {
         : this;
   }
 
-  /** For queries that return about this many small documents, which one reply can hold. */
+  /** Makes the first reply large enough for this many small documents, which saves a round trip. */
   public Aggregations expecting(int rows) {
     return new Aggregations(client, views, limit, Math.max(FIRST_ROWS, rows + 1));
   }
@@ -251,18 +253,17 @@ public final class Aggregations {
         if (reply.cursorId == 0) {
           return new Read(exactlyAt, reply.readAt(), true);
         }
-        long nextBytes = Math.min(LARGEST_REPLY_BYTES, memory.room() / COPIES_OF_REPLY);
-        int nextRows =
-            Math.clamp(
-                rows
-                    * Math.min(nextBytes, (long) GROWTH_OF_REPLIES * reply.bytes.length)
-                    / reply.bytes.length,
-                1,
-                ALL_ROWS);
-        BsonDocument more = ReadCommands.more(on, reply.cursorId, nextRows);
+        BsonDocument more =
+            ReadCommands.more(on, reply.cursorId, nextRows(rows, reply.bytes.length, memory));
         reply = ServerTime.counting(client, () -> RawReply.run(database, session, more));
       }
     }
+  }
+
+  /** How many rows to ask for, after a reply with so many rows and bytes. */
+  private static int nextRows(long rows, long bytes, Claim memory) {
+    long allowed = Math.min(LARGEST_REPLY_BYTES, memory.room() / COPIES_OF_REPLY);
+    return Math.clamp(rows * Math.min(allowed, GROWTH_OF_REPLIES * bytes) / bytes, 1, ALL_ROWS);
   }
 
   /** Returns the first rows of a view, or none if MongoDB needs longer than the limit for them. */

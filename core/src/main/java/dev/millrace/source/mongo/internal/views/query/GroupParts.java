@@ -2,7 +2,6 @@ package dev.millrace.source.mongo.internal.views.query;
 
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.source.mongo.internal.views.query.Parts.Answer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -112,8 +111,7 @@ public final class GroupParts implements Parts {
   private Answer computeSome(long after) {
     List<GroupQueries.Group> some = groups.values().stream().limit(GROUPS_PER_QUERY).toList();
     some.forEach(it -> groups.remove(CanonicalKey.of(it.id())));
-    Duration limit = Duration.ofNanos(wholeNanos.getAsLong()).multipliedBy(2).plusMillis(500);
-    return queries.rows(some, after, limit);
+    return queries.rows(some, after, rules.limitOfGroupQuery(wholeNanos.getAsLong()));
   }
 
   @Override

@@ -49,7 +49,7 @@ public interface Parts {
     return false;
   }
 
-  /** Whether a whole read that is needed may follow the last one without a pause. */
+  /** Whether the next whole read may begin although the pause after the last one has not ended. */
   default boolean endsPause() {
     return false;
   }

@@ -23,7 +23,6 @@ import dev.millrace.source.mongo.internal.views.plan.Topology;
 import dev.millrace.source.mongo.internal.views.plan.UnsupportedViewException;
 import dev.millrace.source.mongo.internal.views.plan.View;
 import dev.millrace.source.mongo.internal.views.plan.ViewPlanner;
-import dev.millrace.source.mongo.internal.views.plan.Way;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.EnumSet;
@@ -114,17 +113,14 @@ public final class ResolvedViews {
             new ViewPlanner(
                     catalog, request.topology(), name, defined, it -> privateFields(name, it))
                 .plan(allowsDifferences);
-    View plain = planner.apply(false);
-    if (!request.usesDifferences()
-        || plain.way() instanceof Way.ByRow
-        || abandonedBecause(plain).isPresent()) {
-      return plain;
-    }
     try {
-      return planner.apply(true);
-    } catch (MongoException e) {
+      View view = planner.apply(request.usesDifferences());
+      return abandonedBecause(view).isEmpty() ? view : planner.apply(false);
+    } catch (MongoException | UnsupportedViewException e) {
       throw e;
     } catch (RuntimeException e) {
+      // This throws again unless the error lies in the planning of differences.
+      View plain = planner.apply(false);
       abandonTotals(plain, AbandonedTotals.reasonOf(e));
       return plain;
     }

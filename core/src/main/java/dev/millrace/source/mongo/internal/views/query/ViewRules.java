@@ -281,12 +281,15 @@ public class ViewRules {
     return lagOfStream.toSeconds() >= 3;
   }
 
-  /** How long MongoDB may take to join groups, before it rather runs the whole view. */
-  public Duration limitOfLaterJoins(long wholeNanos) {
+  /** The time limit of a query for some groups. Beyond it, running the whole view is cheaper. */
+  public Duration limitOfGroupQuery(long wholeNanos) {
     return Duration.ofNanos(wholeNanos).multipliedBy(2).plusMillis(500);
   }
 
-  /** What a load counts for a document, given the key and the terms that MongoDB has computed. */
+  /**
+   * Returns the key and the terms of a document as MongoDB has sent them for a load. A test changes
+   * them here, to falsify the load.
+   */
   public BsonDocument loadedTerms(BsonDocument terms) {
     return terms;
   }

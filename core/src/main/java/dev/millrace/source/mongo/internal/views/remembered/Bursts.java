@@ -39,7 +39,10 @@ public final class Bursts {
   private long wholeNanos;
   private long wholeEndedNanos;
 
-  /** Bursts that keep coming get no new ones, or MongoDB would run the view all the time. */
+  /**
+   * How many more whole reads may skip their pause. Only a long time without a whole read renews
+   * them. Otherwise bursts that keep coming would make MongoDB run the view all the time.
+   */
   private int readsWithoutPause = READS_WITHOUT_PAUSE;
 
   /** How many documents a load downloads; empty before the first. */
@@ -50,7 +53,7 @@ public final class Bursts {
     this.lastEventNanos = rules.nanoTime();
   }
 
-  /** Nothing tells the size of a view until its first whole read has ended. */
+  /** Always false until the first whole read has ended, because the size of the view is unknown. */
   public synchronized boolean isBurst(long changes) {
     long size = documents.orElse(wholeNanos / NANOS_PER_SCANNED);
     return wholeReadAt != ClusterTime.NONE

@@ -103,7 +103,10 @@ final class CountedValues implements Accumulator {
     best.forEach(it -> change(it, 1));
   }
 
-  /** A set can have equal values of several types. The stage of {@code StableOrder} merges them. */
+  /**
+   * A set can have both 1 and 1.0, which are one value to MongoDB. The {@code $setUnion} that
+   * {@code StableOrder} adds after the grouping removes such duplicates.
+   */
   @Override
   public Optional<BsonValue> value() {
     Stream<BsonValue> values = counts.keySet().stream().map(Term::value);

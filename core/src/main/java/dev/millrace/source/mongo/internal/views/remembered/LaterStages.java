@@ -56,7 +56,7 @@ final class LaterStages {
    */
   boolean onSome(TotalQueries queries, Stream<RawBsonDocument> groups, Consumer<Totals.Query> use) {
     Aggregations limited =
-        queries.aggregations().limitedTo(queries.rules().limitOfLaterJoins(wholeNanos));
+        queries.aggregations().limitedTo(queries.rules().limitOfGroupQuery(wholeNanos));
     try {
       use.accept(
           each -> (hasJoin ? queries.through(limited) : queries).onResults(groups, stages, each));

@@ -164,7 +164,6 @@ record TotalQueries(
     run(pipeline, each);
   }
 
-  /** Passes on the ids of the root documents that match. */
   void idsOf(BsonDocument filter, Consumer<BsonValue> each) {
     run(
         List.of(Bson.of("$match", filter), Bson.of("$project", Bson.of("_id", Bson.ONE))),

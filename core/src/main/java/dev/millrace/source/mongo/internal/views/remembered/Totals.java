@@ -43,7 +43,10 @@ interface Totals extends AutoCloseable {
   /** Returns why MongoDB has read all documents for the round; empty if it has not. */
   String update(Round round, Rows rows);
 
-  /** Whether the totals give these rows, which must be of the time of the queries. */
+  /**
+   * Whether the rows that are computed from these totals equal the remembered ones. The totals, the
+   * rows and the queries must all be of the same cluster time.
+   */
   boolean give(Rows rows, TotalQueries queries);
 
   /** For totals that give other rows than the view: whether only a choice among ties differs. */
