@@ -1,7 +1,10 @@
 package dev.millrace;
 
+import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackages;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
@@ -14,7 +17,9 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.owner.Origin;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.TargetTypes;
 import dev.millrace.testing.Forwarding;
@@ -90,11 +95,37 @@ class ArchitectureTest {
               "dev.millrace.engine..",
               "dev.millrace.codes",
               "dev.millrace.internal..",
+              // The engine shares these with sources and sinks.
+              "dev.millrace.checkpoint.internal.age",
+              "dev.millrace.checkpoint.internal.scope",
+              "dev.millrace.owner.internal",
+              "dev.millrace.source.internal.exact",
+              "dev.millrace.source.internal.oplog",
+              "dev.millrace.source.internal.paging",
+              "dev.millrace.source.internal.rounds",
+              "dev.millrace.source.internal.views",
               "dev.millrace.json",
               "java..",
               "org.bson..",
               "org.jspecify..",
               "org.slf4j..");
+
+  /**
+   * These belong to the layer of the source, but cannot move there: public methods of released
+   * versions return them, so a program that was compiled against those would no longer link.
+   */
+  private static final DescribedPredicate<JavaClass> NAMED_IN_RELEASED_SIGNATURES =
+      belongToAnyOf(PrivateFingerprints.class, Origin.class);
+
+  @ArchTest
+  static final ArchRule helpersKnowTheModelAlone =
+      noClasses()
+          .that(resideInAPackage("dev.millrace.internal..").and(not(NAMED_IN_RELEASED_SIGNATURES)))
+          .should()
+          .dependOnClassesThat(
+              resideInAPackage("dev.millrace..")
+                  .and(resideOutsideOfPackages("dev.millrace.internal..", "dev.millrace.model.."))
+                  .or(NAMED_IN_RELEASED_SIGNATURES));
 
   @ArchTest
   static final ArchRule aTargetIsKnownToNobody =
@@ -265,6 +296,11 @@ class ArchitectureTest {
               "dev.millrace.engine..",
               "dev.millrace.source..",
               "dev.millrace.sink.internal..",
+              "dev.millrace.checkpoint.internal..",
+              "dev.millrace.model.internal..",
+              "dev.millrace.owner..",
+              "dev.millrace.table.internal..",
+              "dev.millrace.tls..",
               "dev.millrace.internal..",
               "dev.millrace.embedded..",
               "dev.millrace.writer..",

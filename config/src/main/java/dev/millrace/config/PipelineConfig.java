@@ -1,7 +1,7 @@
 package dev.millrace.config;
 
+import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.engine.CopyPlan;
-import dev.millrace.internal.FilterFingerprints;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.KeptRows;

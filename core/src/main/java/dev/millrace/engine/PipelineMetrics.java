@@ -1,10 +1,10 @@
 package dev.millrace.engine;
 
+import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Interruption;
 import dev.millrace.internal.Unlisted;
-import dev.millrace.internal.age.TableAge;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.millrace.engine;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.checkpoint.internal.scope.StoredSettings;
 import dev.millrace.internal.Internal;
-import dev.millrace.internal.StoredSettings;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Warning;

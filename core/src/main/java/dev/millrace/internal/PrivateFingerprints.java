@@ -2,6 +2,7 @@ package dev.millrace.internal;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
@@ -82,7 +83,7 @@ public record PrivateFingerprints(
   }
 
   /** Whether these rules hide every field of the collection that the others do, in any way. */
-  boolean hidesAllOf(PrivateFingerprints other, Namespace collection) {
+  public boolean hidesAllOf(PrivateFingerprints other, Namespace collection) {
     return shownOf(other, collection).isEmpty();
   }
 
@@ -100,7 +101,7 @@ public record PrivateFingerprints(
         : (path + ".").startsWith(outer + ".");
   }
 
-  List<String> pathsIn(Namespace collection) {
+  public List<String> pathsIn(Namespace collection) {
     boolean hasAllRules = PrivateFields.isTemporary(collection);
     return paths.entrySet().stream()
         .filter(it -> hasAllRules || NamePattern.matches(it.getKey(), collection.toString()))

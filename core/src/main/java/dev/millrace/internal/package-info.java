@@ -1,8 +1,7 @@
 /**
- * Small, independent helpers that several packages or modules share. They are not part of the API.
+ * Small, independent helpers that several packages or modules share. They know at most the model,
+ * and are not part of the API. {@code ArchitectureTest} lists the exceptions.
  *
- * <p>Start at {@code Refusal} and {@code Throttling} for the handling of servers' errors, or at
- * {@code DeploymentIds} and {@code DocumentFingerprints} for how a checkpoint recognizes its source
- * and its settings.
+ * <p>Start at {@code Refusal} and {@code Throttling} for the handling of servers' errors.
  */
 package dev.millrace.internal;

@@ -1,6 +1,6 @@
 package dev.millrace.sim;
 
-import dev.millrace.internal.age.TableTime;
+import dev.millrace.checkpoint.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;

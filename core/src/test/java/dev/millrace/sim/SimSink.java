@@ -1,8 +1,5 @@
 package dev.millrace.sim;
 
-import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.SweepingSink;
-import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -14,6 +11,9 @@ import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.SweepingSink;
+import dev.millrace.sink.internal.sweep.Verdict;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

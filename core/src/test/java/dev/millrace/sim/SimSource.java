@@ -1,8 +1,5 @@
 package dev.millrace.sim;
 
-import dev.millrace.internal.exact.DocumentTimes;
-import dev.millrace.internal.exact.TimedSource;
-import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -13,6 +10,9 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.internal.exact.DocumentTimes;
+import dev.millrace.source.internal.exact.TimedSource;
+import dev.millrace.source.internal.rounds.PollEnd;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.millrace.testing;
 
-import dev.millrace.internal.owner.OwnSource;
-import dev.millrace.internal.owner.OwnerStore;
-import dev.millrace.internal.owner.Ownership;
-import dev.millrace.internal.owner.OwningSink;
-import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OwnSource;
+import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.internal.Ownership;
+import dev.millrace.owner.internal.OwningSink;
+import dev.millrace.owner.internal.Writer;
 import dev.millrace.sink.Sink;
 import java.util.Map;
 import java.util.Optional;

@@ -1,11 +1,7 @@
 package dev.millrace.testing;
 
 import dev.millrace.internal.PrivateFingerprints;
-import dev.millrace.internal.exact.DocumentTimes;
-import dev.millrace.internal.exact.TimedSource;
 import dev.millrace.internal.owner.Origin;
-import dev.millrace.internal.rounds.PollEnd;
-import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
@@ -16,6 +12,10 @@ import dev.millrace.source.OplogState;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.internal.exact.DocumentTimes;
+import dev.millrace.source.internal.exact.TimedSource;
+import dev.millrace.source.internal.rounds.PollEnd;
+import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.testing.Hooks.Point;
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,17 +1,17 @@
 package dev.millrace.testing;
 
-import dev.millrace.internal.owner.OwnerStore;
-import dev.millrace.internal.owner.OwningSink;
-import dev.millrace.internal.owner.TableGuard;
-import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.internal.OwningSink;
+import dev.millrace.owner.internal.TableGuard;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.testing.Hooks.Point;
 import java.util.ArrayList;
 import java.util.List;

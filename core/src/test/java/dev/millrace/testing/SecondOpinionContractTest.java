@@ -5,11 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.millrace.internal.Reason;
-import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Generation;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.sweep.SweepingSink;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 

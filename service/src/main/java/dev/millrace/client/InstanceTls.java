@@ -1,12 +1,12 @@
 package dev.millrace.client;
 
 import dev.millrace.config.HttpsConfig;
-import dev.millrace.internal.tls.SiblingTrust;
-import dev.millrace.internal.tls.TlsFileException;
-import dev.millrace.internal.tls.TlsProblem;
-import dev.millrace.internal.tls.Trust;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.tls.internal.SiblingTrust;
+import dev.millrace.tls.internal.TlsFileException;
+import dev.millrace.tls.internal.TlsProblem;
+import dev.millrace.tls.internal.Trust;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,9 +1,9 @@
 package dev.millrace.http;
 
 import dev.millrace.api.SnapshotInfo;
+import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.CopyView;
-import dev.millrace.internal.age.TableAge;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Namespace;
 import java.util.Comparator;

@@ -1,12 +1,12 @@
 package dev.millrace.http;
 
 import dev.millrace.config.HttpsConfig;
-import dev.millrace.internal.tls.Identity;
-import dev.millrace.internal.tls.TlsContexts;
-import dev.millrace.internal.tls.TlsFileException;
-import dev.millrace.internal.tls.Trust;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.tls.internal.Identity;
+import dev.millrace.tls.internal.TlsContexts;
+import dev.millrace.tls.internal.TlsFileException;
+import dev.millrace.tls.internal.Trust;
 import io.javalin.http.Context;
 import java.util.Optional;
 import javax.net.ssl.SSLContext;

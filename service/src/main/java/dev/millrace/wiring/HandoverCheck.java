@@ -1,11 +1,11 @@
 package dev.millrace.wiring;
 
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.internal.owner.OwnerMessages;
-import dev.millrace.internal.owner.Succession.Departure;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.internal.Succession.Departure;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.wiring.OwnerCheck.Handover;
 import java.util.ArrayList;

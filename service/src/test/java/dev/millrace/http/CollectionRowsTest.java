@@ -3,9 +3,9 @@ package dev.millrace.http;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.api.ApiJson;
+import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.http.CollectionRows.Order;
-import dev.millrace.internal.age.TableAge;
 import dev.millrace.model.Namespace;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,5 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.views.NumberedId;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
@@ -10,6 +9,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
+import dev.millrace.source.internal.views.NumberedId;
 import dev.millrace.table.TableView;
 import java.util.ArrayList;
 import java.util.HashMap;

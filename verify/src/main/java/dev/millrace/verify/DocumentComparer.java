@@ -1,10 +1,10 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.table.MissingPart;
 import dev.millrace.table.TableView;
 import java.util.Arrays;

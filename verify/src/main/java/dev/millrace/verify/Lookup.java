@@ -1,6 +1,5 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -10,6 +9,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Row;
 import dev.millrace.source.CopySource.Wanted;
+import dev.millrace.source.internal.views.Leeway;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;

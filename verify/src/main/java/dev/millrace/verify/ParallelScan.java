@@ -1,12 +1,12 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.paging.FixedEnd;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Outcome;
 import dev.millrace.source.CopySource.Span;
+import dev.millrace.source.internal.paging.FixedEnd;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
 import java.util.HashMap;

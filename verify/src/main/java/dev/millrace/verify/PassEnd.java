@@ -1,9 +1,9 @@
 package dev.millrace.verify;
 
-import dev.millrace.internal.paging.FixedEnd;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Chunk;
 import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.internal.paging.FixedEnd;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.millrace.verify;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;

@@ -2,13 +2,13 @@ package dev.millrace.verify;
 
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.advice.SkippedViews;
-import dev.millrace.internal.owner.OwnedTables;
-import dev.millrace.internal.owner.OwnerMessages;
-import dev.millrace.internal.owner.Owners;
-import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OwnedTables;
+import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.internal.Writer;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Listing;

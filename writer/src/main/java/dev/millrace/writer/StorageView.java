@@ -2,11 +2,11 @@ package dev.millrace.writer;
 
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.internal.Unlisted;
-import dev.millrace.internal.owner.OwnedTables;
-import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.internal.OwnedTables;
+import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.TableParcel;
 import dev.millrace.table.TableView;

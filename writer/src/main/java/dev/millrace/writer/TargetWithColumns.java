@@ -1,11 +1,11 @@
 package dev.millrace.writer;
 
 import dev.millrace.internal.Unlisted;
-import dev.millrace.internal.fields.ColumnSettings;
 import dev.millrace.model.Finding;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableUpgrade;
+import dev.millrace.table.internal.rules.ColumnSettings;
 import dev.millrace.targets.ColumnTarget;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;

@@ -1,9 +1,9 @@
 package dev.millrace.connect.offsets;
 
-import dev.millrace.internal.exact.TimedSource;
-import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
+import dev.millrace.source.internal.exact.TimedSource;
+import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
 

@@ -1,10 +1,5 @@
 /**
- * Gives each table one <em>owner</em>: the only pipeline that may change it. A table here is also a
- * MongoDB collection, a search index or a topic.
- *
- * <p>The target stores a {@link dev.millrace.internal.owner.Claim} for each table, and a {@link
- * dev.millrace.internal.owner.Writer} for each pipeline. It supplies only their {@link
- * dev.millrace.internal.owner.OwnerStore storage}. Start reading at {@link
- * dev.millrace.internal.owner.Ownership}.
+ * Holds only {@link dev.millrace.internal.owner.Origin}, which the openers of released versions
+ * name in their signatures. The rules for owners are in {@code dev.millrace.owner.internal}.
  */
 package dev.millrace.internal.owner;

@@ -1,13 +1,13 @@
 package dev.millrace.source.internal;
 
 import dev.millrace.internal.PrivateFingerprints;
-import dev.millrace.internal.rounds.PollEnd;
-import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Landmark;
 import dev.millrace.model.Position;
 import dev.millrace.source.Source;
+import dev.millrace.source.internal.rounds.PollEnd;
+import dev.millrace.source.internal.views.ViewState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,6 +1,5 @@
 package dev.millrace.source.internal;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
@@ -8,6 +7,7 @@ import dev.millrace.model.internal.CollectionEnd;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.OplogState;
 import dev.millrace.source.internal.ScanBudget.Granted;
+import dev.millrace.source.internal.views.Leeway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

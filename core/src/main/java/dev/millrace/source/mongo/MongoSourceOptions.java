@@ -1,7 +1,7 @@
 package dev.millrace.source.mongo;
 
 import com.mongodb.MongoCommandException;
-import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.Unlisted;

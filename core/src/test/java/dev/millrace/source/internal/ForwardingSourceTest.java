@@ -2,9 +2,9 @@ package dev.millrace.source.internal;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.millrace.internal.exact.TimedSource;
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
+import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;
 

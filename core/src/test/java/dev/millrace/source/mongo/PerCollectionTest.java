@@ -4,7 +4,7 @@ import static dev.millrace.source.mongo.Reading.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoNamespace;
-import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.ConnectionString;
 import com.mongodb.client.MongoDatabase;
-import dev.millrace.internal.paging.FixedEnd;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.model.Checkpoint;
@@ -34,6 +33,7 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
+import dev.millrace.source.internal.paging.FixedEnd;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;

@@ -2,6 +2,7 @@ package dev.millrace.cli.common;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.cli.log.LogOptions;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigReader;
@@ -10,7 +11,6 @@ import dev.millrace.config.HttpConfig;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;

@@ -1,18 +1,17 @@
 package dev.millrace.cli.copy;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOwners;
 import dev.millrace.config.CollectionNames;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.internal.Throttling;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -22,6 +21,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.owner.internal.OwnerMessages;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.mongo.ViewOpener;
 import dev.millrace.table.DeclaredTypes;

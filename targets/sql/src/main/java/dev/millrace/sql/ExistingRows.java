@@ -1,9 +1,9 @@
 package dev.millrace.sql;
 
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.Owners;
 import dev.millrace.sql.catalog.AdoptedTables;
 import dev.millrace.sql.catalog.TableInventory;
 import dev.millrace.sql.database.Database;

@@ -2,7 +2,6 @@ package dev.millrace.sql;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.Owners;
 import dev.millrace.json.MalformedBsonException;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -12,6 +11,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.Owners;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;

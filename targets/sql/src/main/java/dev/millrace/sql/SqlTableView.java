@@ -1,11 +1,11 @@
 package dev.millrace.sql;
 
-import dev.millrace.internal.owner.OwnedTables;
-import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.internal.OwnedTables;
+import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.ManyIds;

@@ -2,10 +2,10 @@ package dev.millrace.writer.batch;
 
 import dev.millrace.deadletters.internal.DeadLetterRules;
 import dev.millrace.internal.Unlisted;
-import dev.millrace.internal.owner.TableGuard;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.TableGuard;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;

@@ -1,17 +1,17 @@
 package dev.millrace.writer.batch;
 
 import dev.millrace.internal.Unlisted;
-import dev.millrace.internal.owner.OwnerStore;
-import dev.millrace.internal.owner.OwningSink;
-import dev.millrace.internal.owner.TableGuard;
-import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.internal.OwningSink;
+import dev.millrace.owner.internal.TableGuard;
 import dev.millrace.sink.DeadLetterSink;
 import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.TableSink;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.table.TableOptions;
 import java.util.Map;
 import java.util.Optional;

@@ -2,10 +2,10 @@ package dev.millrace.writer.catalog;
 
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.Owners;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.internal.rules.DropAction;
 import dev.millrace.writer.rows.RowWrites;

@@ -3,7 +3,7 @@ package dev.millrace.writer.columns;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.views.NumberedId;
+import dev.millrace.source.internal.views.NumberedId;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;

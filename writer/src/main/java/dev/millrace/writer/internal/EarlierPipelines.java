@@ -2,10 +2,10 @@ package dev.millrace.writer.internal;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.PositionKeeper;
-import dev.millrace.internal.owner.Claim;
-import dev.millrace.internal.owner.EarlierPipeline;
-import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.Claim;
+import dev.millrace.owner.internal.EarlierPipeline;
+import dev.millrace.owner.internal.Writer;
 import dev.millrace.writer.storage.Records;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,12 +1,12 @@
 package dev.millrace.writer.internal;
 
 import dev.millrace.checkpoint.internal.PositionKeeper;
-import dev.millrace.internal.owner.Claim;
-import dev.millrace.internal.owner.OwnerMessages;
-import dev.millrace.internal.owner.OwnerStore;
-import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.Claim;
+import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.internal.Writer;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableEntry;

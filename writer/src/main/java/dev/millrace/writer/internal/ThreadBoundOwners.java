@@ -1,9 +1,9 @@
 package dev.millrace.writer.internal;
 
-import dev.millrace.internal.owner.OwnerStore;
-import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.internal.Writer;
 import dev.millrace.writer.batch.WritingThread;
 import java.util.List;
 import java.util.Optional;

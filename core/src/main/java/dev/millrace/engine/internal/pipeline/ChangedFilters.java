@@ -1,9 +1,8 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.engine.SettingChanges;
-import dev.millrace.internal.DocumentFingerprints;
-import dev.millrace.internal.FilterFingerprints;
-import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -11,6 +10,7 @@ import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.FilterCheck;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.source.CopySource;
 import java.util.HashMap;
 import java.util.List;

@@ -1,10 +1,10 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.internal.pipeline.StartFacts.History;
-import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.internal.Exactness;
 import dev.millrace.sink.Sink;
+import dev.millrace.source.internal.exact.DocumentTimes;
 
 /**
  * Decides at a pipeline's start how the documents of update events are looked up in MongoDB. A

@@ -1,11 +1,11 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.OplogForecast;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.OplogState;
+import dev.millrace.source.internal.oplog.OplogForecast;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;

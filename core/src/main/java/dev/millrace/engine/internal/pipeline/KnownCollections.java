@@ -1,11 +1,11 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.DeploymentIds;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.internal.DeploymentIds;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;

@@ -1,9 +1,9 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.internal.age.Freshness;
-import dev.millrace.internal.age.TableAge;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.time.Duration;

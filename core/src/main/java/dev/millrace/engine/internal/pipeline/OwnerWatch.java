@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
-import dev.millrace.internal.owner.Ownership;
+import dev.millrace.owner.internal.Ownership;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 

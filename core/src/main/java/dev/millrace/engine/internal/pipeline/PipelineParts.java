@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.DurableState;
 import dev.millrace.engine.internal.snapshot.ReadRequests;
@@ -10,7 +11,6 @@ import dev.millrace.engine.internal.snapshot.SnapshotContext;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.engine.internal.snapshot.SnapshotLog;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
-import dev.millrace.internal.DocumentFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.source.CopySource;

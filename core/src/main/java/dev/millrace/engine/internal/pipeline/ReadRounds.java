@@ -1,6 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.rounds.PollEnd;
+import dev.millrace.source.internal.rounds.PollEnd;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;

@@ -1,9 +1,9 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.internal.memory.MemoryShare;
-import dev.millrace.internal.rounds.PollEnd;
 import dev.millrace.model.Batch;
 import dev.millrace.source.Source;
+import dev.millrace.source.internal.rounds.PollEnd;
 import org.jspecify.annotations.Nullable;
 
 /**

@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.DocumentFingerprints;
-import dev.millrace.internal.RowRules;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.model.Namespace;
 import java.util.List;
 import java.util.Set;

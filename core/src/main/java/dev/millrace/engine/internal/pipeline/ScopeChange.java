@@ -1,6 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;

@@ -1,13 +1,13 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.CopyPlan.Overwrite;
-import dev.millrace.internal.DeploymentIds;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
+import dev.millrace.model.internal.DeploymentIds;
 import dev.millrace.source.Source;
 import java.util.Map;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -11,9 +11,9 @@ import java.util.Map;
  * Preserves how old each table's data is when a pipeline's start schedules a new snapshot of it.
  *
  * <p>The status and the metrics compute a table's age from its {@linkplain
- * dev.millrace.internal.age.TableTime time}. That time is normally derived from the resume
- * position. But after changes were lost, a start moves the position to the present, and an outdated
- * table would look current. So this class stores the table's previous time in its snapshot
+ * dev.millrace.checkpoint.internal.age.TableTime time}. That time is normally derived from the
+ * resume position. But after changes were lost, a start moves the position to the present, and an
+ * outdated table would look current. So this class stores the table's previous time in its snapshot
  * progress.
  */
 final class StartTimes {

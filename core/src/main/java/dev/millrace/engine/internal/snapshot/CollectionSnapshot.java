@@ -1,13 +1,13 @@
 package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.internal.memory.MemoryShare;
-import dev.millrace.internal.paging.FixedEnd;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.KeyRange;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.CopySource.Entry;
 import dev.millrace.source.CopySource.Outcome.Rows;
+import dev.millrace.source.internal.paging.FixedEnd;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;

@@ -1,10 +1,10 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Event;
 import dev.millrace.model.internal.Exactness;
+import dev.millrace.source.internal.exact.DocumentTimes;
 import java.util.Objects;
 
 /**

@@ -1,12 +1,12 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Recovery;
 import dev.millrace.source.CopySource;
+import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,5 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.exact.DocumentTimes;
-import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -11,6 +9,8 @@ import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.source.internal.exact.DocumentTimes;
+import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.Objects;

@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.engine.CopyPlan;
-import dev.millrace.internal.age.Freshness;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Checkpoint;
 import java.util.function.LongSupplier;

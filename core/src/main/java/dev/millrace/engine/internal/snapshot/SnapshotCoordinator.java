@@ -1,10 +1,10 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.internal.snapshot.StreamInput.Urgency;
-import dev.millrace.internal.age.Freshness;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;

@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.age.Freshness;
-import dev.millrace.internal.age.TableTime;
+import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.TableTime;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;

@@ -2,7 +2,6 @@ package dev.millrace.engine.internal.snapshot;
 
 import dev.millrace.engine.internal.snapshot.ReadRequests.Request;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
@@ -16,6 +15,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.model.ViewChanges;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.CopySource.Outcome;
+import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package dev.millrace.engine.internal.snapshot;
 
-import dev.millrace.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;

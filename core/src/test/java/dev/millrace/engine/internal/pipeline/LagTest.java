@@ -2,10 +2,10 @@ package dev.millrace.engine.internal.pipeline;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.TableAge;
+import dev.millrace.checkpoint.internal.age.TableTime;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.internal.age.Freshness;
-import dev.millrace.internal.age.TableAge;
-import dev.millrace.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;

@@ -3,10 +3,10 @@ package dev.millrace.engine.internal.pipeline;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
+import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.TableTime;
 import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.internal.PrivateFingerprints;
-import dev.millrace.internal.age.Freshness;
-import dev.millrace.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;

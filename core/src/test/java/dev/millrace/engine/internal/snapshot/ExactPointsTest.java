@@ -3,7 +3,6 @@ package dev.millrace.engine.internal.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.engine.Fakes;
-import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Event;
@@ -11,6 +10,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Term;
 import dev.millrace.model.internal.Exactness;
+import dev.millrace.source.internal.exact.DocumentTimes;
 import java.util.Set;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package dev.millrace.engine.internal.snapshot;
 
-import static dev.millrace.internal.age.TableTime.behind;
-import static dev.millrace.internal.age.TableTime.incomplete;
+import static dev.millrace.checkpoint.internal.age.TableTime.behind;
+import static dev.millrace.checkpoint.internal.age.TableTime.incomplete;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.internal.age.Freshness;
-import dev.millrace.internal.age.TableTime;
+import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.TableTime;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;

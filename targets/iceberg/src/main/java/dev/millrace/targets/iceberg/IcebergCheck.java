@@ -2,7 +2,6 @@ package dev.millrace.targets.iceberg;
 
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.OwnerMessages;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
@@ -10,6 +9,7 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Nearest;
+import dev.millrace.owner.internal.OwnerMessages;
 import dev.millrace.table.UnexpectedNames;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.Lake;

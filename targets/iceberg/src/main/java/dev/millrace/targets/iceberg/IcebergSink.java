@@ -1,13 +1,13 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.internal.log.LogContext;
-import dev.millrace.internal.owner.SeizingSink;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.SeizingSink;
 import dev.millrace.sink.BufferingSink;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.WrittenBeside;

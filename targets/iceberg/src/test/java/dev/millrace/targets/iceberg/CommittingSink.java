@@ -1,7 +1,5 @@
 package dev.millrace.targets.iceberg;
 
-import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.SweepingSink;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -9,6 +7,8 @@ import dev.millrace.model.Term;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.SweepingSink;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;

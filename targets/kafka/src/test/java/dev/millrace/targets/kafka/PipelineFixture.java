@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.json.JsonMode;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
@@ -17,6 +16,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
+import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.kafka.settings.Compression;
 import dev.millrace.targets.kafka.settings.HeaderForm;

@@ -1,13 +1,13 @@
 package dev.millrace.targets.nats;
 
-import dev.millrace.internal.tls.Identity;
-import dev.millrace.internal.tls.TlsContexts;
-import dev.millrace.internal.tls.TlsFileException;
-import dev.millrace.internal.tls.Trust;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import dev.millrace.targets.nats.connection.ServerAddress;
+import dev.millrace.tls.internal.Identity;
+import dev.millrace.tls.internal.TlsContexts;
+import dev.millrace.tls.internal.TlsFileException;
+import dev.millrace.tls.internal.Trust;
 import io.nats.client.AuthHandler;
 import io.nats.client.NKey;
 import io.nats.client.Nats;

@@ -2,11 +2,11 @@ package dev.millrace.targets.nats;
 
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.internal.owner.ExclusiveTarget;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Probe;
+import dev.millrace.owner.internal.ExclusiveTarget;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.DeadLetterTarget;

@@ -4,14 +4,14 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.internal.log.Remark;
 import dev.millrace.internal.log.TableRemarks;
-import dev.millrace.internal.owner.OwnerMessages;
-import dev.millrace.internal.owner.Owners;
-import dev.millrace.internal.owner.Writer;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.internal.Writer;
 import dev.millrace.table.MissingValues;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.index.DerivedVectors;

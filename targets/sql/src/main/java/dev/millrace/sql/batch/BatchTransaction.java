@@ -1,10 +1,10 @@
 package dev.millrace.sql.batch;
 
-import dev.millrace.internal.owner.TableGuard;
-import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.TableGuard;
+import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.ForeignKeys;
 import dev.millrace.sql.database.Database;

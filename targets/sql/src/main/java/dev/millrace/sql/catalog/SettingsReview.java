@@ -1,11 +1,11 @@
 package dev.millrace.sql.catalog;
 
-import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.Owners;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ExclusiveStatements;
 import dev.millrace.sql.database.StatementQueue;

@@ -1,10 +1,10 @@
 package dev.millrace.sql.catalog;
 
-import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.state.UnchangedRows;

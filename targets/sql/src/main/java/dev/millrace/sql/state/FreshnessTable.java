@@ -1,7 +1,7 @@
 package dev.millrace.sql.state;
 
-import dev.millrace.internal.age.Freshness;
-import dev.millrace.internal.age.TableTime;
+import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.checkpoint.internal.age.TableTime;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;

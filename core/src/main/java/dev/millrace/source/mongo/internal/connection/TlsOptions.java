@@ -3,14 +3,14 @@ package dev.millrace.source.mongo.internal.connection;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.mongodb.connection.SslSettings;
-import dev.millrace.internal.tls.Identity;
-import dev.millrace.internal.tls.TlsContexts;
-import dev.millrace.internal.tls.TlsFileException;
-import dev.millrace.internal.tls.Trust;
 import dev.millrace.model.Nearest;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings.Problem;
 import dev.millrace.source.mongo.internal.connection.UriOptions.Option;
+import dev.millrace.tls.internal.Identity;
+import dev.millrace.tls.internal.TlsContexts;
+import dev.millrace.tls.internal.TlsFileException;
+import dev.millrace.tls.internal.Trust;
 import java.net.URLDecoder;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;

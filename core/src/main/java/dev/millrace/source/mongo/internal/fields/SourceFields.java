@@ -1,10 +1,10 @@
 package dev.millrace.source.mongo.internal.fields;
 
-import dev.millrace.internal.fields.NamedField;
-import dev.millrace.internal.fields.NamedField.Use;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.source.Subset;
+import dev.millrace.source.internal.fields.NamedField;
+import dev.millrace.source.internal.fields.NamedField.Use;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import java.util.ArrayList;
 import java.util.List;

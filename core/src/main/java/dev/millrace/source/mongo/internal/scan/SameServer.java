@@ -2,11 +2,11 @@ package dev.millrace.source.mongo.internal.scan;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.DeploymentIds;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.internal.DeploymentIds;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.internal.scan.ScannedServer.Identity;
 import java.util.HashMap;

@@ -1,11 +1,11 @@
 package dev.millrace.source.mongo.internal.scan;
 
-import static dev.millrace.internal.DeploymentIds.BY_COLLECTION;
-import static dev.millrace.internal.DeploymentIds.BY_USER;
+import static dev.millrace.model.internal.DeploymentIds.BY_COLLECTION;
+import static dev.millrace.model.internal.DeploymentIds.BY_USER;
 
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.DeploymentIds;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.internal.DeploymentIds;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import java.time.InstantSource;

@@ -2,10 +2,10 @@ package dev.millrace.source.mongo.internal.stream;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.model.Filters;
-import dev.millrace.internal.exact.DocumentTimes;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.FullDocument;
+import dev.millrace.source.internal.exact.DocumentTimes;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;

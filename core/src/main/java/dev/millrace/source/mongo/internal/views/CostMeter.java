@@ -1,6 +1,6 @@
 package dev.millrace.source.mongo.internal.views;
 
-import dev.millrace.internal.views.ViewState;
+import dev.millrace.source.internal.views.ViewState;
 import java.time.Duration;
 import java.util.NavigableMap;
 import java.util.Optional;

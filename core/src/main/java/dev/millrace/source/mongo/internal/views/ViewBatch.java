@@ -1,11 +1,11 @@
 package dev.millrace.source.mongo.internal.views;
 
-import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Position;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.ViewChanges;
+import dev.millrace.source.internal.views.ViewProgress;
 import java.util.Collections;
 import java.util.Iterator;
 import org.bson.BsonTimestamp;

@@ -2,8 +2,8 @@ package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Finding;
+import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.internal.views.plan.Catalog;
 import dev.millrace.source.mongo.internal.views.plan.Input;
 import dev.millrace.source.mongo.internal.views.plan.OrderAdvice;

@@ -1,9 +1,9 @@
 package dev.millrace.source.mongo.internal.views;
 
-import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.Position;
+import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.internal.views.plan.View;
 import dev.millrace.source.mongo.internal.views.plan.Way;
 import dev.millrace.source.mongo.internal.views.query.KeyChanges;

@@ -2,8 +2,6 @@ package dev.millrace.source.mongo.internal.views;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.views.Leeway;
-import dev.millrace.internal.views.NumberedId;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.FailedRow;
 import dev.millrace.model.ClusterTime;
@@ -15,6 +13,8 @@ import dev.millrace.model.RawValue;
 import dev.millrace.model.internal.CollectionEnd;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.OplogState;
+import dev.millrace.source.internal.views.Leeway;
+import dev.millrace.source.internal.views.NumberedId;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.IdQuery;

@@ -1,9 +1,9 @@
 package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.internal.PrivateFingerprints;
-import dev.millrace.internal.views.ViewState;
 import dev.millrace.source.Source;
 import dev.millrace.source.internal.ForwardingSource;
+import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.internal.views.query.ResolvedViews;
 import java.util.List;
 

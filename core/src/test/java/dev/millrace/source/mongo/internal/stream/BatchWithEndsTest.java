@@ -1,7 +1,7 @@
 package dev.millrace.source.mongo.internal.stream;
 
-import dev.millrace.internal.views.ViewProgress;
 import dev.millrace.model.Batch;
+import dev.millrace.source.internal.views.ViewProgress;
 import dev.millrace.testing.Forwarding;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

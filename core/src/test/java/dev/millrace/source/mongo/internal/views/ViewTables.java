@@ -4,8 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
-import dev.millrace.internal.views.ViewProgress;
-import dev.millrace.internal.views.ViewState;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.json.FailedRow;
 import dev.millrace.lab.Lab;
@@ -31,6 +29,8 @@ import dev.millrace.source.Source;
 import dev.millrace.source.StartFrom;
 import dev.millrace.source.Subset;
 import dev.millrace.source.Views;
+import dev.millrace.source.internal.views.ViewProgress;
+import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.MongoSourceOpener;
 import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;

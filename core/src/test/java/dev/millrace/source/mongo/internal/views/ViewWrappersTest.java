@@ -1,8 +1,8 @@
 package dev.millrace.source.mongo.internal.views;
 
 import dev.millrace.internal.PrivateFingerprints;
-import dev.millrace.internal.exact.TimedSource;
 import dev.millrace.source.Source;
+import dev.millrace.source.internal.exact.TimedSource;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.testing.Forwarding;
 import org.junit.jupiter.api.Test;

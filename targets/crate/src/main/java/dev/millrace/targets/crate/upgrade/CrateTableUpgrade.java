@@ -1,13 +1,13 @@
 package dev.millrace.targets.crate.upgrade;
 
-import dev.millrace.internal.owner.OwnerMessages;
-import dev.millrace.internal.owner.OwnerStore;
-import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.internal.Owners;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;

@@ -1,11 +1,11 @@
 package dev.millrace.targets.iceberg.catalog;
 
 import dev.millrace.internal.NativeLibraries;
-import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Diagnosis;
+import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import dev.millrace.targets.iceberg.storage.CheckedFileIO;
 import dev.millrace.targets.iceberg.storage.StorageClients;

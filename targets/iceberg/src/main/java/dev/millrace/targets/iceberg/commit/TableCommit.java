@@ -1,9 +1,9 @@
 package dev.millrace.targets.iceberg.commit;
 
-import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.table.TableStep;
 import dev.millrace.targets.iceberg.catalog.CheckedOperations;
 import dev.millrace.targets.iceberg.table.CallingThread;

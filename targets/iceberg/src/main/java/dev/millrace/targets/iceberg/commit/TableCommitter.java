@@ -2,9 +2,9 @@ package dev.millrace.targets.iceberg.commit;
 
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
+import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;

@@ -2,14 +2,14 @@ package dev.millrace.targets.iceberg.writer;
 
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.TableGuard;
-import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.TableGuard;
 import dev.millrace.sink.internal.Suspensions;
+import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.source.PrivateFields;
 import dev.millrace.table.DataMark;
 import dev.millrace.table.MissingValues;

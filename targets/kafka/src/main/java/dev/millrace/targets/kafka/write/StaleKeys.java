@@ -4,11 +4,11 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.sweep.SweepCheck;
-import dev.millrace.internal.sweep.Verdict;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.sink.internal.sweep.SweepCheck;
+import dev.millrace.sink.internal.sweep.Verdict;
 import dev.millrace.table.DocumentKey;
 import dev.millrace.table.RowVersion;
 import dev.millrace.targets.kafka.client.OffsetRange;

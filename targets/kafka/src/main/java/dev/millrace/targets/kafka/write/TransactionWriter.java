@@ -2,11 +2,11 @@ package dev.millrace.targets.kafka.write;
 
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.sweep.SweepCheck;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.sink.internal.Suspensions;
 import dev.millrace.sink.internal.Suspensions.Suspension;
+import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.targets.kafka.client.KafkaErrors;
 import dev.millrace.targets.kafka.client.TopicReader;
 import dev.millrace.targets.kafka.client.TopicReaders;

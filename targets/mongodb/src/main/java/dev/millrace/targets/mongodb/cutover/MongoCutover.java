@@ -1,13 +1,13 @@
 package dev.millrace.targets.mongodb.cutover;
 
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.owner.OwnerMessages;
-import dev.millrace.internal.owner.Owners;
-import dev.millrace.internal.owner.Writer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
+import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.internal.Owners;
+import dev.millrace.owner.internal.Writer;
 import dev.millrace.source.mongo.Scope;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.targets.Cutover;

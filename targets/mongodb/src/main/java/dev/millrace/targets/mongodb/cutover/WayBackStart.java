@@ -2,8 +2,6 @@ package dev.millrace.targets.mongodb.cutover;
 
 import com.mongodb.client.MongoClient;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.owner.OwnerStore;
-import dev.millrace.internal.owner.Owners;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -12,6 +10,8 @@ import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
+import dev.millrace.owner.internal.OwnerStore;
+import dev.millrace.owner.internal.Owners;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;

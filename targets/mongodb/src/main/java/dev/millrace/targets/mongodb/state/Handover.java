@@ -1,10 +1,10 @@
 package dev.millrace.targets.mongodb.state;
 
 import com.mongodb.client.ClientSession;
-import dev.millrace.internal.owner.Claim;
-import dev.millrace.internal.owner.OwnerMessages;
-import dev.millrace.internal.owner.OwnerStore;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.Claim;
+import dev.millrace.owner.internal.OwnerMessages;
+import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.targets.mongodb.client.CollectionUuids;
 import dev.millrace.targets.mongodb.client.MongoSettings;
 import dev.millrace.targets.mongodb.client.TargetClient;

@@ -1,9 +1,9 @@
 package dev.millrace.targets.opensearch.client;
 
 import dev.millrace.internal.net.ConnectionProblem;
-import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.tls.internal.TlsProblem;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpTimeoutException;

@@ -2,13 +2,13 @@ package dev.millrace.targets.opensearch.client;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.millrace.internal.tls.TlsContexts;
-import dev.millrace.internal.tls.TlsFileException;
-import dev.millrace.internal.tls.Trust;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Probe;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
+import dev.millrace.tls.internal.TlsContexts;
+import dev.millrace.tls.internal.TlsFileException;
+import dev.millrace.tls.internal.Trust;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.URI;

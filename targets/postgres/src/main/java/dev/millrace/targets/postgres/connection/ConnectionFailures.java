@@ -1,10 +1,10 @@
 package dev.millrace.targets.postgres.connection;
 
 import dev.millrace.internal.net.ConnectionProblem;
-import dev.millrace.internal.tls.TlsFileException;
-import dev.millrace.internal.tls.TlsProblem;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.tls.internal.TlsFileException;
+import dev.millrace.tls.internal.TlsProblem;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.regex.Pattern;

@@ -1,6 +1,6 @@
 package dev.millrace.source.mongo.internal.views.plan;
 
-import dev.millrace.internal.views.Leeway;
+import dev.millrace.source.internal.views.Leeway;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.millrace.source.mongo.internal.views.plan;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.Views;
+import dev.millrace.source.internal.views.Leeway;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;

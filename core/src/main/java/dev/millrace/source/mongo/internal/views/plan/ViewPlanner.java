@@ -1,8 +1,8 @@
 package dev.millrace.source.mongo.internal.views.plan;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.Views;
+import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.source.mongo.internal.views.plan.ViewReader.Step;
 import java.util.ArrayList;
 import java.util.List;

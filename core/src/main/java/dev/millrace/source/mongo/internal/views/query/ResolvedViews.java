@@ -2,7 +2,7 @@ package dev.millrace.source.mongo.internal.views.query;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
-import dev.millrace.internal.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;

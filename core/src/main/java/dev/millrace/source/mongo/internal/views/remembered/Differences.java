@@ -2,8 +2,8 @@ package dev.millrace.source.mongo.internal.views.remembered;
 
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
-import dev.millrace.internal.views.ViewState;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.source.internal.views.ViewState;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.DividedStages;

@@ -1,8 +1,8 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
+import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.DividedStages;
 import dev.millrace.source.mongo.internal.views.plan.GroupKey;

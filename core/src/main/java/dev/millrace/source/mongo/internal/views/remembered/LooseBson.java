@@ -1,9 +1,9 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
+import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import java.math.BigDecimal;
 import java.util.Arrays;

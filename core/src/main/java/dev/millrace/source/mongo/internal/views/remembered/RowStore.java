@@ -1,10 +1,10 @@
 package dev.millrace.source.mongo.internal.views.remembered;
 
-import dev.millrace.internal.views.NumberedId;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
+import dev.millrace.source.internal.views.NumberedId;
 import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.View;

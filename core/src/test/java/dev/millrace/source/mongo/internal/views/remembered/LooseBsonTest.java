@@ -2,8 +2,8 @@ package dev.millrace.source.mongo.internal.views.remembered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.model.RawValue;
+import dev.millrace.source.internal.views.Leeway;
 import org.bson.BsonDocument;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;

@@ -2,11 +2,11 @@ package dev.millrace.source.mongo.internal.views.remembered;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.internal.views.Leeway;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.RawValue;
 import dev.millrace.source.CopySource.Row;
+import dev.millrace.source.internal.views.Leeway;
 import dev.millrace.source.mongo.internal.protocol.ReplyRows;
 import dev.millrace.source.mongo.internal.views.plan.Bson;
 import dev.millrace.source.mongo.internal.views.plan.View;

@@ -1,0 +1,60 @@
+package dev.millrace.checkpoint.internal.scope;
+
+import dev.millrace.model.LastingSetting;
+import dev.millrace.model.Namespace;
+import dev.millrace.source.Subset;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+
+/**
+ * Tells a changed filter from a changed projection. A scope has one fingerprint for both, and its
+ * text must stay as released versions wrote it. So the checkpoint's settings record the fingerprint
+ * that the filter would have alone.
+ */
+public final class FilterFingerprints {
+  private static final String PREFIX = "source.filter.";
+
+  private FilterFingerprints() {}
+
+  public static List<LastingSetting> toSettings(Subset subset) {
+    return Stream.concat(Stream.of(subset), subset.rules().stream().map(Subset.Rule::subset))
+        .filter(it -> it.isFiltering() && it.isProjecting())
+        .map(it ->
+            new LastingSetting(
+                PREFIX + it.fingerprint(), ofFilter(it), LastingSetting.Effect.AT_ONCE, ""))
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * Returns the fingerprints of the filters alone, as the text of {@link DocumentFingerprints}. It
+   * is empty if no collection has a filter.
+   */
+  public static String textOf(Subset subset) {
+    SequencedMap<String, String> byPattern = new LinkedHashMap<>();
+    subset.rules().forEach(it -> byPattern.putIfAbsent(it.collections(), ofFilter(it.subset())));
+    return subset.filtersAny() ? new DocumentFingerprints(ofFilter(subset), byPattern).text() : "";
+  }
+
+  private static String ofFilter(Subset subset) {
+    return new Subset(subset.filter(), new BsonDocument()).fingerprint();
+  }
+
+  /**
+   * Returns the fingerprint of each collection's filter. It also covers the projection if the
+   * settings have none for the filter alone.
+   */
+  public static Function<Namespace, String> in(String scope, Map<String, String> settings) {
+    DocumentFingerprints documents = DocumentFingerprints.in(scope);
+    return name ->
+        documents.partsOf(name).stream()
+            .findFirst()
+            .map(it -> settings.getOrDefault(PREFIX + it, it))
+            .orElse("");
+  }
+}

@@ -1,0 +1,7 @@
+/**
+ * Reads what a checkpoint records about the replicated collections and the rules for their
+ * documents. These texts decide about snapshots, owners and private fields.
+ *
+ * <p>Start at {@code RowRules}, which tells whether the rules of one collection have changed.
+ */
+package dev.millrace.checkpoint.internal.scope;

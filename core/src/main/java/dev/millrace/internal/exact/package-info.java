@@ -1,2 +1,0 @@
-/** What the engine and a source tell each other, so that batches are states that MongoDB had. */
-package dev.millrace.internal.exact;

@@ -1,2 +1,0 @@
-/** What snapshots and comparisons share when they read a collection page by page. */
-package dev.millrace.internal.paging;

@@ -1,2 +1,0 @@
-/** What the source of live views tells the engine and {@code verify}, besides the rows. */
-package dev.millrace.internal.views;

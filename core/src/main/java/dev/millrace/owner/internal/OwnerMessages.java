@@ -1,0 +1,111 @@
+package dev.millrace.owner.internal;
+
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** What the log, the status and the commands report about the owners of tables. */
+public final class OwnerMessages {
+  public static final String FOREIGN = "MR-TABLE-FOREIGN";
+  public static final String SHARED = "MR-TABLE-SHARED";
+  public static final String NARROWED = "MR-TABLE-NARROWED";
+  public static final String LOST = "MR-TABLE-LOST";
+
+  private static final int MOST_NAMES = 10;
+
+  private OwnerMessages() {}
+
+  /** The error that restarts a pipeline, so that it finds out which table it has lost. */
+  public static MillraceException lost(String pipeline) {
+    return Failure.transientFailure(
+        LOST,
+        "another pipeline has taken over a table of pipeline %s, which continues with its other tables"
+            .formatted(pipeline),
+        null);
+  }
+
+  /** The reason for which a former owner's commit point is withdrawn. */
+  public static String takenBy(String pipeline) {
+    return "pipeline %s has taken over a table".formatted(pipeline);
+  }
+
+  /** Explains a refusal without naming the table, so that equal refusals can be reported once. */
+  static String refusal(
+      OwnerStore store, List<Writer> owners, Succession.Obstacle obstacle, boolean keepsRows) {
+    String why =
+        switch (obstacle) {
+          case OTHER_SOURCE -> "which may read another MongoDB";
+          case OTHER_COLLECTION -> "which fills it from another collection or view";
+          case KEPT_ROWS -> "which keeps rows of deleted documents that this pipeline would DELETE";
+          case PRIVATE_FIELDS ->
+              owners.stream().allMatch(it -> it.rules().isComplete())
+                  ? "whose private fields this pipeline would show. If they must stay hidden, add them to `source.private`"
+                  : "which has other settings for its rows, and may hide private fields. To let Millrace compare them, start and stop it once with this release";
+          case OTHER_FILTER ->
+              "whose rows this pipeline's filter may leave out, so a stop of that pipeline does not hand the table over";
+          case MAY_RESTART ->
+              "which has stopped, but may only be restarting. The table passes in about 15 s, unless that pipeline returns";
+          case RUNNING ->
+              "which has not stopped. If this pipeline replaces it, stop it. If it was killed or could not reach the target, start and stop it again";
+        };
+    return "the table belongs to %s, %s. To keep both, give this pipeline %s, or exclude the collection. To take the table over %s, add --overwrite to `run` or `copy` once"
+        .formatted(
+            described(owners),
+            why,
+            store.otherPlace(),
+            keepsRows
+                ? "with its kept rows"
+                : "and DELETE the rows that this pipeline does not have");
+  }
+
+  /**
+   * Explains, without naming the table, that a takeover removes rows.
+   *
+   * @param rule "filter" or "view"
+   */
+  static String narrowing(OwnerStore store, List<Writer> owners, String rule, boolean keepsRows) {
+    return "this pipeline takes the table of %s, and its snapshot %s the rows that its own %s does not have. If that is not intended, stop this pipeline, give it %s or exclude the collection, and start the former owner once with --overwrite"
+        .formatted(
+            described(owners),
+            keepsRows ? "can mark as deleted" : "will DELETE",
+            rule,
+            store.otherPlace());
+  }
+
+  /** Returns one message for each distinct text, after the collections that it concerns. */
+  public static List<String> grouped(Map<Namespace, String> texts) {
+    return byText(texts).entrySet().stream()
+        .map(it -> names(it.getValue()) + ": " + it.getKey())
+        .toList();
+  }
+
+  static Map<String, List<Namespace>> byText(Map<Namespace, String> texts) {
+    Map<String, List<Namespace>> byText = new LinkedHashMap<>();
+    texts.forEach((name, text) -> byText.computeIfAbsent(text, any -> new ArrayList<>()).add(name));
+    return byText;
+  }
+
+  /** Explains a shared table without naming it. */
+  public static String sharing(List<Writer> others) {
+    return "the table can keep rows of deleted documents, because %s writes it too. No snapshot, drop or repair removes rows there. Exclude the collection from one pipeline and restart it, or start the other once with --overwrite, which DELETES the rows that only the first has"
+        .formatted(described(others));
+  }
+
+  public static String described(List<Writer> writers) {
+    return writers.stream().map(Writer::description).collect(Collectors.joining(" and "));
+  }
+
+  static String names(List<Namespace> all) {
+    return all.stream()
+            .sorted()
+            .limit(MOST_NAMES)
+            .map(Namespace::toString)
+            .collect(Collectors.joining(", "))
+        + (all.size() > MOST_NAMES ? " and %d more".formatted(all.size() - MOST_NAMES) : "");
+  }
+}

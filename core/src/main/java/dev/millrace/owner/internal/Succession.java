@@ -1,0 +1,322 @@
+package dev.millrace.owner.internal;
+
+import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
+import dev.millrace.checkpoint.internal.scope.RowRules;
+import dev.millrace.checkpoint.internal.scope.StoredSettings;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.ClusterTime;
+import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.Namespace;
+import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.table.RowVersion;
+import dev.millrace.table.TableStep;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides whether a pipeline may follow the owner of a table without {@code --overwrite}, as it
+ * must after it was renamed.
+ */
+public final class Succession {
+  private final OwnerStore store;
+  private final Owners owners;
+  private final OwnSource source;
+
+  private final Set<Namespace> refused;
+
+  /** Whether each pipeline runs, so that one request answers for all its tables. */
+  private final Map<String, Optional<Boolean>> runs = new HashMap<>();
+
+  private final Map<String, Boolean> hasRefused = new HashMap<>();
+  private final Map<String, Optional<Checkpoint>> checkpoints = new HashMap<>();
+
+  /**
+   * @param refused the collections whose tables this pipeline was refused
+   */
+  public Succession(OwnerStore store, Owners owners, OwnSource source, Set<Namespace> refused) {
+    this.refused = refused;
+    this.store = store;
+    this.owners = owners;
+    this.source = source;
+  }
+
+  /** Why a table cannot pass. */
+  public enum Obstacle {
+    OTHER_SOURCE,
+    OTHER_COLLECTION,
+    KEPT_ROWS,
+    PRIVATE_FIELDS,
+    /** This pipeline filters the collection unlike its owner, and was or is refused the table. */
+    OTHER_FILTER,
+    RUNNING,
+    /** The owner has stopped, but the {@link Waits} are not over. */
+    MAY_RESTART;
+
+    /** Whether the owner can end this obstacle by a stop, or by excluding the collection. */
+    boolean dependsOnOwner() {
+      return this == OTHER_FILTER || this == RUNNING || this == MAY_RESTART;
+    }
+  }
+
+  /** How an owner stops writing a table. */
+  public enum Departure {
+    STOPS,
+    EXCLUDES_COLLECTION
+  }
+
+  /**
+   * Returns empty if the table has no other owner, or may pass to this pipeline.
+   *
+   * @param uuid the collection's UUID in this pipeline's source; null if unknown
+   */
+  public Optional<Obstacle> obstacle(Namespace collection, @Nullable UUID uuid) {
+    return obstacle(collection, uuid, null);
+  }
+
+  /**
+   * As {@link #obstacle(Namespace, UUID)}, for the time after a change of the owner.
+   *
+   * @param assumed null to judge the owner as it is
+   */
+  public Optional<Obstacle> obstacle(
+      Namespace collection, @Nullable UUID uuid, @Nullable Departure assumed) {
+    List<Writer> predecessors = new ArrayList<>(owners.othersOf(collection));
+    predecessors.removeAll(stayingIn(collection));
+    for (Writer owner : predecessors) {
+      Claim claim = owners.claimOf(collection).orElseThrow();
+      boolean isIncluded =
+          assumed != Departure.EXCLUDES_COLLECTION
+              && claim.state() != Claim.State.LEFT
+              && !hasChangedKind(owner, claim, collection, uuid);
+      Optional<Obstacle> difference =
+          difference(owner, claim, collection, uuid)
+              // A pipeline with a projection lacks other fields too. So it must not get the table
+              // of an owner that is only down.
+              .filter(it ->
+                  it != Obstacle.PRIVATE_FIELDS || isIncluded || !projectsAway(owner, collection));
+      boolean hasOtherFilter = isIncluded && hasOtherFilter(owner, collection);
+      // Without evidence of a stop, the owner counts as running.
+      if (isIncluded && assumed == null && runs(owner).orElse(true)) {
+        return Optional.of(
+            difference.orElse(hasOtherFilter ? Obstacle.OTHER_FILTER : Obstacle.RUNNING));
+      }
+      if (difference.isPresent() && store.hasTable(collection)) {
+        return difference;
+      }
+      // A pipeline that has run beside the owner need not be its successor, and no length of a
+      // stop tells a reboot from a replacement.
+      if (hasOtherFilter && hasRefused(owner) && !isDroppedByUser(claim, uuid)) {
+        return Optional.of(Obstacle.OTHER_FILTER);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A refusal also counts for the tables that the owner has begun while this pipeline was down. */
+  private boolean hasRefused(Writer owner) {
+    return hasRefused.computeIfAbsent(
+        owner.pipeline(),
+        name ->
+            refused.stream()
+                .anyMatch(
+                    it -> owners.claimOf(it).filter(claim -> claim.includes(name)).isPresent()));
+  }
+
+  /** Whether the table is missing, although the source has not dropped its collection. */
+  private boolean isDroppedByUser(Claim claim, @Nullable UUID uuid) {
+    return uuid != null && uuid.equals(claim.uuid()) && !store.hasTable(claim.collection());
+  }
+
+  private boolean hasOtherFilter(Writer owner, Namespace collection) {
+    Writer self = source.self();
+    if (!self.filtersUnlike(owner, collection)) {
+      return false;
+    }
+    // The record of an earlier release has no fingerprint of a filter alone, but its checkpoint
+    // has.
+    return owner.details().hasFilters()
+        || checkpointOf(owner)
+            .map(it -> FilterFingerprints.in(it.scope(), StoredSettings.valuesIn(it)))
+            .filter(it -> it.apply(collection).equals(self.details().filterOf(collection)))
+            .isEmpty();
+  }
+
+  private Optional<Checkpoint> checkpointOf(Writer other) {
+    return checkpoints.computeIfAbsent(other.pipeline(), store::checkpointOf);
+  }
+
+  /**
+   * If several sources share the table, this pipeline follows only the owners of its own source.
+   * Returns the others.
+   */
+  List<Writer> stayingIn(Namespace collection) {
+    List<Writer> all = owners.othersOf(collection);
+    return all.size() > 1 && all.stream().anyMatch(this::isSameSource)
+        ? all.stream().filter(it -> !isSameSource(it)).toList()
+        : List.of();
+  }
+
+  /** Explains why the collection's table cannot pass. */
+  public String refusal(Namespace collection, Obstacle obstacle) {
+    return OwnerMessages.refusal(
+        store, owners.othersOf(collection), obstacle, keepsRows(collection));
+  }
+
+  /** Returns the rule for the tables that have no owner. */
+  public FirstClaim firstClaim() {
+    return new FirstClaim(store, owners, source, this);
+  }
+
+  /**
+   * Returns a warning if this pipeline's snapshot of a foreign table can remove rows whose
+   * documents still exist.
+   */
+  public Optional<String> lossOfRows(Namespace collection) {
+    Writer self = source.self();
+    List<Writer> others = owners.othersOf(collection);
+    boolean hasOtherView =
+        self.rules().hasViews() && others.stream().anyMatch(it -> hasOtherRows(it, collection));
+    boolean hasOtherFilter = others.stream().anyMatch(it -> hasOtherFilter(it, collection));
+    return (hasOtherFilter || hasOtherView) && store.hasTable(collection)
+        ? Optional.of(
+            OwnerMessages.narrowing(
+                store, others, hasOtherFilter ? "filter" : "view", self.keepsRows()))
+        : Optional.empty();
+  }
+
+  private boolean hasOtherRows(Writer owner, Namespace collection) {
+    RowRules own = source.self().rules();
+    return !own.agreeWith(owner.rules(), collection)
+        && !own.fingerprintOf(collection)
+            .selection()
+            .equals(owner.rules().fingerprintOf(collection).selection());
+  }
+
+  /** Whether all other owners of the collection's table read the same MongoDB as this pipeline. */
+  boolean hasRowsOfOwnSource(Namespace collection) {
+    return owners.othersOf(collection).stream().allMatch(this::isSameSource);
+  }
+
+  /**
+   * Whether an owner that still includes the collection gives it other rows than this pipeline
+   * would.
+   */
+  boolean wouldChangeRows(Namespace collection) {
+    Writer self = source.self();
+    return owners.claimOf(collection).filter(it -> it.state() != Claim.State.LEFT).isPresent()
+        && owners.othersOf(collection).stream()
+            .anyMatch(it ->
+                !it.rules().agreeWith(self.rules(), collection)
+                    || it.keepsRows() != self.keepsRows());
+  }
+
+  /**
+   * Whether a takeover leaves the rows of deleted documents in the table. The checkpoint of 1.0
+   * does not always show that its pipeline keeps them.
+   */
+  boolean keepsRows(Namespace collection) {
+    return source.self().keepsRows()
+        && owners.othersOf(collection).stream()
+            .anyMatch(it -> it.keepsRows() || !owners.isRegistered(it));
+  }
+
+  /** Finds a pipeline of the same source that has written both tables up to the rename's time. */
+  Optional<Writer> delivererOf(TableStep.Rename step) {
+    return owners.neighbours().stream()
+        .filter(other ->
+            store.checkpointOf(other.pipeline()).filter(it -> hasDelivered(it, step)).isPresent())
+        .filter(this::isSameSource)
+        .findFirst();
+  }
+
+  private static boolean hasDelivered(Checkpoint stored, TableStep.Rename step) {
+    CollectionCopy copy = stored.copy().collections().get(step.to());
+    return !ClusterTime.isAfter(RowVersion.time(step.version()), stored.position().clusterTime())
+        && Stream.of(step.from(), step.to()).allMatch(FollowedCollections.exactlyIn(stored.scope()))
+        && (!stored.copy().active()
+            || (copy != null && copy.status() == CollectionCopy.Status.DONE));
+  }
+
+  private Optional<Obstacle> difference(
+      Writer owner, Claim claim, Namespace collection, @Nullable UUID uuid) {
+    Writer self = source.self();
+    if (!isSameSource(owner)) {
+      return Optional.of(Obstacle.OTHER_SOURCE);
+    }
+    if (!claim.collection().equals(collection) || isOfOtherKind(claim, uuid)) {
+      return Optional.of(Obstacle.OTHER_COLLECTION);
+    }
+    if (owner.keepsRows() && !self.keepsRows()) {
+      return Optional.of(Obstacle.KEPT_ROWS);
+    }
+    return mayExpose(owner, collection) ? Optional.of(Obstacle.PRIVATE_FIELDS) : Optional.empty();
+  }
+
+  /** Whether the other pipeline has a private field in the collection that this one lacks. */
+  boolean mayExpose(Writer owner, Namespace collection) {
+    RowRules own = source.self().rules();
+    if (!own.mayExpose(owner.rules(), collection)) {
+      return false;
+    }
+    if (owner.rules().isComplete() || !owners.isRegistered(owner)) {
+      return true;
+    }
+    // The owner last ran with 1.1.0, whose checkpoint shows which collections have private fields.
+    return checkpointOf(owner)
+        .map(it -> RowRules.in(it).privateFields().sumFor(collection))
+        .filter(it -> it == 0 || it == own.privateFields().sumFor(collection))
+        .isEmpty();
+  }
+
+  /** Whether this pipeline's projection removes the private fields that it does not hide. */
+  boolean projectsAway(Writer other, Namespace collection) {
+    RowRules own = source.self().rules();
+    // A view can give a private field another name, so its projection proves nothing.
+    return other.rules().isComplete()
+        && !own.hasViews()
+        && own.privateFields().shownOf(other.rules().privateFields(), collection).stream()
+            .allMatch(it -> ProjectedFields.removes(source.subset().of(collection), it));
+  }
+
+  boolean isSameSource(Writer owner) {
+    return source.isReadBy(owner, () -> owners.uuidsOf(owner));
+  }
+
+  /**
+   * Without a UUID, as at a drop, only the table of a collection can pass, and only to a pipeline
+   * of collections.
+   */
+  private boolean isOfOtherKind(Claim claim, @Nullable UUID uuid) {
+    UUID claimed = claim.uuid();
+    return uuid != null
+        ? areViewAndCollection(claimed, uuid)
+        : source.self().rules().hasViews() || (claimed != null && !DeploymentIds.isUnique(claimed));
+  }
+
+  /** Whether the owner's collection was replaced by a view of the same name, or the reverse. */
+  private boolean hasChangedKind(
+      Writer owner, Claim claim, Namespace collection, @Nullable UUID uuid) {
+    return claim.collection().equals(collection)
+        && areViewAndCollection(claim.uuid(), uuid)
+        && isSameSource(owner);
+  }
+
+  static boolean areViewAndCollection(@Nullable UUID one, @Nullable UUID other) {
+    return one != null
+        && other != null
+        && DeploymentIds.isUnique(one) != DeploymentIds.isUnique(other);
+  }
+
+  /** Whether the other pipeline runs; empty if nothing shows that. */
+  Optional<Boolean> runs(Writer other) {
+    return runs.computeIfAbsent(
+        other.pipeline(), name -> Run.isOpen(other.run()).or(() -> store.isConnected(name)));
+  }
+}
