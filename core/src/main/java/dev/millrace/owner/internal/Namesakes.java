@@ -25,7 +25,7 @@ public final class Namesakes {
   /**
    * The ids of a replica set and of a standalone server cannot be compared, so the hosts decide.
    */
-  private static boolean hasOtherSource(Writer known, String deployment, String hosts) {
+  static boolean hasOtherSource(Writer known, String deployment, String hosts) {
     if (DeploymentIds.areComparable(known.deployment(), deployment)) {
       return !known.deployment().equals(deployment);
     }

@@ -144,7 +144,7 @@ public final class Owners {
             .anyMatch(it -> !hasRowsBeyond(other, it, claim.collection()));
   }
 
-  private static boolean hasRowsBeyond(Writer other, Writer active, Namespace name) {
+  static boolean hasRowsBeyond(Writer other, Writer active, Namespace name) {
     if (other.deployment().isEmpty()) {
       // Its checkpoint is not in the target. Until its own upgrade, the table is treated as 1.0
       // treated it.

@@ -223,7 +223,7 @@ class StepGuardTest {
   private Ownership start(Writer self) {
     Ownership ownership =
         new Ownership(
-            new Store(self.pipeline(), writers, claims),
+            new MemoryOwners(self.pipeline(), writers, claims),
             new OwnSource(self, Optional::empty),
             any -> true,
             true,
@@ -241,39 +241,5 @@ class StepGuardTest {
     Position position =
         Position.of(BsonDocument.parse("{_data: '8200000001000000012B0429296E1404'}"));
     return new Checkpoint(position, new Term(1), "", "", "", progress);
-  }
-
-  private record Store(String pipeline, Map<String, Writer> writers, Map<String, Claim> claims)
-      implements OwnerStore {
-    @Override
-    public String otherPlace() {
-      return "another place";
-    }
-
-    @Override
-    public Records read() {
-      return new Records(List.copyOf(writers.values()), claims, List.of());
-    }
-
-    @Override
-    public boolean hasTable(Namespace collection) {
-      return true;
-    }
-
-    @Override
-    public void register(Writer self) {
-      writers.put(pipeline, self);
-    }
-
-    @Override
-    public void amend(String run, Writer next) {
-      writers.put(pipeline, next);
-    }
-
-    @Override
-    public boolean replace(List<Transfer> transfers) {
-      transfers.forEach(it -> claims.compute(it.table(), (table, before) -> it.after()));
-      return true;
-    }
   }
 }

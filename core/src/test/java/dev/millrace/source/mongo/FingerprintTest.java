@@ -62,6 +62,26 @@ class FingerprintTest {
   }
 
   @Test
+  void ofExclusionsAndRulesForSingleCollectionsStaysAsItWas() {
+    Subset narrow = new Subset(new BsonDocument(), BsonDocument.parse("{pad: 0}"));
+    MongoSourceOptions options =
+        new MongoSourceOptions(
+            "mongodb://h",
+            new Scope(null, List.of(), Set.of(), Set.of("shop.logs", "hr.*")),
+            new Subset(
+                new BsonDocument(),
+                new BsonDocument(),
+                List.of(new Subset.Rule("shop.my orders", narrow))),
+            EnumSet.complementOf(EnumSet.of(Operation.DELETE)),
+            FullDocument.LOOKUP,
+            PreImage.OFF,
+            0);
+    assertThat(options.scopeOf(CopyState.Edits.NONE))
+        .isEqualTo(
+            ";shop.my+orders=d0a729c8a4dbd1eb */*/-hr.*,-shop.logs/create,drop,dropDatabase,insert,rename,replace,update");
+  }
+
+  @Test
   void ofPrivateFieldsStaysAsItWas() {
     PrivateFields fields =
         new PrivateFields(
