@@ -1,7 +1,7 @@
 package dev.millrace.verify;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -192,7 +192,7 @@ public final class RangeComparison implements AutoCloseable {
             .filter(any -> findsExtraRows && collection.exists())
             // A proof is useful only if change events show what has changed since. A view has no
             // change events.
-            .filter(any -> !DocumentFingerprints.hasViews(parts.scope().apply(edits)))
+            .filter(any -> !new StoredScope(parts.scope().apply(edits)).hasViews())
             .map(it -> it.mark(Set.of(name), (any, why) -> {}).get(name))
             .map(mark -> new Proof(mark, parts.scope().apply(edits)));
     // The proof's start time was read over other connections. A mongos router accepts reads only at

@@ -1,5 +1,6 @@
 package dev.millrace.connect.offsets;
 
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -45,10 +46,9 @@ public final class ResumedOpener implements SourceOpener {
    * identifies filter and projection stays, so that a change of these is still detected.
    */
   public static String scope(String fullScope) {
-    int names = fullScope.substring(0, Math.max(0, fullScope.indexOf('/'))).indexOf(' ') + 1;
-    return fullScope.substring(0, names)
-        + RowKey.sha256(fullScope.substring(names)).substring(0, HASH_CHARACTERS)
-        + "/";
+    return new StoredScope(fullScope)
+        .withHashedSelection(it -> RowKey.sha256(it).substring(0, HASH_CHARACTERS))
+        .text();
   }
 
   @Override

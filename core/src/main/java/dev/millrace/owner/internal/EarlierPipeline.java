@@ -1,6 +1,7 @@
 package dev.millrace.owner.internal;
 
 import dev.millrace.checkpoint.internal.scope.RowRules;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -62,7 +63,7 @@ public record EarlierPipeline(Writer writer, Map<String, Use> tables, long reach
     // A checkpoint without a mark has only a position, and its pipeline may have written nothing.
     return stored.copy().active() || stored.mark().isEmpty()
         ? List.of()
-        : present.stream().filter(FollowedCollections.exactlyIn(stored.scope())).toList();
+        : present.stream().filter(StoredScope.of(stored).included()).toList();
   }
 
   /** Returns this pipeline with further tables, of which its checkpoint has no record. */

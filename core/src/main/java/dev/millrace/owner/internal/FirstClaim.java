@@ -1,5 +1,6 @@
 package dev.millrace.owner.internal;
 
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.DeploymentIds;
@@ -63,7 +64,9 @@ public final class FirstClaim {
     return !its.collections().isEmpty()
         && its.naming().equals(store.naming())
         && other.rules().hasViews() == source.self().rules().hasViews()
-        && included.computeIfAbsent(its.collections(), FollowedCollections::exactlyIn).test(name);
+        && included
+            .computeIfAbsent(its.collections(), it -> new StoredScope(it).included())
+            .test(name);
   }
 
   /** If each hides a field that the other shows, the one that has refused the other goes first. */

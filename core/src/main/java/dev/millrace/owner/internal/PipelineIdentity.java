@@ -2,6 +2,8 @@ package dev.millrace.owner.internal;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.FollowedCollections;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.ResumeTokens;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.internal.owner.Origin;
@@ -43,7 +45,7 @@ public final class PipelineIdentity {
   private @Nullable Map<Namespace, UUID> collections;
 
   /** What this pipeline would store in a checkpoint about its source. */
-  private record Facts(String deployment, String scope) {}
+  private record Facts(String deployment, StoredScope scope) {}
 
   public PipelineIdentity(SourceOpener opener, Set<Operation> operations, boolean overwrites) {
     this.operations = operations;
@@ -75,11 +77,11 @@ public final class PipelineIdentity {
    * It is then the same pipeline, which may have been renamed or have lost its checkpoint store.
    */
   public boolean hasSettingsOf(Checkpoint found) {
-    Facts own = factsFor(found);
+    StoredScope own = factsFor(found).scope();
+    StoredScope its = StoredScope.of(found);
     return !hasOtherDeployment(found)
-        && (found.scope().isEmpty()
-            || (DocumentFingerprints.describeSameDocuments(found.scope(), own.scope())
-                && FollowedCollections.in(own.scope()).equals(followedBy(found))));
+        && (!its.isKnown()
+            || (own.describesSameDocumentsAs(its) && own.named().equals(its.named())));
   }
 
   /**
@@ -88,20 +90,22 @@ public final class PipelineIdentity {
    * skipped. Checkpoints do not name their operations, so this pipeline must deliver all.
    */
   public boolean deliversAllOf(Checkpoint found) {
-    String scope = factsFor(found).scope();
+    StoredScope own = factsFor(found).scope();
+    StoredScope its = StoredScope.of(found);
     return !hasOtherDeployment(found)
         && !omitsOperations()
-        && !found.scope().isEmpty()
-        && FollowedCollections.covers(scope, found.scope())
-        && haveSameRules(scope, found);
+        && its.isKnown()
+        && own.covers(its)
+        && haveSameRules(own, its);
   }
 
   /** An added collection can have rules of its own. */
-  private static boolean haveSameRules(String scope, Checkpoint found) {
-    DocumentFingerprints own = DocumentFingerprints.in(scope);
-    DocumentFingerprints its = DocumentFingerprints.in(found.scope());
+  private static boolean haveSameRules(StoredScope scope, StoredScope found) {
+    DocumentFingerprints own = scope.rules();
+    DocumentFingerprints its = found.rules();
     return own.equals(its)
-        || followedBy(found)
+        || found
+            .named()
             .names()
             .filter(all -> all.stream().allMatch(it -> own.of(it).equals(its.of(it))))
             .isPresent();
@@ -192,8 +196,7 @@ public final class PipelineIdentity {
       return refusal(
           "MR-POSITION-FOREIGN", followed + " of another MongoDB deployment", place, remedy);
     }
-    boolean hasOtherRules =
-        !Writer.rulesIn(found.scope()).equals(Writer.rulesIn(factsFor(found).scope()));
+    boolean hasOtherRules = !StoredScope.of(found).hasRulesOf(factsFor(found).scope());
     return refusal(
         CODE, followed + (hasOtherRules ? " with other filters or fields" : ""), place, remedy);
   }
@@ -220,11 +223,11 @@ public final class PipelineIdentity {
   }
 
   private static FollowedCollections followedBy(Checkpoint checkpoint) {
-    return FollowedCollections.in(checkpoint.scope());
+    return StoredScope.of(checkpoint).named();
   }
 
   private FollowedCollections followedNow(Checkpoint found) {
-    return FollowedCollections.in(factsFor(found).scope());
+    return factsFor(found).scope().named();
   }
 
   /** The scope depends on the checkpoint, which has the collections that operators have added. */
@@ -233,7 +236,7 @@ public final class PipelineIdentity {
         found.copy().edits(),
         edits -> {
           try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), edits)) {
-            return new Facts(source.deployment(), source.scope());
+            return new Facts(source.deployment(), new StoredScope(source.scope()));
           }
         });
   }

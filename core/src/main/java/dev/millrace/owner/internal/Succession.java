@@ -2,6 +2,7 @@ package dev.millrace.owner.internal;
 
 import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.checkpoint.internal.scope.RowRules;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.checkpoint.internal.scope.StoredSettings;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
@@ -239,7 +240,7 @@ public final class Succession {
   private static boolean hasDelivered(Checkpoint stored, TableStep.Rename step) {
     CollectionCopy copy = stored.copy().collections().get(step.to());
     return !ClusterTime.isAfter(RowVersion.time(step.version()), stored.position().clusterTime())
-        && Stream.of(step.from(), step.to()).allMatch(FollowedCollections.exactlyIn(stored.scope()))
+        && Stream.of(step.from(), step.to()).allMatch(StoredScope.of(stored).included())
         && (!stored.copy().active()
             || (copy != null && copy.status() == CollectionCopy.Status.DONE));
   }

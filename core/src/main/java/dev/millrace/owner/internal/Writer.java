@@ -1,8 +1,8 @@
 package dev.millrace.owner.internal;
 
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
 import dev.millrace.checkpoint.internal.scope.RowRules;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Namespace;
@@ -73,11 +73,6 @@ public record Writer(
     return new Writer(pipeline, "", "", RowRules.NONE, false, Run.UNKNOWN);
   }
 
-  /** Returns the part of a checkpoint's scope that identifies its rules. */
-  public static String rulesIn(String scope) {
-    return DocumentFingerprints.in(scope).text();
-  }
-
   /** Describes a pipeline by its opened source. */
   public static Writer starting(
       OwnerStore store, Source source, Origin origin, boolean keepsRows, String run) {
@@ -95,7 +90,7 @@ public record Writer(
         keepsRows,
         run,
         new WriterDetails(
-            hidesFields ? FollowedCollections.textIn(source.scope()) : "",
+            hidesFields ? new StoredScope(source.scope()).selection() : "",
             hidesFields ? store.naming() : "",
             FilterFingerprints.textOf(origin.subset()),
             Set.of()));

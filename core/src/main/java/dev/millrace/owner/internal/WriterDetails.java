@@ -45,7 +45,7 @@ public record WriterDetails(
 
   /** Returns the empty text if the collection has no filter. */
   String filterOf(Namespace collection) {
-    return DocumentFingerprints.in(filters + " /").of(collection);
+    return DocumentFingerprints.parse(filters).of(collection);
   }
 
   WriterDetails withRefused(Set<Namespace> next) {

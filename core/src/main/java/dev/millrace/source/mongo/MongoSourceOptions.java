@@ -274,7 +274,7 @@ public record MongoSourceOptions(
 
   /**
    * A fingerprint that is equal for options that deliver the same events; see {@link
-   * dev.millrace.source.Source#scope}.
+   * dev.millrace.source.Source#scope}. {@code StoredScope} describes the format, and reads it.
    */
   @Internal
   public String fingerprint() {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.MongoNamespace;
 import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.lab.Lab;
 import dev.millrace.model.Change;
 import dev.millrace.model.Finding;
@@ -94,10 +95,11 @@ class PerCollectionTest {
   void aFilterThatMovesIntoARuleKeepsTheFingerprintOfItsCollections() {
     String filter = "{$expr: '$paid'}";
     DocumentFingerprints before =
-        DocumentFingerprints.in(r.subset(filter, "{}").options().fingerprint());
+        new StoredScope(r.subset(filter, "{}").options().fingerprint()).rules();
     DocumentFingerprints after =
-        DocumentFingerprints.in(
-            r.subset("{}", "{}").subsetOf("a /;=+%*", filter, "{}").options().fingerprint());
+        new StoredScope(
+                r.subset("{}", "{}").subsetOf("a /;=+%*", filter, "{}").options().fingerprint())
+            .rules();
     assertThat(after.of(r.named("a /;=+%1")))
         .isNotEmpty()
         .isEqualTo(before.of(r.named("a /;=+%1")));

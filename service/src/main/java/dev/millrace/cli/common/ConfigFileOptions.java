@@ -2,7 +2,7 @@ package dev.millrace.cli.common;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.cli.log.LogOptions;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigReader;
@@ -199,8 +199,9 @@ public class ConfigFileOptions extends LogOptions {
       try (CheckpointStore store = wiring.store(pipeline)) {
         String stored = store.read().flatMap(Stored::checkpoint).map(Checkpoint::scope).orElse("");
         if (!stored.isEmpty()
-            && !DocumentFingerprints.describeSameDocuments(
-                stored, wiring.scope(pipeline, CopyState.Edits.NONE))) {
+            && !new StoredScope(stored)
+                .describesSameDocumentsAs(
+                    new StoredScope(wiring.scope(pipeline, CopyState.Edits.NONE)))) {
           throw CommandFailure.usage(
               "pipeline %s has filled this target from another database, or with a filter, a projection or private fields: give its file with -f FILE, in place of the addresses"
                   .formatted(pipeline.name()));

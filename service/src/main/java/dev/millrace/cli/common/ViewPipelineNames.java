@@ -3,6 +3,7 @@ package dev.millrace.cli.common;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.model.Checkpoint;
@@ -124,10 +125,9 @@ final class ViewPipelineNames {
     MillraceConfig config = configOfName.apply(name);
     try (CheckpointStore store = new Wiring(config).store(config.pipelines().getFirst())) {
       String scope = store.read().flatMap(Stored::checkpoint).map(Checkpoint::scope).orElse("");
-      return DocumentFingerprints.hasViews(scope)
-          && views.stream()
-              .map(Namespace::toString)
-              .anyMatch(DocumentFingerprints.in(scope).byPattern()::containsKey);
+      DocumentFingerprints rules = new StoredScope(scope).rules();
+      return rules.hasViews()
+          && views.stream().map(Namespace::toString).anyMatch(rules.byPattern()::containsKey);
     }
   }
 }

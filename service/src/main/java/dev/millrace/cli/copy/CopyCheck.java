@@ -1,7 +1,7 @@
 package dev.millrace.cli.copy;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOwners;
@@ -20,7 +20,6 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.NamePattern;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.Operation;
 import dev.millrace.owner.internal.OwnerMessages;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.mongo.ViewOpener;
@@ -298,9 +297,10 @@ final class CopyCheck {
    * example, a copy without its masking rules would replace masked values with the real ones.
    */
   private void refuseOtherDocuments(Checkpoint stored) {
-    if (!stored.scope().isEmpty()
-        && !DocumentFingerprints.describeSameDocuments(
-            stored.scope(), wiring.scope(pipeline, CopyState.Edits.NONE))) {
+    StoredScope scope = StoredScope.of(stored);
+    if (scope.isKnown()
+        && !scope.describesSameDocumentsAs(
+            new StoredScope(wiring.scope(pipeline, CopyState.Edits.NONE)))) {
       throw refusal(
           CopyCodes.OCCUPIED,
           "pipeline %s has filled this target from another database, or with a filter, a projection or private fields. %s, or add --pipeline with a new name"
@@ -314,8 +314,7 @@ final class CopyCheck {
    * those rows.
    */
   private void refuseDeletingKeptRows(Checkpoint stored) {
-    if (!pipeline.keptRows().names().containsAll(stored.copy().keptBy())
-        || omitsRemovals(stored.scope())) {
+    if (!pipeline.keptRows().names().containsAll(stored.copy().keptBy()) || omitsRemovals(stored)) {
       throw refusal(
           CopyCodes.OCCUPIED,
           "this copy would DELETE rows that pipeline %s keeps in this target, with `source.operations` or `on_drop: keep`. %s, or choose another target"
@@ -325,17 +324,10 @@ final class CopyCheck {
 
   /**
    * Whether a checkpoint's scope shows that the pipeline ignored deletes or drops. Older
-   * checkpoints record this nowhere else. The scope ends with the list of replicated operations,
-   * unless all are replicated.
+   * checkpoints record this nowhere else.
    */
-  private static boolean omitsRemovals(String scope) {
-    List<String> parts = List.of(scope.split("/", -1));
-    List<String> words = List.of(parts.getLast().split(",", -1));
-    Set<Operation> operations =
-        words.stream().map(Operation::named).flatMap(Optional::stream).collect(Collectors.toSet());
-    return parts.size() > 2
-        && operations.size() == words.size()
-        && new KeptRows(operations, false).any();
+  private static boolean omitsRemovals(Checkpoint stored) {
+    return new KeptRows(StoredScope.of(stored).operations(), false).any();
   }
 
   /**

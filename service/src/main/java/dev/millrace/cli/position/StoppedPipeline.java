@@ -4,7 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -141,12 +141,13 @@ public final class StoppedPipeline implements AutoCloseable {
    * that change, or no snapshot would replace the values that have become private.
    */
   private static String scopeToStore(Optional<Checkpoint> previous, Source source) {
-    String rules = DocumentFingerprints.in(source.scope()).text();
+    StoredScope wanted = new StoredScope(source.scope());
     return previous
         .filter(it -> it.copy().active())
-        .map(Checkpoint::scope)
-        .filter(it -> !it.isEmpty() && !DocumentFingerprints.in(it).text().equals(rules))
-        .orElse(source.scope());
+        .map(StoredScope::of)
+        .filter(it -> it.isKnown() && !it.hasRulesOf(wanted))
+        .orElse(wanted)
+        .text();
   }
 
   @Override

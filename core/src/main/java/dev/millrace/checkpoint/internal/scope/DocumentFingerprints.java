@@ -10,13 +10,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedMap;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The part of a {@link dev.millrace.source.Source#scope} that identifies filter, projection and
- * private fields. A collection needs a new snapshot if its fingerprint has changed, unless {@link
+ * The part of a {@link StoredScope} that identifies filter, projection and private fields. A
+ * collection needs a new snapshot if its fingerprint has changed, unless {@link
  * PrivateFingerprints} show that the change concerns only other collections.
  *
  * @param others the fingerprint of the collections that no pattern matches; empty if their
@@ -24,15 +23,12 @@ import java.util.stream.Stream;
  * @param byPattern the fingerprints by {@code database.collection}; the first that matches applies
  */
 public record DocumentFingerprints(String others, SequencedMap<String, String> byPattern) {
-  private static final Pattern VIEW = Pattern.compile(";[^;= ]*=[^;~ ]*~[0-9a-f]+");
+  /** Precedes the fingerprint of a view's definition. */
+  private static final String VIEW = "~";
 
-  /**
-   * Parses the fingerprints of a scope. Unless they are empty, the scope begins with {@link #text}
-   * and a space.
-   */
-  public static DocumentFingerprints in(String scope) {
-    int blank = fingerprintsAndDatabase(scope).indexOf(' ');
-    List<String> parts = List.of(scope.substring(0, Math.max(0, blank)).split(";", -1));
+  /** Reads what {@link #text} returns. */
+  public static DocumentFingerprints parse(String text) {
+    List<String> parts = List.of(text.split(";", -1));
     SequencedMap<String, String> byPattern = new LinkedHashMap<>();
     for (String part : parts.subList(1, parts.size())) {
       int sign = part.indexOf('=');
@@ -45,24 +41,17 @@ public record DocumentFingerprints(String others, SequencedMap<String, String> b
 
   /** The fingerprint of a view, which its definition changes without any setting. */
   public static String ofView(String ofSettings, String ofDefinition) {
-    return ofSettings + "~" + ofDefinition;
+    return ofSettings + VIEW + ofDefinition;
   }
 
-  public static boolean hasViews(String scope) {
-    return VIEW.matcher(fingerprintsAndDatabase(scope)).find();
+  public boolean hasViews() {
+    return byPattern.values().stream().anyMatch(it -> it.contains(VIEW));
   }
 
-  /** Whether two scopes have the same settings for documents, and the same database. */
-  public static boolean describeSameDocuments(String scope, String other) {
-    return withoutViews(scope).equals(withoutViews(other));
-  }
-
-  private static String withoutViews(String scope) {
-    return VIEW.matcher(fingerprintsAndDatabase(scope)).replaceAll("").strip();
-  }
-
-  private static String fingerprintsAndDatabase(String scope) {
-    return scope.substring(0, Math.max(0, scope.indexOf('/')));
+  DocumentFingerprints withoutViews() {
+    SequencedMap<String, String> ofCollections = new LinkedHashMap<>(byPattern);
+    ofCollections.values().removeIf(it -> it.contains(VIEW));
+    return new DocumentFingerprints(others, ofCollections);
   }
 
   public String of(Namespace collection) {

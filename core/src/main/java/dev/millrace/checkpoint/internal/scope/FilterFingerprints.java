@@ -50,7 +50,7 @@ public final class FilterFingerprints {
    * settings have none for the filter alone.
    */
   public static Function<Namespace, String> in(String scope, Map<String, String> settings) {
-    DocumentFingerprints documents = DocumentFingerprints.in(scope);
+    DocumentFingerprints documents = new StoredScope(scope).rules();
     return name ->
         documents.partsOf(name).stream()
             .findFirst()

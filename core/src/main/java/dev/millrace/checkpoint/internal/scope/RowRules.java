@@ -34,12 +34,12 @@ public record RowRules(
   public record Fingerprint(List<String> selection, long ofPrivateFields) {}
 
   public static RowRules of(String scope, PrivateFingerprints privateFields) {
-    return new RowRules(DocumentFingerprints.in(scope), privateFields, true);
+    return new RowRules(new StoredScope(scope).rules(), privateFields, true);
   }
 
   public static RowRules in(Checkpoint stored) {
     return new RowRules(
-        DocumentFingerprints.in(stored.scope()),
+        StoredScope.of(stored).rules(),
         PrivateFingerprints.in(StoredSettings.valuesIn(stored)),
         false);
   }
@@ -84,7 +84,7 @@ public record RowRules(
   }
 
   public boolean hasViews() {
-    return DocumentFingerprints.hasViews(documents.text() + " /");
+    return documents.hasViews();
   }
 
   /**
@@ -114,7 +114,7 @@ public record RowRules(
   /** Reads what {@link #text} returns. */
   public static RowRules parse(String text) {
     List<String> words = List.of(text.split(" ", -1));
-    DocumentFingerprints documents = DocumentFingerprints.in(words.getFirst() + " /");
+    DocumentFingerprints documents = DocumentFingerprints.parse(words.getFirst());
     if (words.size() == 1) {
       return new RowRules(documents, PrivateFingerprints.NONE, text.isEmpty());
     }

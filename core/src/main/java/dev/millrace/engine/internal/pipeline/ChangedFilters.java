@@ -1,7 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.checkpoint.internal.scope.FilterFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.engine.SettingChanges;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
@@ -39,7 +39,7 @@ final class ChangedFilters {
       return decided;
     }
     boolean isGuarded =
-        facts.overwriting().isEmpty() && !DocumentFingerprints.hasViews(facts.history().scope());
+        facts.overwriting().isEmpty() && !new StoredScope(facts.history().scope()).hasViews();
     Predicate<Namespace> hasOtherFilter = hasOtherFilter(facts.history(), settings);
     Map<Namespace, CollectionCopy> changes = new HashMap<>();
     Map<Namespace, CollectionCopy> endangered = new HashMap<>();

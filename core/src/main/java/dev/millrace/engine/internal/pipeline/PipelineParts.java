@@ -1,6 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.DurableState;
 import dev.millrace.engine.internal.snapshot.ReadRequests;
@@ -88,7 +88,7 @@ record PipelineParts(
         new SnapshotLog(
             plan.name(),
             opened.followed(),
-            DocumentFingerprints.hasViews(opened.source().scope()),
+            new StoredScope(opened.source().scope()).hasViews(),
             opened::filters,
             context);
     SnapshotCoordinator coordinator =

@@ -3,7 +3,7 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.internal.age.Freshness;
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.SettingChanges;
@@ -328,8 +328,7 @@ public record PipelineStart(
 
   /** The database and the collections of the source, for messages. */
   String followed() {
-    String scope = source.scope();
-    return scope.substring(DocumentFingerprints.in(scope).text().length()).strip();
+    return new StoredScope(source.scope()).selection();
   }
 
   /** Whether a filter excludes some documents of this collection from snapshots. */

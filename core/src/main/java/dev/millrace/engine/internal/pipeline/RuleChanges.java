@@ -1,6 +1,5 @@
 package dev.millrace.engine.internal.pipeline;
 
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.checkpoint.internal.scope.RowRules;
 import dev.millrace.model.Namespace;
 import java.util.List;
@@ -18,7 +17,7 @@ final class RuleChanges {
   RuleChanges(StartFacts.History history) {
     now = RowRules.of(history.scope(), history.privateFields());
     before = history.stored().map(RowRules::in).orElse(now);
-    hasViews = DocumentFingerprints.hasViews(history.scope());
+    hasViews = now.hasViews();
   }
 
   private static List<String> generalParts(RowRules rules) {

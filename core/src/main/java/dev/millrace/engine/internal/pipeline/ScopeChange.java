@@ -1,6 +1,7 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CollectionCopy.Status;
@@ -25,14 +26,14 @@ final class ScopeChange {
    * @param notices receives what to log
    */
   static CopyState adapt(CopyState copy, StartFacts.History history, List<Finding> notices) {
-    String before = history.stored().orElseThrow().scope();
-    String now = history.scope();
-    if (DocumentFingerprints.hasViews(before) && !DocumentFingerprints.hasViews(now)) {
+    StoredScope before = StoredScope.of(history.stored().orElseThrow());
+    StoredScope now = new StoredScope(history.scope());
+    if (before.hasViews() && !now.hasViews()) {
       copy = withoutViews(copy, notices);
     }
-    DocumentFingerprints stored = DocumentFingerprints.in(before);
-    DocumentFingerprints wanted = DocumentFingerprints.in(now);
-    if (stored.text().equals(wanted.text())) {
+    DocumentFingerprints stored = before.rules();
+    DocumentFingerprints wanted = now.rules();
+    if (before.hasRulesOf(now)) {
       return copy.active() ? copy.unlisted() : copy;
     }
     RuleChanges rules = new RuleChanges(history);
@@ -58,7 +59,7 @@ final class ScopeChange {
       notices.add(newSnapshotWarning("all collections", changed, rules));
       return copy.lost();
     }
-    if (DocumentFingerprints.describeSameDocuments(before, now)) {
+    if (before.describesSameDocumentsAs(now)) {
       changed.stream()
           .filter(view -> wanted.byPattern().containsKey(view.toString()))
           .map("view %s needs a snapshot, because its definition has changed"::formatted)

@@ -3,6 +3,7 @@ package dev.millrace.source.mongo.internal.views.query;
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
@@ -270,8 +271,8 @@ public final class ResolvedViews {
    * it, so that a later start notices which views have changed.
    */
   public String scope() {
-    String settingsFingerprint = options.fingerprint();
-    DocumentFingerprints documents = DocumentFingerprints.in(settingsFingerprint);
+    StoredScope ofSettings = new StoredScope(options.fingerprint());
+    DocumentFingerprints documents = ofSettings.rules();
     SequencedMap<String, String> byView = new LinkedHashMap<>();
     // others() is the fingerprint of the general settings: filter, projection and private fields.
     StringBuilder others = new StringBuilder(documents.others());
@@ -284,9 +285,9 @@ public final class ResolvedViews {
       Optional.ofNullable(request.configured().defined().get(name.collection()))
           .ifPresent(it -> others.append('+').append(View.fingerprint(it)));
     }
-    return new DocumentFingerprints(others.toString(), new TreeMap<>(byView)).text()
-        + " "
-        + settingsFingerprint.substring(documents.text().length()).strip();
+    return ofSettings
+        .withRulesOfViews(new DocumentFingerprints(others.toString(), new TreeMap<>(byView)))
+        .text();
   }
 
   public PrivateFingerprints privateFingerprints() {

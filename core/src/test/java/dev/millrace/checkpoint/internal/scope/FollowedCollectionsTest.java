@@ -1,4 +1,4 @@
-package dev.millrace.owner.internal;
+package dev.millrace.checkpoint.internal.scope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -24,8 +24,8 @@ class FollowedCollectionsTest {
   void comparesTheCollectionsOfTwoScopes(
       String scope, String otherScope, boolean sharesCollection, boolean sharesDatabase) {
 
-    FollowedCollections one = FollowedCollections.in(scope);
-    FollowedCollections other = FollowedCollections.in(otherScope);
+    FollowedCollections one = new StoredScope(scope).named();
+    FollowedCollections other = new StoredScope(otherScope).named();
 
     assertThat(one.sharesCollectionWith(other)).isEqualTo(sharesCollection);
     assertThat(one.sharesDatabaseWith(other)).isEqualTo(sharesDatabase);
@@ -49,6 +49,6 @@ class FollowedCollectionsTest {
           shop/*/-l*      | shop/*/-logs  | false
           """)
   void findsWhetherOneScopeHasAllCollectionsOfAnother(String scope, String other, boolean covers) {
-    assertThat(FollowedCollections.covers(scope, other)).isEqualTo(covers);
+    assertThat(new StoredScope(scope).covers(new StoredScope(other))).isEqualTo(covers);
   }
 }

@@ -1,9 +1,9 @@
-package dev.millrace.owner.internal;
+package dev.millrace.checkpoint.internal.scope;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.millrace.checkpoint.internal.scope.DocumentFingerprints;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.Operation;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -40,11 +40,12 @@ class StoredScopeTest {
           """)
   void separatesTheRulesFromTheSelection(
       String text, String rules, String ofCollection, boolean hasViews, String selection) {
-    assertThat(DocumentFingerprints.in(text).text()).isEqualTo(rules);
-    assertThat(DocumentFingerprints.in(text).of(new Namespace("shop", "a")))
-        .isEqualTo(ofCollection);
-    assertThat(DocumentFingerprints.hasViews(text)).isEqualTo(hasViews);
-    assertThat(FollowedCollections.textIn(text)).isEqualTo(selection);
+    StoredScope scope = new StoredScope(text);
+
+    assertThat(scope.rules().text()).isEqualTo(rules);
+    assertThat(scope.rules().of(new Namespace("shop", "a"))).isEqualTo(ofCollection);
+    assertThat(scope.hasViews()).isEqualTo(hasViews);
+    assertThat(scope.selection()).isEqualTo(selection);
   }
 
   @ParameterizedTest
@@ -65,8 +66,8 @@ class StoredScopeTest {
           70bb60dea67a81f0/                     | ''                      | ''
           """)
   void findsTheCollections(String text, String named, String included) {
-    assertThat(among(FollowedCollections.in(text)::includes)).isEqualTo(named);
-    assertThat(among(FollowedCollections.exactlyIn(text))).isEqualTo(included);
+    assertThat(among(new StoredScope(text).named()::includes)).isEqualTo(named);
+    assertThat(among(new StoredScope(text).included())).isEqualTo(included);
   }
 
   private static String among(Predicate<Namespace> test) {
@@ -94,6 +95,42 @@ class StoredScopeTest {
           +a9a0;shop.v=~1 shop/v   | ;shop.v=~1 shop/v          | false
           """)
   void comparesTheDatabaseAndTheSettingsForDocuments(String one, String other, boolean areSame) {
-    assertThat(DocumentFingerprints.describeSameDocuments(one, other)).isEqualTo(areSame);
+    assertThat(new StoredScope(one).describesSameDocumentsAs(new StoredScope(other)))
+        .isEqualTo(areSame);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shop/a/insert,update        | false
+          fe28 shop/*/-logs/insert    | false
+          shop/a/delete,insert        | true
+          shop/*                      | true
+          shop/insert,update          | true
+          shop/*/-insert              | true
+          shop/a/insert,other         | true
+          ''                          | true
+          """)
+  void readsOperationsOnlyFromAPartOfTheirOwn(String text, boolean hasDeletes) {
+    assertThat(new StoredScope(text).operations().contains(Operation.DELETE)).isEqualTo(hasDeletes);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shop/v      | ;shop.v=~adb4         | ;shop.v=~adb4 shop/v
+          9e0d shop/v | 9e0d;shop.v=9e0d~adb4 | 9e0d;shop.v=9e0d~adb4 shop/v
+          shop/*/-v   | ''                    | ' shop/*/-v'
+          """)
+  void theScopeOfViewsReplacesTheRules(String ofSettings, String rules, String expected) {
+    StoredScope scope =
+        new StoredScope(ofSettings).withRulesOfViews(DocumentFingerprints.parse(rules));
+
+    assertThat(scope.text()).isEqualTo(expected);
+    assertThat(scope.rules().text()).isEqualTo(rules);
   }
 }
