@@ -3,7 +3,7 @@ package dev.millrace.owner.internal;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.CollectionUuids;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -42,7 +42,7 @@ public final class FirstClaim {
   public Optional<Writer> holderOf(Namespace name, @Nullable UUID uuid) {
     // A scan also reads views and time series, which a pipeline that streams leaves out.
     boolean isOnlyScanned =
-        uuid != null && !DeploymentIds.isUnique(uuid) && !source.self().rules().hasViews();
+        uuid != null && !CollectionUuids.isUnique(uuid) && !source.self().rules().hasViews();
     if (isOnlyScanned || owners.claimOf(name).isPresent()) {
       return Optional.empty();
     }

@@ -1,7 +1,7 @@
 package dev.millrace.owner.internal;
 
 import dev.millrace.model.Failure;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.DeploymentId;
 
 /**
  * Pipelines with one name would share all their state, so suspending collections cannot keep them
@@ -26,9 +26,10 @@ public final class Namesakes {
    * The ids of a replica set and of a standalone server cannot be compared, so the hosts decide.
    */
   static boolean hasOtherSource(Writer known, String deployment, String hosts) {
-    if (DeploymentIds.areComparable(known.deployment(), deployment)) {
-      return !known.deployment().equals(deployment);
-    }
-    return !known.hosts().isEmpty() && !hosts.isEmpty() && !known.hosts().equals(hosts);
+    return switch (DeploymentId.compare(known.deployment(), deployment)) {
+      case SAME -> false;
+      case OTHER -> true;
+      case UNKNOWN -> !known.hosts().isEmpty() && !hosts.isEmpty() && !known.hosts().equals(hosts);
+    };
   }
 }

@@ -5,7 +5,9 @@ import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.CollectionUuids;
+import dev.millrace.model.internal.DeploymentId;
+import dev.millrace.model.internal.DeploymentId.Sameness;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.Subset;
@@ -98,25 +100,29 @@ public final class OwnSource {
    * replica set, and many are called {@code rs0}.
    */
   private boolean compare(Writer other, Map<Namespace, UUID> its) {
-    boolean haveIds = DeploymentIds.areComparable(other.deployment(), self.deployment());
-    boolean hasSameId = haveIds && other.deployment().equals(self.deployment());
-    // A user's id proves less: it changes if the user is created again, and a backup can carry it
-    // to another server.
-    if (haveIds && !self.deployment().contains(DeploymentIds.BY_USER)) {
-      return hasSameId;
+    DeploymentId own = DeploymentId.parse(self.deployment());
+    Sameness byId = own.comparedWith(DeploymentId.parse(other.deployment()));
+    if (byId != Sameness.UNKNOWN && !own.isOfUser()) {
+      return byId == Sameness.SAME;
     }
     Map<Namespace, UUID> ours = unique(collections().orElse(Map.of()));
     Map<Namespace, UUID> theirs = unique(its);
     if (!Collections.disjoint(Set.copyOf(ours.values()), theirs.values())) {
       return true;
     }
-    boolean differ = haveIds ? !hasSameId : !Collections.disjoint(ours.keySet(), theirs.keySet());
+    boolean differ =
+        switch (byId) {
+          case SAME -> false;
+          case OTHER -> true;
+          // Both have a collection of one name, and its UUIDs differ.
+          case UNKNOWN -> !Collections.disjoint(ours.keySet(), theirs.keySet());
+        };
     return !differ && !self.hosts().isEmpty() && self.hosts().equals(other.hosts());
   }
 
   private static Map<Namespace, UUID> unique(Map<Namespace, UUID> all) {
     Map<Namespace, UUID> unique = new HashMap<>(all);
-    unique.values().removeIf(it -> !DeploymentIds.isUnique(it));
+    unique.values().removeIf(it -> !CollectionUuids.isUnique(it));
     return unique;
   }
 }

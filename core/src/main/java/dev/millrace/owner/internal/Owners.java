@@ -3,7 +3,7 @@ package dev.millrace.owner.internal;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.DeploymentId;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -150,15 +150,26 @@ public final class Owners {
       // treated it.
       return false;
     }
+    DeploymentId its = DeploymentId.parse(other.deployment());
+    DeploymentId own = DeploymentId.parse(active.deployment());
     boolean hasStopped = other.run().isEmpty();
     boolean hasSameSource =
-        DeploymentIds.isUnique(other.deployment())
-            ? other.deployment().equals(active.deployment())
-            : hasStopped && (active.deployment() + "/").startsWith(other.deployment() + "/");
+        switch (its.comparedWith(own)) {
+          case SAME -> true;
+          case OTHER -> false;
+          case UNKNOWN -> hasStopped && namesSetOf(its, own);
+        };
     boolean hasAllRows =
         active.rules().agreeWith(other.rules(), name)
             || active.rules().fingerprintOf(name).selection().isEmpty();
     return !hasSameSource || !hasAllRows || (other.keepsRows() && !active.keepsRows());
+  }
+
+  /** A checkpoint of 1.0 can have only the set's name, to which a writer's record adds its user. */
+  private static boolean namesSetOf(DeploymentId name, DeploymentId other) {
+    return name instanceof DeploymentId.SetName set
+        && (set.equals(other)
+            || (other instanceof DeploymentId.OfUserInSet it && it.setName().equals(set.name())));
   }
 
   /** Whether the upgrade of another pipeline can make the table a shared one. */

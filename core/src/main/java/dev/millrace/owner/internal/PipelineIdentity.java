@@ -14,7 +14,8 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
 import dev.millrace.model.Position;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.DeploymentId;
+import dev.millrace.model.internal.DeploymentId.Sameness;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
@@ -218,8 +219,9 @@ public final class PipelineIdentity {
     return areDifferent(found.deployment(), factsFor(found).deployment());
   }
 
+  /** If the ids prove nothing, the collections decide. Two set names prove nothing here. */
   private static boolean areDifferent(String deployment, String other) {
-    return DeploymentIds.areComparable(deployment, other) && !deployment.equals(other);
+    return DeploymentId.compare(deployment, other) == Sameness.OTHER;
   }
 
   private static FollowedCollections followedBy(Checkpoint checkpoint) {

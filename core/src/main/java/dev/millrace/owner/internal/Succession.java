@@ -8,7 +8,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.CollectionUuids;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.TableStep;
 import java.util.ArrayList;
@@ -298,7 +298,8 @@ public final class Succession {
     UUID claimed = claim.uuid();
     return uuid != null
         ? areViewAndCollection(claimed, uuid)
-        : source.self().rules().hasViews() || (claimed != null && !DeploymentIds.isUnique(claimed));
+        : source.self().rules().hasViews()
+            || (claimed != null && !CollectionUuids.isUnique(claimed));
   }
 
   /** Whether the owner's collection was replaced by a view of the same name, or the reverse. */
@@ -312,7 +313,7 @@ public final class Succession {
   static boolean areViewAndCollection(@Nullable UUID one, @Nullable UUID other) {
     return one != null
         && other != null
-        && DeploymentIds.isUnique(one) != DeploymentIds.isUnique(other);
+        && CollectionUuids.isUnique(one) != CollectionUuids.isUnique(other);
   }
 
   /** Whether the other pipeline runs; empty if nothing shows that. */

@@ -6,7 +6,7 @@ import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.DeploymentId;
 import dev.millrace.source.Source;
 import java.util.List;
 import java.util.Set;
@@ -17,7 +17,7 @@ import org.bson.BsonString;
 /**
  * A pipeline that writes to the target, as of its last start.
  *
- * @param deployment the source's id, in a form of {@link DeploymentIds}; empty if unknown
+ * @param deployment the source's id, in a form of {@link DeploymentId}; empty if unknown
  * @param hosts the hosts in the source's URI; empty if unknown
  * @param rules its filters, projections and private fields
  * @param keepsRows whether its tables keep rows of deleted documents, which no snapshot restores
@@ -77,8 +77,8 @@ public record Writer(
   public static Writer starting(
       OwnerStore store, Source source, Origin origin, boolean keepsRows, String run) {
     String deployment = source.deployment();
-    if (!DeploymentIds.isUnique(deployment)) {
-      deployment = DeploymentIds.withUser(deployment, origin.userId().get());
+    if (!DeploymentId.parse(deployment).isUnique()) {
+      deployment = DeploymentId.withUser(deployment, origin.userId().get());
     }
     PrivateFingerprints privateFields = PrivateFingerprints.of(source);
     boolean hidesFields = !privateFields.paths().isEmpty();

@@ -5,7 +5,7 @@ import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.CollectionUuids;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
@@ -46,7 +46,7 @@ final class KnownCollections {
   private Stream<UUID> uniqueUuids() {
     return known.values().stream()
         .flatMap(it -> Stream.ofNullable(it.uuid()))
-        .filter(DeploymentIds::isUnique);
+        .filter(CollectionUuids::isUnique);
   }
 
   /** Returns those whose tables have rows. For a target that cannot tell, the checkpoint does. */

@@ -7,7 +7,8 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.DeploymentId;
+import dev.millrace.model.internal.DeploymentId.Sameness;
 import dev.millrace.source.Source;
 import java.util.Map;
 import java.util.Optional;
@@ -79,12 +80,11 @@ record StartFacts(
      * the stream has found the last write that the checkpoint knows.
      */
     boolean provesSameServer() {
-      boolean hasSameId =
-          DeploymentIds.isUnique(deployment)
-              && stored.filter(it -> it.deployment().equals(deployment)).isPresent();
+      Sameness byId =
+          DeploymentId.compare(stored.map(Checkpoint::deployment).orElse(""), deployment);
       boolean hasLandmark =
           stored.map(Checkpoint::landmark).filter(it -> it.time() != ClusterTime.NONE).isPresent();
-      return hasSameId || (continues() && hasLandmark && !opened.isOfScan());
+      return byId == Sameness.SAME || (continues() && hasLandmark && !opened.isOfScan());
     }
   }
 

@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.internal.DeploymentId;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +20,6 @@ import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
-import org.bson.types.ObjectId;
 
 /**
  * The version and the topology of a MongoDB server, read once after connecting.
@@ -241,28 +241,26 @@ public record ServerFacts(
   }
 
   /**
-   * Whether two values of {@link #deployment} prove that these are different deployments. A user
-   * without the privilege for the id sees the set's name instead, and a name cannot be compared
-   * with an id.
+   * Whether this is certainly another deployment than the stored one. If the ids prove nothing, a
+   * stored text that is no ObjectId must be the name of this replica set. A user without the
+   * privilege for the id sees only that name, so a stored ObjectId is then accepted.
    */
-  private static boolean areDifferent(String one, String other) {
-    return !one.isEmpty()
-        && !other.isEmpty()
-        && !one.equals(other)
-        && ObjectId.isValid(one) == ObjectId.isValid(other);
-  }
-
-  /** Whether this is certainly another deployment than the stored one. */
   public boolean isAnotherThan(String stored) {
-    boolean isNameOfSet = !stored.isEmpty() && !ObjectId.isValid(stored);
-    return (isNameOfSet && isSharded())
-        || areDifferent(stored, deployment)
-        || areDifferent(stored, setName);
+    DeploymentId its = DeploymentId.parse(stored);
+    return switch (its.comparedWith(DeploymentId.parse(deployment))) {
+      case SAME -> false;
+      case OTHER -> true;
+      case UNKNOWN ->
+          !(its instanceof DeploymentId.None || its instanceof DeploymentId.OfCluster)
+              && (isSharded() || !(setName.isEmpty() || setName.equals(stored)));
+    };
   }
 
   /** Keeps the stored deployment id if the user may no longer read it from the server. */
   public ServerFacts remembering(String stored) {
-    boolean betterKnown = ObjectId.isValid(stored) && !ObjectId.isValid(deployment);
+    boolean betterKnown =
+        DeploymentId.parse(stored) instanceof DeploymentId.OfCluster
+            && !DeploymentId.parse(deployment).isUnique();
     return betterKnown
         ? new ServerFacts(version, standalone, setName, stored, sessionTimeout, now)
         : this;

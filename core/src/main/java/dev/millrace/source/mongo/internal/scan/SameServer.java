@@ -6,9 +6,10 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.CollectionUuids;
+import dev.millrace.model.internal.DeploymentId;
+import dev.millrace.model.internal.DeploymentId.Sameness;
 import dev.millrace.source.mongo.MongoSourceOptions;
-import dev.millrace.source.mongo.internal.scan.ScannedServer.Identity;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
@@ -51,12 +52,12 @@ public final class SameServer {
    * snapshots are on and the checkpoint lists no replicated collection.
    */
   public void refuseOther(MongoClient client, Checkpoint stored) {
-    Identity identity = server.comparedWith(stored.deployment(), client);
+    Sameness byId = server.comparedWith(stored.deployment(), client);
     Map<Namespace, CollectionCopy> replicated = new HashMap<>(stored.copy().collections());
     replicated
         .values()
         .removeIf(it -> !it.isPending() && it.status() != CollectionCopy.Status.DONE);
-    if (identity == Identity.SAME || (replicated.isEmpty() && stored.copy().active())) {
+    if (byId == Sameness.SAME || (replicated.isEmpty() && stored.copy().active())) {
       return;
     }
     Map<Namespace, UUID> existing = new ScanCatalog(client, options, false).existing();
@@ -65,11 +66,12 @@ public final class SameServer {
     boolean hasStoredUuid =
         replicated.values().stream()
             .map(CollectionCopy::uuid)
-            .anyMatch(uuid -> uuid != null && DeploymentIds.isUnique(uuid) && uuids.contains(uuid));
-    if (!hasStoredUuid && (identity == Identity.OTHER || !hasStoredName)) {
+            .anyMatch(
+                uuid -> uuid != null && CollectionUuids.isUnique(uuid) && uuids.contains(uuid));
+    if (!hasStoredUuid && (byId == Sameness.OTHER || !hasStoredName)) {
       throw Failure.fatal(
           "MR-POSITION-FOREIGN",
-          identity == Identity.OTHER
+          byId == Sameness.OTHER
               ? "a scan would DELETE the rows of the target, because they are from another MongoDB server than the one that the URI connects to, or its user and all its collections were created again"
               : "a scan would DELETE all rows of the target, because the server has none of their collections, and may be another one than before");
     }
@@ -82,7 +84,7 @@ public final class SameServer {
    */
   public boolean mayHaveChanged(MongoClient client, ScannedServer now) {
     return !now.id().equals(server.id())
-        || (!DeploymentIds.isUnique(server.id()) && hasLostData(client));
+        || (!DeploymentId.parse(server.id()).isUnique() && hasLostData(client));
   }
 
   /**
@@ -94,7 +96,7 @@ public final class SameServer {
     Map<Namespace, UUID> existing = new ScanCatalog(client, options, false).existing();
     boolean hasData =
         existing.values().stream()
-                .filter(DeploymentIds::isUnique)
+                .filter(CollectionUuids::isUnique)
                 .anyMatch(lastCollections::contains)
             || existing.keySet().stream()
                 .filter(options.scope()::includes)

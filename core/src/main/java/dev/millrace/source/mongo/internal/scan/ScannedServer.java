@@ -1,11 +1,9 @@
 package dev.millrace.source.mongo.internal.scan;
 
-import static dev.millrace.model.internal.DeploymentIds.BY_COLLECTION;
-import static dev.millrace.model.internal.DeploymentIds.BY_USER;
-
 import com.mongodb.client.MongoClient;
 import dev.millrace.model.ClusterTime;
-import dev.millrace.model.internal.DeploymentIds;
+import dev.millrace.model.internal.DeploymentId;
+import dev.millrace.model.internal.DeploymentId.Sameness;
 import dev.millrace.source.mongo.internal.connection.MongoRefusals;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
 import java.time.InstantSource;
@@ -32,13 +30,6 @@ import org.bson.BsonString;
 public record ScannedServer(
     ServerFacts facts, Optional<String> otherProduct, String id, long time) {
 
-  /** Whether this is the server whose id a checkpoint has stored. */
-  public enum Identity {
-    SAME,
-    OTHER,
-    UNKNOWN
-  }
-
   /**
    * Queries the server for these facts. Exceptions of the MongoDB driver are passed on unchanged.
    */
@@ -63,12 +54,12 @@ public record ScannedServer(
     if (facts.standalone()) {
       return standaloneId(client);
     }
-    if (DeploymentIds.isUnique(facts.deployment())) {
+    if (DeploymentId.parse(facts.deployment()).isUnique()) {
       return facts.deployment();
     }
     // Only the name of the replica set is known, and a set that was rebuilt without its data has
     // the same name. Add the random id of the user's account, which differs after a rebuild.
-    return DeploymentIds.withUser(facts.deployment(), userId(client));
+    return DeploymentId.withUser(facts.deployment(), userId(client));
   }
 
   /** Whether the server has a change stream that Millrace can use. */
@@ -82,41 +73,30 @@ public record ScannedServer(
         (facts.standalone() ? "this standalone MongoDB " : "MongoDB ") + facts.version());
   }
 
-  /** Whether this is the {@link #id} of a standalone server. */
-  public static boolean isOfStandalone(String id) {
-    return id.startsWith(BY_COLLECTION) || id.startsWith(BY_USER);
+  /**
+   * Compares this server with a stored {@link #id}. If that is a user's or a collection's, this
+   * asks the server for an id of the same form: a standalone keeps both when it becomes a replica
+   * set.
+   */
+  public Sameness comparedWith(String stored, MongoClient client) {
+    return switch (DeploymentId.parse(stored)) {
+      case DeploymentId.None none -> Sameness.UNKNOWN;
+      case DeploymentId.OfSystemCollection collection ->
+          DeploymentId.compare(stored, standaloneId(client));
+      case DeploymentId.OfUser user -> DeploymentId.compare(stored, userId(client));
+      case DeploymentId.OfUserInSet it ->
+          isOutside(it.setName())
+              ? Sameness.OTHER
+              : DeploymentId.compare(it.user().text(), userId(client));
+      case DeploymentId.SetName name -> isOutside(stored) ? Sameness.OTHER : Sameness.UNKNOWN;
+      case DeploymentId.OfCluster cluster ->
+          isOutside(stored) ? Sameness.OTHER : DeploymentId.compare(stored, id);
+    };
   }
 
-  /** Compares this server with a stored {@link #id}. */
-  public Identity comparedWith(String stored, MongoClient client) {
-    if (stored.isEmpty()) {
-      return Identity.UNKNOWN;
-    }
-    if (isOfStandalone(stored)) {
-      // A standalone keeps its collections and users when it becomes a replica set.
-      return comparedWithSubstitute(stored, client);
-    }
-    int slash = stored.indexOf("/" + BY_USER);
-    String deployment = slash < 0 ? stored : stored.substring(0, slash);
-    if (facts.standalone() || facts.isAnotherThan(deployment)) {
-      return Identity.OTHER;
-    }
-    if (slash >= 0) {
-      return comparedWithSubstitute(stored.substring(slash + 1), client);
-    }
-    return stored.equals(id) && DeploymentIds.isUnique(id) ? Identity.SAME : Identity.UNKNOWN;
-  }
-
-  /** Compares by the id of a user or a collection, which stands in for an id of the server. */
-  private static Identity comparedWithSubstitute(String stored, MongoClient client) {
-    String current = stored.startsWith(BY_USER) ? userId(client) : standaloneId(client);
-    if (current.equals(stored)) {
-      return Identity.SAME;
-    }
-    // The text up to the last colon tells which collection or user an id comes from. Different ids
-    // prove another server only if that text is the same.
-    boolean isOfSameKind = current.startsWith(stored.substring(0, stored.lastIndexOf(':') + 1));
-    return isOfSameKind ? Identity.OTHER : Identity.UNKNOWN;
+  /** Whether this server is certainly not in the replica set or cluster with this name or id. */
+  private boolean isOutside(String deployment) {
+    return facts.standalone() || facts.isAnotherThan(deployment);
   }
 
   /**
@@ -138,7 +118,7 @@ public record ScannedServer(
                     .into(new ArrayList<>()))
         .flatMap(found -> found.stream().findFirst())
         .flatMap(Definition::serverUuid)
-        .map(uuid -> BY_COLLECTION + uuid)
+        .map(uuid -> new DeploymentId.OfSystemCollection(uuid.toString()).text())
         .orElseGet(() -> userId(client));
   }
 
@@ -164,7 +144,9 @@ public record ScannedServer(
         run(client, login.getString("db").getValue(), new BsonDocument("usersInfo", login))
             .getArray("users");
     return !users.isEmpty() && users.get(0).asDocument().get("userId") instanceof BsonBinary id
-        ? BY_USER + Integer.toHexString(login.toJson().hashCode()) + ":" + id.asUuid()
+        ? new DeploymentId.OfUser(
+                Integer.toHexString(login.toJson().hashCode()), id.asUuid().toString())
+            .text()
         : "";
   }
 

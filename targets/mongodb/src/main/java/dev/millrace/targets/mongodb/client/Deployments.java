@@ -1,6 +1,7 @@
 package dev.millrace.targets.mongodb.client;
 
 import com.mongodb.client.MongoClient;
+import dev.millrace.model.internal.DeploymentId;
 import dev.millrace.settings.Secret;
 import dev.millrace.source.mongo.internal.connection.MongoClients;
 import dev.millrace.source.mongo.internal.connection.ServerFacts;
@@ -8,7 +9,6 @@ import java.util.Collections;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
-import org.bson.types.ObjectId;
 
 /** Detects whether the target and the source are the same MongoDB deployment. */
 public final class Deployments {
@@ -24,9 +24,14 @@ public final class Deployments {
    *     user may not read {@code config}
    */
   public static boolean isSame(MongoClient target, String id, Secret source, String sourceId) {
-    if (ObjectId.isValid(id) && ObjectId.isValid(sourceId)) {
-      return id.equals(sourceId);
-    }
+    return switch (DeploymentId.compare(id, sourceId)) {
+      case SAME -> true;
+      case OTHER -> false;
+      case UNKNOWN -> lookAlike(target, source);
+    };
+  }
+
+  private static boolean lookAlike(MongoClient target, Secret source) {
     try (MongoClient sourceClient = MongoClients.connect(source.reveal())) {
       BsonDocument ofTarget = ServerFacts.hello(target);
       BsonDocument ofSource = ServerFacts.hello(sourceClient);
