@@ -113,12 +113,17 @@ public record PipelineConfig(
     return new KeptRows(source.operations(), target.keepsDropped());
   }
 
+  /** Whether the target keeps any rows of deleted documents, also as soft deletes. */
+  public boolean keepsRows() {
+    return keptRows().anyWith(target.softDeletes());
+  }
+
   /**
    * The value of {@code limits.gather}, or its default. A lookup after a pause can miss a
    * document's state, which matters to a history and to the rows of deleted documents.
    */
   public Duration gather() {
-    boolean recordsStates = target.keepsHistory() || target.softDeletes() || keptRows().any();
+    boolean recordsStates = target.keepsHistory() || keepsRows();
     boolean mayMissStates = recordsStates && source.fullDocument() != FullDocument.POST_IMAGE;
     return limits
         .gather()

@@ -204,9 +204,9 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
       OwnerStore store, Owners owners, CopyState progress, Map<Namespace, UUID> listed) {
     SourceOpener opener = wiring.changes(pipeline);
     Origin origin = Origin.of(opener, progress.edits());
-    boolean keepsRows = pipeline.target().softDeletes() || pipeline.keptRows().any();
+
     try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), progress.edits())) {
-      Writer self = Writer.starting(store, source, origin, keepsRows, "");
+      Writer self = Writer.starting(store, source, origin, pipeline.keepsRows(), "");
       return new Succession(
           store,
           owners,

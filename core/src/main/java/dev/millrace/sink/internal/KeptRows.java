@@ -51,6 +51,14 @@ public record KeptRows(Set<Operation> operations, boolean keepsOnDrop) {
     return keepsOnDrop || !omitted().isEmpty();
   }
 
+  /**
+   * As {@link #any}, but also counts the rows that soft deletes mark. No snapshot restores either
+   * kind, which matters when a table passes to another pipeline.
+   */
+  public boolean anyWith(boolean softDeletes) {
+    return softDeletes || any();
+  }
+
   /** Names the settings that keep rows, for messages; empty if there are none. */
   public String settings() {
     List<String> settings = new ArrayList<>();

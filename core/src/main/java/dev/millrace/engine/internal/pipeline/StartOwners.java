@@ -1,5 +1,6 @@
 package dev.millrace.engine.internal.pipeline;
 
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.internal.owner.Origin;
@@ -8,20 +9,20 @@ import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
+import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.Namesakes;
 import dev.millrace.owner.internal.OwnSource;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.Owners;
 import dev.millrace.owner.internal.Ownership;
 import dev.millrace.owner.internal.OwningSink;
-import dev.millrace.owner.internal.Run;
+import dev.millrace.owner.internal.PipelineIdentity;
 import dev.millrace.owner.internal.SeizingSink;
 import dev.millrace.owner.internal.Writer;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.KeptRows;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
-import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,34 +30,89 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Settles at a start which tables the pipeline has lost, and which it takes with {@code
- * --overwrite}.
+ * Keeps a starting pipeline apart from others in the same target, and is the third phase of a
+ * {@link PipelineStart}. A start calls the methods in the order of this file. Each does nothing for
+ * a sink of another kind:
+ *
+ * <ul>
+ *   <li>The target of an {@link ExclusiveSink} belongs to one pipeline as a whole.
+ *   <li>That of an {@link OwningSink} records an owner for each table.
+ *   <li>A {@link SeizingSink} takes over rows with {@code --overwrite}, and records no owners.
+ * </ul>
  */
 final class StartOwners {
+  private final PipelinePlan plan;
+  private final LeadershipTerm leadershipTerm;
   private final Sink sink;
-  private final Ownership ownership;
 
-  /** The source's collections whose tables {@code --overwrite} takes from other pipelines. */
-  private final Map<Namespace, UUID> toSeize = new HashMap<>();
+  /** Null unless this start applies {@code --overwrite}. */
+  private final @Nullable Overwrite overwrite;
 
-  /** The dropped collections of a predecessor, whose tables {@code --overwrite} empties. */
-  private final Map<Namespace, UUID> leftOver = new HashMap<>();
+  /**
+   * What the other pipelines mean to this start. It has not taken their tables yet.
+   *
+   * @param progress the snapshot progress, with snapshots of the lost and the seized tables
+   * @param overwrite the user's request, with the tables whose rows are other pipelines'
+   * @param ownership empty if the target records no owners
+   */
+  record Settlement(
+      CopyState progress,
+      @Nullable Overwrite overwrite,
+      Optional<Ownership> ownership,
+      Seizure seizure) {
+    /** Whether {@code --overwrite} takes this table with its kept rows. */
+    boolean inheritsKeptRows(Namespace name) {
+      return seizure.listed().containsKey(name) && ownership.orElseThrow().inheritsKeptRows(name);
+    }
+  }
 
-  private StartOwners(Sink sink, Ownership ownership) {
+  /**
+   * The tables that {@code --overwrite} takes from other pipelines, with their collections' UUIDs.
+   *
+   * @param listed those of the source's collections
+   * @param leftOver those of a predecessor's dropped collections, which it empties
+   */
+  record Seizure(Map<Namespace, UUID> listed, Map<Namespace, UUID> leftOver) {
+    static final Seizure NONE = new Seizure(Map.of(), Map.of());
+
+    Map<Namespace, UUID> all() {
+      Map<Namespace, UUID> all = new HashMap<>(listed);
+      all.putAll(leftOver);
+      return all;
+    }
+  }
+
+  StartOwners(
+      PipelinePlan plan, LeadershipTerm leadershipTerm, Sink sink, @Nullable Overwrite overwrite) {
+    this.plan = plan;
+    this.leadershipTerm = leadershipTerm;
     this.sink = sink;
-    this.ownership = ownership;
+    this.overwrite = overwrite;
+  }
+
+  /**
+   * Refuses a target that is another pipeline's as a whole, because a new term can stop that one.
+   */
+  void refuseOtherPipelineBeforeTerm(CheckpointStore store) {
+    if (sink instanceof ExclusiveSink exclusive) {
+      exclusive.identify(new PipelineIdentity(plan.source(), plan.operations(), overwrite != null));
+      if (overwrite == null) {
+        leadershipTerm.refuseOtherPipeline(exclusive, store);
+      }
+    }
   }
 
   /**
    * Refuses a new pipeline whose name is in use for another source. If each has its checkpoint in
    * its own source, the new one would otherwise raise the target's term, which stops the owner.
    */
-  static void refuseNamesakeBeforeFence(PipelinePlan plan, Sink sink) {
+  void refuseNamesakeBeforeFence() {
     OwnerStore store = sink instanceof OwningSink it ? it.ownersBeforeFence().orElse(null) : null;
     if (store == null
-        || plan.copy().overwrite() != null
+        || overwrite != null
         || store.read().writers().stream()
             .noneMatch(it -> it.pipeline().equals(store.pipeline()))) {
       return;
@@ -68,69 +124,74 @@ final class StartOwners {
     }
   }
 
-  /** Registers the pipeline in the fenced target. Empty if the target records no owners. */
-  static Optional<StartOwners> register(
-      PipelinePlan plan,
-      Run run,
-      Sink sink,
-      Source source,
-      Optional<Checkpoint> stored,
-      CopyState.Edits edits,
-      boolean overwrites) {
-    if (!(sink instanceof OwningSink owning)) {
-      return Optional.empty();
-    }
-    return owning
-        .owners()
-        .map(store -> {
-          Origin origin = Origin.of(plan.source(), edits);
-          Writer self = Writer.starting(store, source, origin, keepsRows(plan, sink), run.id());
-          Ownership ownership =
-              new Ownership(
-                  store,
-                  new OwnSource(self, origin.subset(), () -> OwnSource.list(plan.source(), edits)),
-                  origin.follows(),
-                  plan.copy().isOn(),
-                  overwrites,
-                  stored);
-          if (stored.isEmpty() && !overwrites) {
-            // With a checkpoint, the source has already been compared with the stored one.
-            Namesakes.refuse(store, ownership.owners(), source.deployment(), origin.hosts());
-          }
-          ownership.register();
-          StartOwners start = new StartOwners(sink, ownership);
-          if (overwrites && ownership.owners().hasOthers()) {
-            start.findTablesToSeize(plan.source(), edits);
-          }
-          return start;
-        });
+  /** Registers the pipeline in the fenced target, and schedules the snapshots that owners cause. */
+  Settlement settle(OpenedSource source) {
+    Optional<OwnerStore> store = sink instanceof OwningSink it ? it.owners() : Optional.empty();
+    Settlement ofTables =
+        store.isPresent()
+            ? settleTables(register(store.get(), source), source.progress())
+            : new Settlement(source.progress(), overwrite, Optional.empty(), Seizure.NONE);
+    return seizeRows(ofTables, source.reader());
   }
 
-  static boolean keepsRows(PipelinePlan plan, Sink sink) {
-    return (sink instanceof OwningSink it && it.softDeletes())
-        || new KeptRows(plan.operations(), sink.keepsDropped()).any();
+  private Ownership register(OwnerStore store, OpenedSource source) {
+    CopyState.Edits edits = source.progress().edits();
+    Optional<Checkpoint> stored = source.history().stored();
+    Origin origin = Origin.of(plan.source(), edits);
+    Writer self =
+        Writer.starting(store, source.stream(), origin, keepsRows(), leadershipTerm.run().id());
+    Ownership ownership =
+        new Ownership(
+            store,
+            new OwnSource(self, origin.subset(), () -> OwnSource.list(plan.source(), edits)),
+            origin.follows(),
+            plan.copy().isOn(),
+            overwrite != null,
+            stored);
+    if (stored.isEmpty() && overwrite == null) {
+      // With a checkpoint, the source has already been compared with the stored one.
+      Namesakes.refuse(store, ownership.owners(), source.stream().deployment(), origin.hosts());
+    }
+    ownership.register();
+    return ownership;
+  }
+
+  private boolean keepsRows() {
+    return new KeptRows(plan.operations(), sink.keepsDropped())
+        .anyWith(sink instanceof OwningSink it && it.softDeletes());
+  }
+
+  private Settlement settleTables(Ownership ownership, CopyState progress) {
+    Seizure seizure =
+        overwrite != null && ownership.owners().hasOthers()
+            ? findTablesToSeize(ownership, progress.edits())
+            : Seizure.NONE;
+    Set<Namespace> seized = seizure.listed().keySet();
+    CopyState own = withoutForeignTables(ownership, progress);
+    return new Settlement(
+        own.active() ? Refills.replacing(own, seized) : own,
+        overwrite == null ? null : including(overwrite, seized, ownership),
+        Optional.of(ownership),
+        seizure);
   }
 
   /** A neighbour keeps a table if this source has nothing to put there. */
-  private void findTablesToSeize(SourceOpener opener, CopyState.Edits edits) {
-    try (CopySource source = opener.copying(edits)) {
-      CopySource.Listing listed = source.list(ClusterTime.NONE);
-      leftOver.putAll(ownership.ofPredecessors(it -> !listed.collections().containsKey(it)));
-      listed
-          .copyable()
-          .forEach((name, it) -> {
-            if (!ownership.owners().othersOf(name).isEmpty()) {
-              toSeize.put(name, it.uuid());
-            }
-          });
+  private Seizure findTablesToSeize(Ownership ownership, CopyState.Edits edits) {
+    try (CopySource source = plan.source().copying(edits)) {
+      CopySource.Listing listing = source.list(ClusterTime.NONE);
+      Map<Namespace, UUID> leftOver =
+          ownership.ofPredecessors(it -> !listing.collections().containsKey(it));
+      Map<Namespace, UUID> listed = new HashMap<>(OwnSource.uuidsIn(listing));
+      listed.keySet().removeIf(it -> ownership.owners().othersOf(it).isEmpty());
+      return new Seizure(listed, leftOver);
     }
   }
 
   /**
-   * Schedules snapshots of the lost and the seized tables. Forgets the tables that were found in
-   * the target, if they are a neighbour's.
+   * Schedules snapshots of the lost tables. Forgets the tables that were found in the target, if
+   * they are a neighbour's.
    */
-  CopyState withoutForeignTables(CopyState progress) {
+  private static CopyState withoutForeignTables(Ownership ownership, CopyState progress) {
     Map<Namespace, CollectionCopy> known = new HashMap<>(progress.collections());
     boolean hasForgotten =
         known
@@ -140,60 +201,63 @@ final class StartOwners {
                     && ownership.owners().isForeign(it.getKey())
                     && !ownership.isOfPredecessor(it.getKey()));
     // again() raises the revision, so that the stores write the shorter list.
-    CopyState next =
-        ownership
-            .owners()
-            .withoutForeignTables(hasForgotten ? progress.with(known).again(Set.of()) : progress);
-    return next.active() ? Refills.replacing(next, toSeize.keySet()) : next;
+    return ownership
+        .owners()
+        .withoutForeignTables(hasForgotten ? progress.with(known).again(Set.of()) : progress);
   }
 
   /**
    * Returns the request with the tables whose rows it removes, because they are other pipelines'.
    */
-  Overwrite including(Overwrite request) {
+  private static Overwrite including(
+      Overwrite request, Set<Namespace> seized, Ownership ownership) {
     Set<Namespace> foreign = new HashSet<>(request.foreign());
-    foreign.addAll(toSeize.keySet());
+    foreign.addAll(seized);
     foreign.removeIf(ownership::inheritsKeptRows);
     return new Overwrite(foreign, request.all());
   }
 
-  /** Whether {@code --overwrite} takes this table with its kept rows. */
-  boolean inheritsKeptRows(Namespace name) {
-    return toSeize.containsKey(name) && ownership.inheritsKeptRows(name);
-  }
-
   /**
-   * Call it when the first checkpoint is stored. After a crash, a table that was taken earlier
-   * would look like the pipeline's own, and get no snapshot.
+   * Lets a {@link SeizingSink} take over the rows of the source's collections. It does not record
+   * whether their owner kept rows, so only this pipeline's settings decide.
    */
-  Ownership complete(CopyState progress) {
-    toSeize.putAll(leftOver);
-    ownership.seize(toSeize);
-    ownership.inherit(progress);
-    ownership.findOutdated(progress, sink::collections);
-    ((OwningSink) sink).guardWith(ownership.guard());
-    return ownership;
-  }
-
-  /** What a start has to do after it has taken rows from other pipelines. */
-  record Seizure(CopyState progress, Overwrite request) {}
-
-  /**
-   * Takes over the rows of the source's collections. Such a sink does not record whether their
-   * owner kept rows, so only this pipeline's settings decide.
-   */
-  static Seizure seizeRows(
-      SeizingSink sink,
-      boolean keepsRows,
-      CopySource source,
-      CopyState progress,
-      Overwrite request) {
+  private Settlement seizeRows(Settlement before, @Nullable CopySource reader) {
+    Overwrite request = before.overwrite();
+    if (request == null || reader == null || !(sink instanceof SeizingSink seizing)) {
+      return before;
+    }
+    boolean keepsRows = keepsRows();
     Set<Namespace> seized =
-        sink.seize(source.list(ClusterTime.NONE).copyable().keySet(), keepsRows);
+        seizing.seize(reader.list(ClusterTime.NONE).copyable().keySet(), keepsRows);
     Set<Namespace> foreign = new HashSet<>(request.foreign());
     if (keepsRows) {
       foreign.removeAll(seized);
     }
-    return new Seizure(Refills.replacing(progress, seized), new Overwrite(foreign, request.all()));
+    return new Settlement(
+        Refills.replacing(before.progress(), seized),
+        new Overwrite(foreign, request.all()),
+        before.ownership(),
+        before.seizure());
+  }
+
+  /**
+   * Takes the seized tables, and those that pass from a predecessor. Call it when the first
+   * checkpoint is stored. After a crash, a table that was taken earlier would look like the
+   * pipeline's own, and get no snapshot. A table without an owner is claimed later, by the first
+   * batch that writes it.
+   *
+   * @param snapshots the snapshot progress in that checkpoint
+   * @return empty if the target records no owners
+   */
+  Optional<Ownership> takeTables(Settlement settled, CopyState snapshots) {
+    settled
+        .ownership()
+        .ifPresent(ownership -> {
+          ownership.seize(settled.seizure().all());
+          ownership.inherit(snapshots);
+          ownership.findOutdated(snapshots, sink::collections);
+          ((OwningSink) sink).guardWith(ownership.guard());
+        });
+    return settled.ownership();
   }
 }

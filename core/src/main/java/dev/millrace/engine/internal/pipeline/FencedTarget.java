@@ -1,0 +1,74 @@
+package dev.millrace.engine.internal.pipeline;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Begun;
+import dev.millrace.checkpoint.internal.age.Freshness;
+import dev.millrace.engine.CopyPlan.Overwrite;
+import dev.millrace.engine.PipelinePlan;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.model.MillraceException;
+import dev.millrace.model.Term;
+import dev.millrace.sink.Sink;
+import dev.millrace.sink.internal.sweep.SecondOpinion;
+import dev.millrace.sink.internal.sweep.SweepingSink;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The first phase of a {@link PipelineStart}. After it, this instance has the term, and the target
+ * rejects the writes of earlier leaders.
+ *
+ * @param stored the checkpoint to resume from; empty at the first start
+ * @param times up to which time each table has all changes; empty without a checkpoint
+ * @param overwrite null without {@code --overwrite}, or if an earlier start has applied it
+ */
+record FencedTarget(
+    CheckpointStore store,
+    Sink sink,
+    StartOwners owners,
+    Term term,
+    Optional<Checkpoint> stored,
+    Optional<Freshness> times,
+    @Nullable Overwrite overwrite) {
+
+  static FencedTarget open(
+      PipelinePlan plan,
+      LeadershipTerm leadershipTerm,
+      MetricsRecorder metrics,
+      Beginning beginning,
+      ResourceStack resources) {
+    CheckpointStore store = resources.keep(plan.store().get());
+    Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
+    if (sink instanceof SweepingSink sweeping) {
+      // Before a sweep deletes rows, SecondOpinion checks in the source that a sample of their
+      // documents no longer exists.
+      sweeping.checkSweepsWith(resources.keep(new SecondOpinion(plan.source()::copying)));
+    }
+
+    Overwrite overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
+    StartOwners owners = new StartOwners(plan, leadershipTerm, sink, overwrite);
+    owners.refuseOtherPipelineBeforeTerm(store);
+    Begun begun =
+        leadershipTerm.acquireAndFence(
+            store, sink, beginning != Beginning.STORED, owners::refuseNamesakeBeforeFence);
+
+    Optional<Checkpoint> stored = begun.checkpoint();
+    // Record the position now, so that the status shows it even if the source cannot be opened.
+    stored.ifPresent(checkpoint -> metrics.resumesFrom(checkpoint.position()));
+    // A suspended table is complete at most up to its bookmark.
+    Optional<Freshness> times =
+        stored.map(it -> Freshness.of(it, sink.suspended().keySet(), sink.bookmarks()));
+    times.ifPresent(metrics::tablesReached);
+    return new FencedTarget(store, sink, owners, begun.term(), stored, times, overwrite);
+  }
+
+  private static Sink openSink(
+      PipelinePlan plan, LeadershipTerm leadershipTerm, CheckpointStore store) {
+    try {
+      return plan.sink().get();
+    } catch (MillraceException e) {
+      leadershipTerm.lookForStoredPosition(store, e);
+      throw e;
+    }
+  }
+}
