@@ -1,12 +1,11 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.engine.internal.pipeline.DeliverStage.Reached;
+import dev.millrace.engine.internal.pipeline.Attempts;
+import dev.millrace.engine.internal.pipeline.EarlierStarts;
 import dev.millrace.engine.internal.pipeline.HistoryWatch;
-import dev.millrace.engine.internal.pipeline.LeadershipTerm;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.Rehearsal;
-import dev.millrace.engine.internal.pipeline.RestartPolicy;
 import dev.millrace.engine.internal.pipeline.StopRecord;
 import dev.millrace.engine.internal.pipeline.SupervisorStatus;
 import dev.millrace.engine.internal.pipeline.TargetWatchdog;
@@ -62,6 +61,7 @@ public final class Supervisor implements AutoCloseable {
   private final Thread thread;
   private final TargetWatchdog watchdog;
   private final StopRecord stopRecord = new StopRecord();
+  private final EarlierStarts earlierStarts = new EarlierStarts();
 
   /** Updates need no lock, because only the supervising thread writes this field once it runs. */
   private volatile SupervisorStatus status = SupervisorStatus.waiting(0);
@@ -71,15 +71,6 @@ public final class Supervisor implements AutoCloseable {
 
   /** Whether {@link #reconnect} was called since the last attempt began. */
   private volatile boolean reconnecting;
-
-  /** Whether the pipeline ever ran under this supervisor. Only the supervising thread uses it. */
-  private boolean hasRun;
-
-  /**
-   * Whether the pipeline has started successfully in this process. That start has recorded the
-   * snapshots that {@code --overwrite} needs, so later starts must not request them again.
-   */
-  private volatile boolean hasAppliedOverwrite;
 
   public Supervisor(PipelinePlan plan, Leadership leadership, Owner owner) {
     this(plan, leadership, owner, new PipelineMetrics(), System::nanoTime);
@@ -108,7 +99,7 @@ public final class Supervisor implements AutoCloseable {
     metrics.recorder.restarts.increment();
     metrics.recorder.interruptions.restartedOnRequest();
     Supervisor successor = new Supervisor(next, leadership, owner, metrics, System::nanoTime);
-    successor.hasAppliedOverwrite = hasAppliedOverwrite;
+    successor.earlierStarts.continueAfter(earlierStarts);
     successor.status = SupervisorStatus.waiting(runs());
     return successor;
   }
@@ -339,12 +330,8 @@ public final class Supervisor implements AutoCloseable {
     while (!stopping) {
       Lead lead = leadership.await();
       lead.onLoss(this::onLeadershipLost);
-      // Restarts that share this object use the same term.
-      LeadershipTerm leadershipTerm = new LeadershipTerm(owner, lead, stopRecord);
-      try {
-        last = runWhileLeader(lead, leadershipTerm);
-      } finally {
-        leadershipTerm.run().close();
+      try (Attempts attempts = new Attempts(owner, lead, stopRecord, earlierStarts)) {
+        last = runWhileLeader(lead, attempts);
       }
       become(last);
       if (last instanceof PipelineState.Ended) {
@@ -388,27 +375,15 @@ public final class Supervisor implements AutoCloseable {
    * Starts and restarts the pipeline while this instance is the leader. Returns the state to enter
    * once leadership is lost, or the pipeline has ended or must stay stopped.
    */
-  private PipelineState runWhileLeader(Lead lead, LeadershipTerm leadershipTerm)
-      throws InterruptedException {
-    RestartPolicy policy = new RestartPolicy(lead);
-    if (hasRun) {
-      policy.ranBefore();
-    }
+  private PipelineState runWhileLeader(Lead lead, Attempts attempts) throws InterruptedException {
     String lastError = "";
     for (int attempt = 1; lead.held() && !stopping; attempt++) {
       TargetWatchdog.Connections connections = watchdog.nextStart();
       PipelinePlan currentPlan = planForAttempt().watchedBy(connections);
       become(new PipelineState.Starting(attempt, lastError));
       MillraceException failure;
-      Pipeline pipeline = null;
-      if (hasAppliedOverwrite) {
-        leadershipTerm.ignoreOverwrite();
-      }
       try {
-        pipeline = Pipeline.open(currentPlan, leadershipTerm, metrics.recorder, policy.beginning());
-        hasAppliedOverwrite = true;
-        policy.begun(pipeline.opened().start().position());
-        hasRun = true;
+        Pipeline pipeline = Pipeline.open(currentPlan, attempts, metrics.recorder);
         // Show the run before its threads start. Otherwise the target could have its changes while
         // the state is still Starting, and requests are refused.
         publish(status.withRun(pipeline));
@@ -439,24 +414,14 @@ public final class Supervisor implements AutoCloseable {
       }
       LOG.debug("pipeline {}: attempt {} failed", currentPlan.name(), attempt, failure);
       lastError = String.valueOf(failure.getMessage());
-      Reached progress = pipeline == null ? null : pipeline.reached();
-      if (leadershipTerm.hasRunBefore()) {
-        policy.ranBefore();
-      }
       boolean mayRetryAccess = retriesDeniedAccess.test(failure.failure()) || reconnecting;
-      switch (policy.next(failure.failure(), currentPlan.copy(), progress, mayRetryAccess)) {
-        case RestartPolicy.Next.Stop stop -> {
+      switch (attempts.failed(failure.failure(), currentPlan.copy(), mayRetryAccess)) {
+        case Attempts.Next.Stop stop -> {
           return lead.held()
               ? new PipelineState.Stopped(stop.failure())
               : new PipelineState.Waiting("");
         }
-        case RestartPolicy.Next.After after -> retry(failure, after.pause(), lead);
-        // Another process has acquired a higher term, although this instance is still the leader.
-        // Take the pipeline back with a new term.
-        case RestartPolicy.Next.TakeBack back -> {
-          leadershipTerm = leadershipTerm.next();
-          retry(failure, back.pause(), lead);
-        }
+        case Attempts.Next.Retry next -> retry(failure, next.pause(), lead);
       }
     }
     return stopping ? new PipelineState.Ended() : new PipelineState.Waiting("");

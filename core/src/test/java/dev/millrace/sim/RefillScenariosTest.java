@@ -10,6 +10,7 @@ import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Operation;
+import dev.millrace.sim.World.Shape;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.util.Set;
@@ -118,6 +119,26 @@ class RefillScenariosTest {
           s.untilStored(s.put(A, 0));
           s.untilCommitted();
           assertThat(generation(s, B)).isEqualTo(second);
+        });
+  }
+
+  @OnTables
+  void aLeaderThatIsElectedAgainDoesNotOverwriteAgain(SinkKind kind) {
+    Scenario.play(
+        kind,
+        Shape.SMALL.withElections(),
+        s -> {
+          s.given(A, 0, 1);
+          s.world.overwrite = new Overwrite(Set.of(), true);
+          Running leader = s.start();
+          s.untilCommitted();
+          Generation first = generation(s, A);
+          s.world.elections.depose();
+          s.let(1);
+          s.elect(leader);
+          s.untilStored(s.put(A, 2));
+          s.settle();
+          assertThat(generation(s, A)).isEqualTo(first);
         });
   }
 

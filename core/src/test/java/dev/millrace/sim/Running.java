@@ -4,6 +4,8 @@ import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.internal.pipeline.Attempts;
+import dev.millrace.engine.internal.pipeline.EarlierStarts;
 import dev.millrace.engine.internal.pipeline.SimulatedPipeline;
 import dev.millrace.engine.internal.pipeline.SimulatedPipeline.Step;
 import dev.millrace.engine.internal.pipeline.SimulatedPipeline.Steps;
@@ -26,6 +28,7 @@ final class Running {
   final Instance instance;
   private final World world;
   private final PipelinePlan plan;
+  private final EarlierStarts earlierStarts = new EarlierStarts();
 
   /** Of the leadership that it is in, or was in last; null before the first. */
   private @Nullable SimulatedPipeline pipeline;
@@ -110,21 +113,24 @@ final class Running {
   private void supervise() {
     while (true) {
       Lead lead = world.elections.await(instance);
-      lead(lead);
+      try (SimulatedPipeline leading =
+          new SimulatedPipeline(
+              plan,
+              instance.toString(),
+              lead,
+              earlierStarts,
+              world.mutant.inTheEngine(),
+              world.baton::nanos)) {
+        pipeline = leading;
+        lead(leading, lead);
+      }
       world.baton.await("stopped", () -> !lead.held(), FOREVER);
       finished = false;
     }
   }
 
   /** One leadership, from its first attempt to its end. */
-  private void lead(Lead lead) {
-    SimulatedPipeline leading =
-        new SimulatedPipeline(
-            plan, instance.toString(), lead, world.mutant.inTheEngine(), world.baton::nanos);
-    pipeline = leading;
-    if (ran) {
-      leading.ranBefore();
-    }
+  private void lead(SimulatedPipeline leading, Lead lead) {
     while (lead.held()) {
       boolean isStored = world.store.checkpoint().isPresent();
       int refusals = world.store.refusals();
@@ -134,9 +140,9 @@ final class Running {
         return;
       }
       switch (leading.failed(failure)) {
-        case SimulatedPipeline.Next.After after ->
-            world.baton.await("pause", () -> !lead.held(), after.pause().toNanos());
-        case SimulatedPipeline.Next.Stop stop -> {
+        case Attempts.Next.Retry retry ->
+            world.baton.await("pause", () -> !lead.held(), retry.pause().toNanos());
+        case Attempts.Next.Stop stop -> {
           if (lead.held()) {
             // A store that refuses does not say whether this is the first start.
             boolean knows = ran || (isStored && world.store.refusals() == refusals);
@@ -187,7 +193,7 @@ final class Running {
     leading.drain(false);
     activity++;
     world.baton.await("saving", () -> attempt.saved, stopNanos / 4);
-    leading.close();
+    leading.closeParts();
     Failure failure = attempt.failure;
     return failure != null
         ? failure

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  * Acquires the term of one pipeline for a leader, and fences the target with it. Retries keep the
  * term, so an outage does not increment it again and again. Not thread-safe.
  */
-public final class LeadershipTerm {
+final class LeadershipTerm {
   private static final Logger LOG = LoggerFactory.getLogger(LeadershipTerm.class);
 
   private final Owner owner;
@@ -41,11 +41,7 @@ public final class LeadershipTerm {
   /** Whether a start has stored its checkpoint, and with it what it was asked to overwrite. */
   boolean hasStarted;
 
-  public LeadershipTerm(Owner owner, Lead lead) {
-    this(owner, lead, new StopRecord());
-  }
-
-  public LeadershipTerm(Owner owner, Lead lead, StopRecord stop) {
+  LeadershipTerm(Owner owner, Lead lead, StopRecord stop) {
     this(owner, lead, stop, new Run());
   }
 
@@ -57,7 +53,7 @@ public final class LeadershipTerm {
   }
 
   /** Returns the object for the next term of the same leader. */
-  public LeadershipTerm next() {
+  LeadershipTerm next() {
     return new LeadershipTerm(owner, lead, stop, run);
   }
 
@@ -66,12 +62,12 @@ public final class LeadershipTerm {
   }
 
   /** Keeps this term from overwriting the target again, which an earlier one has done. */
-  public void ignoreOverwrite() {
+  void ignoreOverwrite() {
     hasStarted = true;
   }
 
   /** Whether a stored position was found, which shows that the pipeline ran before. */
-  public boolean hasRunBefore() {
+  boolean hasRunBefore() {
     return hasRunBefore;
   }
 
@@ -94,7 +90,7 @@ public final class LeadershipTerm {
   /**
    * The {@link Run} that all restarts in this term share. The caller closes it after the last one.
    */
-  public Run run() {
+  Run run() {
     return run;
   }
 

@@ -58,15 +58,9 @@ public final class Pipeline implements AutoCloseable {
    *
    * @throws MillraceException if that fails; nothing stays open
    */
-  public static Pipeline open(
-      PipelinePlan plan,
-      LeadershipTerm leadershipTerm,
-      MetricsRecorder metrics,
-      Beginning beginning) {
-    PipelineParts parts =
-        PipelineParts.open(
-            plan, leadershipTerm, metrics, beginning, new SnapshotRules(), System::nanoTime);
-    return new Pipeline(plan, parts, leadershipTerm.stopRecord());
+  public static Pipeline open(PipelinePlan plan, Attempts attempts, MetricsRecorder metrics) {
+    PipelineParts parts = attempts.open(plan, metrics, new SnapshotRules(), System::nanoTime);
+    return new Pipeline(plan, parts, attempts.stopRecord());
   }
 
   /** Starts the threads. The caller must stop or close the pipeline, also if this fails. */
@@ -78,11 +72,6 @@ public final class Pipeline implements AutoCloseable {
 
   public PipelineStart opened() {
     return parts.opened();
-  }
-
-  /** Returns how far delivery has got. Thread-safe. */
-  public DeliverStage.Reached reached() {
-    return parts.deliverer().reached();
   }
 
   public long queueBytes() {

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Decides after each {@link Failure} whether the pipeline starts again, when, and from which
- * position. Not thread-safe.
+ * position. Not thread-safe. The simulator overrides methods, to show that it finds wrong rules.
  *
  * <p>A process <em>takes the term</em> by storing a higher number. The writes of the previous
  * process then fail with {@code Fenced}. A <em>history loss</em> means that the pipeline cannot
  * resume without missing changes, usually because the oplog no longer has its position.
  */
-public final class RestartPolicy {
+public class RestartPolicy {
   private static final Duration FIRST_PAUSE = Duration.ofMillis(100);
   private static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
 

@@ -71,7 +71,7 @@ class PipelineStartTest {
   private final Map<String, Claim> claims = new HashMap<>();
   private final Fakes.Store store = new Fakes.Store();
   private final LeadershipTerm term =
-      new LeadershipTerm(new Owner("test", ""), SoloLeadership.LEAD);
+      new LeadershipTerm(new Owner("test", ""), SoloLeadership.LEAD, new StopRecord());
 
   private String scope = "shop/*";
 

@@ -7,7 +7,6 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.EngineFault;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Failure;
-import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,19 +14,15 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The engine as a simulation runs it, for one leadership: the parts and the decisions of {@code
- * Supervisor} and {@link Pipeline}, without their threads. Whoever holds it steps the stages, in
- * whatever order.
+ * The engine as a simulation runs it, for one leadership: production's {@link Attempts} and stages,
+ * without their threads. Whoever holds it steps the stages, in whatever order.
  */
-public final class SimulatedPipeline {
+public final class SimulatedPipeline implements AutoCloseable {
   private final PipelinePlan plan;
   private final EngineFault fault;
   private final LongSupplier nanoClock;
-  private final Owner owner;
-  private final Lead lead;
-  private final RestartPolicy attempts;
+  private final Attempts attempts;
   private final MetricsRecorder metrics = new MetricsRecorder();
-  private LeadershipTerm leadershipTerm;
   private @Nullable PipelineParts parts;
 
   /** What a stage's step came to. */
@@ -42,31 +37,21 @@ public final class SimulatedPipeline {
     Step step();
   }
 
-  /** What to do after a failure. */
-  public sealed interface Next {
-    /** Open it again after a pause. */
-    record After(Duration pause) implements Next {}
-
-    /** Stay down while this instance leads. */
-    record Stop(Failure failure) implements Next {}
-  }
-
   public SimulatedPipeline(
-      PipelinePlan plan, String instance, Lead lead, EngineFault fault, LongSupplier nanoClock) {
+      PipelinePlan plan,
+      String instance,
+      Lead lead,
+      EarlierStarts earlierStarts,
+      EngineFault fault,
+      LongSupplier nanoClock) {
     this.plan = plan;
-    this.owner = new Owner(instance, "");
-    this.lead = lead;
     this.fault = fault;
     this.nanoClock = nanoClock;
-    this.attempts = new RestartPolicy(lead);
-    this.leadershipTerm = new LeadershipTerm(owner, lead);
-  }
-
-  /** It ran in an earlier leadership of this process. */
-  public void ranBefore() {
-    if (fault.remembersThatItRan()) {
-      attempts.ranBefore();
-    }
+    this.attempts =
+        new Attempts(
+            new LeadershipTerm(new Owner(instance, ""), lead, new StopRecord()),
+            fault.restartPolicy(lead),
+            earlierStarts);
   }
 
   /**
@@ -76,10 +61,7 @@ public final class SimulatedPipeline {
    */
   public Map<String, Steps> open() {
     parts = null;
-    PipelineParts opened =
-        PipelineParts.open(
-            plan, leadershipTerm, metrics, attempts.beginning(), fault.rules(), nanoClock);
-    attempts.begun(opened.opened().start().position());
+    PipelineParts opened = attempts.open(plan, metrics, fault.rules(), nanoClock);
     parts = opened;
     Map<String, Steps> stages = new LinkedHashMap<>();
     stages.put("deliver", steps(opened.deliverer()));
@@ -116,31 +98,20 @@ public final class SimulatedPipeline {
   }
 
   /** And everything is closed. */
-  public void close() {
+  public void closeParts() {
     parts().close();
   }
 
-  /**
-   * What {@code Supervisor} does after an attempt that ended so, or could not be opened, while it
-   * leads.
-   */
-  public Next failed(Failure failure) {
-    PipelineParts opened = parts;
-    DeliverStage.Reached came = opened == null ? null : opened.deliverer().reached();
-    if (leadershipTerm.hasRunBefore()) {
-      ranBefore();
-    }
-    if (fault.stopsFor(failure)) {
-      return new Next.Stop(failure);
-    }
-    return switch (attempts.next(failure, plan.copy(), came)) {
-      case RestartPolicy.Next.After after -> new Next.After(after.pause());
-      case RestartPolicy.Next.TakeBack back -> {
-        leadershipTerm = new LeadershipTerm(owner, lead);
-        yield new Next.After(back.pause());
-      }
-      case RestartPolicy.Next.Stop stop -> new Next.Stop(stop.failure());
-    };
+  public Attempts.Next failed(Failure failure) {
+    return fault.stopsFor(failure)
+        ? new Attempts.Next.Stop(failure)
+        : attempts.failed(failure, plan.copy(), false);
+  }
+
+  /** Ends the leadership. */
+  @Override
+  public void close() {
+    attempts.close();
   }
 
   public CompletableFuture<Void> request(CopyRequest request) {

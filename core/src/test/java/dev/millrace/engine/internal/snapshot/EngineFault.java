@@ -1,5 +1,7 @@
 package dev.millrace.engine.internal.snapshot;
 
+import dev.millrace.engine.internal.pipeline.RestartPolicy;
+import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Change;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CollectionCopy;
@@ -101,8 +103,11 @@ public enum EngineFault {
 
   FORGETS_THAT_IT_RAN(new SnapshotRules()) {
     @Override
-    public boolean remembersThatItRan() {
-      return false;
+    public RestartPolicy restartPolicy(Lead lead) {
+      return new RestartPolicy(lead) {
+        @Override
+        public void ranBefore() {}
+      };
     }
   },
 
@@ -129,8 +134,7 @@ public enum EngineFault {
     return false;
   }
 
-  /** Whether a process asks if the pipeline ran before. */
-  public boolean remembersThatItRan() {
-    return true;
+  public RestartPolicy restartPolicy(Lead lead) {
+    return new RestartPolicy(lead);
   }
 }

@@ -1,0 +1,35 @@
+package dev.millrace.engine.internal.pipeline;
+
+/** What a process remembers of a pipeline's starts, from one leadership to the next. */
+public final class EarlierStarts {
+  /** Only the supervising thread uses it. */
+  private boolean hasRun;
+
+  private volatile boolean hasAppliedOverwrite;
+
+  /**
+   * Continues after another supervisor of the pipeline. That one may have had other logins, so its
+   * starts do not show that this one has access.
+   */
+  public void continueAfter(EarlierStarts predecessor) {
+    hasAppliedOverwrite = predecessor.hasAppliedOverwrite;
+  }
+
+  void recordSuccess() {
+    hasRun = true;
+    hasAppliedOverwrite = true;
+  }
+
+  /** Whether a start has succeeded under this supervisor. */
+  boolean hasRun() {
+    return hasRun;
+  }
+
+  /**
+   * Whether a start has succeeded in this process. It has recorded the snapshots that {@code
+   * --overwrite} needs, so later starts must not request them again.
+   */
+  boolean hasAppliedOverwrite() {
+    return hasAppliedOverwrite;
+  }
+}
