@@ -251,16 +251,21 @@ class ArchitectureTest {
           .haveNameMatching(
               ".*[.](Supervisor|Relief|MongoSourceOpener|MongoTables|Preflight|SchemaTypes)");
 
+  /** An exception that is no longer needed fails too. The lab and the demo drive real servers. */
   @ArchTest
-  static final ArchRule nobodySleepsOrReadsTheWallClock =
-      noClasses()
-          .that()
-          .resideOutsideOfPackages(
-              "dev.millrace.demo..", "dev.millrace.lab..", "dev.millrace.http..")
-          .should()
-          .callMethod(Thread.class, "sleep", long.class)
-          .orShould()
-          .callMethod(System.class, "currentTimeMillis");
+  static void nobodySleepsOrReadsTheWallClock(JavaClasses program) {
+    List<JavaClass> checked =
+        program.stream()
+            .filter(resideOutsideOfPackages("dev.millrace.demo..", "dev.millrace.lab.."))
+            .toList();
+
+    assertThat(RealTime.callers(checked, RealTime::sleeps))
+        .as("Take the pause as an argument, or give the reason in RealTime.SLEEPERS")
+        .hasSameElementsAs(RealTime.SLEEPERS);
+    assertThat(RealTime.callers(checked, RealTime::readsTheWallClock))
+        .as("Take an InstantSource, or give the reason in RealTime.CLOCK_READERS")
+        .hasSameElementsAs(RealTime.CLOCK_READERS);
+  }
 
   @ArchTest
   static final ArchRule stdoutBelongsToTheTarget =
