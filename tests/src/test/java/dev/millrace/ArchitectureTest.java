@@ -267,6 +267,18 @@ class ArchitectureTest {
         .hasSameElementsAs(RealTime.CLOCK_READERS);
   }
 
+  /** This also holds for the classes that {@link RealTime} lists. */
+  @ArchTest
+  static final ArchRule timeIsNoBareNumberOfMilliseconds =
+      noClasses()
+          .that()
+          .resideOutsideOfPackages(
+              "dev.millrace.demo..", "dev.millrace.lab..", "dev.millrace.http..")
+          .should()
+          .callMethod(Thread.class, "sleep", long.class)
+          .orShould()
+          .callMethod(System.class, "currentTimeMillis");
+
   @ArchTest
   static final ArchRule stdoutBelongsToTheTarget =
       noClasses()

@@ -9,9 +9,10 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The only classes of the program that sleep or read the wall clock. All others take time as an
- * argument, so that tests and the simulator need not wait. A wait that another thread can end is no
- * sleep, and {@code System.nanoTime} is no wall clock.
+ * The classes that may sleep or read the wall clock. Other code takes time as an argument, so that
+ * tests and the simulator need not wait. A scheduled task and a wait that another thread can end
+ * are no sleep, and {@code System.nanoTime} is no wall clock. The connector is not on this module's
+ * class path, and so is not checked.
  */
 final class RealTime {
   static final List<String> SLEEPERS =
@@ -19,12 +20,13 @@ final class RealTime {
           // The default of a pause that tests replace.
           "sink.internal.Escalation",
           "source.internal.ScanLimiter",
-          // A thread of its own that checks something at intervals.
+          // A thread of its own that waits for its next check, or for a deadline.
           "cli.common.HeapTrimmer",
           "cli.common.StopDeadline",
           "cli.run.LoginRotation",
           "cli.verify.FileScanLimit",
           "engine.internal.pipeline.TargetWatchdog",
+          "verify.audit.Audit",
           // Polls or retries, because a server or a pipeline does not announce the awaited state.
           "cli.control.RebuildCommand",
           "cli.copy.CopyCheck",
@@ -35,13 +37,13 @@ final class RealTime {
           "conformance.FailPoints",
           "ha.raft.ElectedLead",
           "source.mongo.Members",
-          "source.mongo.ScanningOpener",
           "source.mongo.internal.connection.SecondaryMembers",
           "sql.SqlTableUpgrade",
           "targets.kafka.topics.TopicAdmin",
           "verify.Backoff",
+          // Waits for the next second of the server's clock.
+          "source.mongo.ScanningOpener",
           // Keeps the audit's load on the servers low.
-          "verify.audit.Audit",
           "verify.audit.Throttle");
 
   static final List<String> CLOCK_READERS =
@@ -74,7 +76,7 @@ final class RealTime {
           "engine.Relief",
           "internal.NativeLibraries",
           "targets.iceberg.storage.TemporaryFolder",
-          // Stands in for the time of a server that reports none.
+          // Stands in for the time of a server that reports none, or has not been asked yet.
           "source.mongo.ScanningOpener",
           "source.mongo.internal.scan.ScannedServer");
 

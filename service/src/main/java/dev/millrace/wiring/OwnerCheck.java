@@ -204,7 +204,6 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
       OwnerStore store, Owners owners, CopyState progress, Map<Namespace, UUID> listed) {
     SourceOpener opener = wiring.changes(pipeline);
     Origin origin = Origin.of(opener, progress.edits());
-
     try (Source source = opener.open(Optional.empty(), new StartFrom.Now(), progress.edits())) {
       Writer self = Writer.starting(store, source, origin, pipeline.keepsRows(), "");
       return new Succession(

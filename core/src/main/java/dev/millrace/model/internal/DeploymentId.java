@@ -7,7 +7,8 @@ import org.bson.types.ObjectId;
  * server and on what the user may read there, so one deployment can have several ids.
  *
  * <p>{@link #comparedWith} is the one answer to "is this the same MongoDB?". If the ids prove
- * nothing, each caller has other evidence, or knows which mistake would do less harm.
+ * nothing, each caller has other evidence, or knows which mistake would do less harm. Code that
+ * only watches whether an id has changed within one process compares the texts.
  */
 public sealed interface DeploymentId {
   /** What two ids prove about their deployments. */

@@ -38,7 +38,8 @@ import org.slf4j.LoggerFactory;
  */
 record FirstCheckpoint(
     Checkpoint checkpoint, CopyState snapshots, Optional<DocumentTimes> documentTimes) {
-  private static final Logger LOG = LoggerFactory.getLogger(FirstCheckpoint.class);
+  /** All lines of a start have one logger. */
+  private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
 
   static FirstCheckpoint decideAndSave(
       PipelinePlan plan,
@@ -115,7 +116,7 @@ record FirstCheckpoint(
     if (notice.level() == Finding.Level.OK) {
       LOG.info("pipeline {}: {}", plan.name(), notice.message());
     } else {
-      Warning.from(notice).in("pipeline " + plan.name()).log(FirstCheckpoint.class);
+      Warning.from(notice).in("pipeline " + plan.name()).log(PipelineStart.class);
     }
   }
 

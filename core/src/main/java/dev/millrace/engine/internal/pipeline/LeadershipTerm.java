@@ -87,9 +87,7 @@ final class LeadershipTerm {
     }
   }
 
-  /**
-   * The {@link Run} that all restarts in this term share. The caller closes it after the last one.
-   */
+  /** The {@link Run} that all terms of this leadership share. {@link Attempts} closes it. */
   Run run() {
     return run;
   }

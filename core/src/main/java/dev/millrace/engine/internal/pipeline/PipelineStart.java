@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  *   <li>{@link OpenedSource} opens the change stream there.
  *   <li>{@link StartOwners} settles which tables the pipeline has lost, and which it will take.
  *   <li>{@link FirstCheckpoint} decides on snapshots, and saves them with the start position. Only
- *       then are the tables taken.
+ *       then does {@link StartOwners#takeTables} change the recorded owners.
  * </ol>
  *
  * @param lead this instance's leadership, which is checked before each batch is sent

@@ -95,14 +95,6 @@ public class RestartPolicy {
    *
    * @param copy the pipeline's snapshot settings
    * @param progress how far the failed run got; null if it could not start
-   */
-  public Next next(Failure failure, CopyPlan copy, @Nullable Reached progress) {
-    return next(failure, copy, progress, false);
-  }
-
-  /**
-   * As the other {@code next}, with a choice of how to treat a denied access.
-   *
    * @param retriesDeniedAccess whether a lack of access is retried even at the first start
    */
   public Next next(

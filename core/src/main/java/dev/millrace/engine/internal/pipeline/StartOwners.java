@@ -33,9 +33,9 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps a starting pipeline apart from others in the same target, and is the third phase of a
- * {@link PipelineStart}. A start calls the methods in the order of this file. Each does nothing for
- * a sink of another kind:
+ * Keeps a starting pipeline apart from others in the same target. A {@link PipelineStart} calls the
+ * methods in the order of this file: the two refusals in its first phase, {@link #settle} as its
+ * third, and {@link #takeTables} at its end. There are three kinds of ownership:
  *
  * <ul>
  *   <li>The target of an {@link ExclusiveSink} belongs to one pipeline as a whole.
@@ -52,7 +52,7 @@ final class StartOwners {
   private final @Nullable Overwrite overwrite;
 
   /**
-   * What the other pipelines mean to this start. It has not taken their tables yet.
+   * What the other pipelines mean to this start. {@link #takeTables} completes it.
    *
    * @param progress the snapshot progress, with snapshots of the lost and the seized tables
    * @param overwrite the user's request, with the tables whose rows are other pipelines'
@@ -124,7 +124,10 @@ final class StartOwners {
     }
   }
 
-  /** Registers the pipeline in the fenced target, and schedules the snapshots that owners cause. */
+  /**
+   * Registers the pipeline in the fenced target, and schedules the snapshots that owners cause. A
+   * {@link SeizingSink} already takes over its rows here.
+   */
   Settlement settle(OpenedSource source) {
     Optional<OwnerStore> store = sink instanceof OwningSink it ? it.owners() : Optional.empty();
     Settlement ofTables =

@@ -25,7 +25,7 @@ class RestartPolicyTest {
   @Test
   void takesANewSnapshotAfterHistoryWasLost() {
     attempts.begun(Fakes.position(1));
-    assertThat(attempts.next(LOST, plan(Snapshot.INITIAL, HistoryLost.RESNAPSHOT), null))
+    assertThat(attempts.next(LOST, plan(Snapshot.INITIAL, HistoryLost.RESNAPSHOT), null, false))
         .isInstanceOf(Next.After.class);
     assertThat(attempts.beginning()).isEqualTo(Beginning.AFTER_LOST_HISTORY);
   }
@@ -33,7 +33,7 @@ class RestartPolicyTest {
   @Test
   void stopsAfterHistoryWasLostIfConfiguredToFail() {
     attempts.begun(Fakes.position(1));
-    assertThat(attempts.next(LOST, plan(Snapshot.INITIAL, HistoryLost.FAIL), null))
+    assertThat(attempts.next(LOST, plan(Snapshot.INITIAL, HistoryLost.FAIL), null, false))
         .isEqualTo(new Next.Stop(LOST));
     assertThat(attempts.beginning()).isEqualTo(Beginning.STORED);
   }
@@ -41,7 +41,7 @@ class RestartPolicyTest {
   @Test
   void stopsAfterHistoryWasLostIfItTakesNoSnapshots() {
     attempts.begun(Fakes.position(1));
-    assertThat(attempts.next(LOST, plan(Snapshot.NEVER, HistoryLost.RESNAPSHOT), null))
+    assertThat(attempts.next(LOST, plan(Snapshot.NEVER, HistoryLost.RESNAPSHOT), null, false))
         .isEqualTo(new Next.Stop(LOST));
     assertThat(attempts.beginning()).isEqualTo(Beginning.STORED);
   }
@@ -51,15 +51,15 @@ class RestartPolicyTest {
   void triesAgainIfThePipelineLosesItsAccess() {
     Failure refused = new Failure.Fatal("MR-SOURCE-CREDENTIALS", "wrong password");
     CopyPlan copy = plan(Snapshot.INITIAL, HistoryLost.RESNAPSHOT);
-    assertThat(attempts.next(refused, copy, null)).isEqualTo(new Next.Stop(refused));
+    assertThat(attempts.next(refused, copy, null, false)).isEqualTo(new Next.Stop(refused));
     attempts.ranBefore();
-    Next.After first = (Next.After) attempts.next(refused, copy, null);
-    Next.After second = (Next.After) attempts.next(refused, copy, null);
+    Next.After first = (Next.After) attempts.next(refused, copy, null, false);
+    Next.After second = (Next.After) attempts.next(refused, copy, null, false);
     assertThat(second.pause()).isGreaterThan(first.pause());
     DeliverStage.Reached delivered = new DeliverStage.Reached(Fakes.position(1), true);
-    assertThat(attempts.next(refused, copy, delivered))
+    assertThat(attempts.next(refused, copy, delivered, false))
         .isEqualTo(new Next.After(Duration.ofMillis(100)));
     Failure other = new Failure.Fatal("MR-SOURCE-STANDALONE", "no replica set");
-    assertThat(attempts.next(other, copy, null)).isEqualTo(new Next.Stop(other));
+    assertThat(attempts.next(other, copy, null, false)).isEqualTo(new Next.Stop(other));
   }
 }
