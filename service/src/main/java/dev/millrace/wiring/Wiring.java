@@ -3,6 +3,7 @@ package dev.millrace.wiring;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.MovedStore;
 import dev.millrace.checkpoint.internal.PositionKeeper;
+import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.checkpoint.mongo.MongoCheckpointStore;
 import dev.millrace.checkpoint.mongo.MongoRosterStore;
 import dev.millrace.config.CheckpointConfig;
@@ -269,6 +270,16 @@ public final class Wiring {
   public boolean hasScopeOf(PipelineConfig pipeline, Checkpoint stored) {
     return stored.scope().isEmpty()
         || stored.scope().equals(scope(pipeline, stored.copy().edits()));
+  }
+
+  /**
+   * Whether a checkpoint was stored with this pipeline's database, filters, projections and private
+   * fields, or does not record them. Its collections may differ.
+   */
+  public boolean hasDocumentSettingsOf(PipelineConfig pipeline, Checkpoint stored) {
+    StoredScope its = StoredScope.of(stored);
+    return !its.isKnown()
+        || its.describesSameDocumentsAs(new StoredScope(scope(pipeline, CopyState.Edits.NONE)));
   }
 
   /** A cheaper {@link #source} that reports all operations, but looks up no documents. */

@@ -2,7 +2,6 @@ package dev.millrace.cli.common;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.cli.log.LogOptions;
 import dev.millrace.config.ConfigProblem;
 import dev.millrace.config.ConfigReader;
@@ -13,7 +12,6 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CopyState;
 import dev.millrace.settings.Passwords;
 import dev.millrace.wiring.Wiring;
 import java.nio.file.Files;
@@ -197,11 +195,8 @@ public class ConfigFileOptions extends LogOptions {
       PipelineConfig pipeline = config.pipelines().getFirst();
       Wiring wiring = new Wiring(config);
       try (CheckpointStore store = wiring.store(pipeline)) {
-        String stored = store.read().flatMap(Stored::checkpoint).map(Checkpoint::scope).orElse("");
-        if (!stored.isEmpty()
-            && !new StoredScope(stored)
-                .describesSameDocumentsAs(
-                    new StoredScope(wiring.scope(pipeline, CopyState.Edits.NONE)))) {
+        Optional<Checkpoint> stored = store.read().flatMap(Stored::checkpoint);
+        if (stored.isPresent() && !wiring.hasDocumentSettingsOf(pipeline, stored.get())) {
           throw CommandFailure.usage(
               "pipeline %s has filled this target from another database, or with a filter, a projection or private fields: give its file with -f FILE, in place of the addresses"
                   .formatted(pipeline.name()));

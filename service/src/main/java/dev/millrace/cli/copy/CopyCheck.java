@@ -297,10 +297,7 @@ final class CopyCheck {
    * example, a copy without its masking rules would replace masked values with the real ones.
    */
   private void refuseOtherDocuments(Checkpoint stored) {
-    StoredScope scope = StoredScope.of(stored);
-    if (scope.isKnown()
-        && !scope.describesSameDocumentsAs(
-            new StoredScope(wiring.scope(pipeline, CopyState.Edits.NONE)))) {
+    if (!wiring.hasDocumentSettingsOf(pipeline, stored)) {
       throw refusal(
           CopyCodes.OCCUPIED,
           "pipeline %s has filled this target from another database, or with a filter, a projection or private fields. %s, or add --pipeline with a new name"

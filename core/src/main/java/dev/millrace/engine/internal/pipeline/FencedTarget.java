@@ -3,7 +3,6 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.internal.age.Freshness;
-import dev.millrace.engine.CopyPlan.Overwrite;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
@@ -12,7 +11,6 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.sweep.SecondOpinion;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The first phase of a {@link PipelineStart}. After it, this instance has the term, and the target
@@ -20,7 +18,6 @@ import org.jspecify.annotations.Nullable;
  *
  * @param stored the checkpoint to resume from; empty at the first start
  * @param times up to which time each table has all changes; empty without a checkpoint
- * @param overwrite null without {@code --overwrite}, or if an earlier start has applied it
  */
 record FencedTarget(
     CheckpointStore store,
@@ -28,8 +25,7 @@ record FencedTarget(
     StartOwners owners,
     Term term,
     Optional<Checkpoint> stored,
-    Optional<Freshness> times,
-    @Nullable Overwrite overwrite) {
+    Optional<Freshness> times) {
 
   static FencedTarget open(
       PipelinePlan plan,
@@ -45,8 +41,7 @@ record FencedTarget(
       sweeping.checkSweepsWith(resources.keep(new SecondOpinion(plan.source()::copying)));
     }
 
-    Overwrite overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
-    StartOwners owners = new StartOwners(plan, leadershipTerm, sink, overwrite);
+    StartOwners owners = new StartOwners(plan, leadershipTerm, sink);
     owners.refuseOtherPipelineBeforeTerm(store);
     Begun begun =
         leadershipTerm.acquireAndFence(
@@ -59,7 +54,7 @@ record FencedTarget(
     Optional<Freshness> times =
         stored.map(it -> Freshness.of(it, sink.suspended().keySet(), sink.bookmarks()));
     times.ifPresent(metrics::tablesReached);
-    return new FencedTarget(store, sink, owners, begun.term(), stored, times, overwrite);
+    return new FencedTarget(store, sink, owners, begun.term(), stored, times);
   }
 
   private static Sink openSink(

@@ -32,12 +32,10 @@ import org.slf4j.LoggerFactory;
  * The last phase of a {@link PipelineStart}. It gathers the facts for the {@link StartDecision},
  * and saves the decision before any row is written.
  *
- * @param checkpoint the target has everything up to it
- * @param snapshots the snapshot progress of all collections, with the new snapshots pending
+ * @param checkpoint the target has everything up to it, and its new snapshots are pending
  * @param documentTimes see {@link PipelineStart}
  */
-record FirstCheckpoint(
-    Checkpoint checkpoint, CopyState snapshots, Optional<DocumentTimes> documentTimes) {
+record FirstCheckpoint(Checkpoint checkpoint, Optional<DocumentTimes> documentTimes) {
   /** All lines of a start have one logger. */
   private static final Logger LOG = LoggerFactory.getLogger(PipelineStart.class);
 
@@ -68,7 +66,7 @@ record FirstCheckpoint(
       start = start.withExactness(ExactStart.begin(documentTimes.get(), history));
     }
     save(start, target.stored(), target.store(), metrics);
-    return new FirstCheckpoint(start, snapshots, documentTimes);
+    return new FirstCheckpoint(start, documentTimes);
   }
 
   /** Returns the snapshot progress to start with, or throws if the pipeline must not start. */

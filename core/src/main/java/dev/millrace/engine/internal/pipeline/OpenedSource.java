@@ -41,7 +41,7 @@ record OpenedSource(
                     target.stored(),
                     plan.startFrom(),
                     progress,
-                    target.overwrite() != null)
+                    target.owners().overwrites())
                 : connecting.open(Optional.empty(), new StartFrom.Now(), progress.edits()));
     CopySource reader =
         progress.active() ? resources.keep(plan.source().copying(progress.edits())) : null;

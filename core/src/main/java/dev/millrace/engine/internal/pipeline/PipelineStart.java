@@ -69,7 +69,8 @@ public record PipelineStart(
       OpenedSource source = OpenedSource.open(plan, connecting, target, beginning, resources);
       StartOwners.Settlement settled = target.owners().settle(source);
       FirstCheckpoint first = FirstCheckpoint.decideAndSave(plan, target, source, settled, metrics);
-      Optional<Ownership> ownership = target.owners().takeTables(settled, first.snapshots());
+      Optional<Ownership> ownership =
+          target.owners().takeTables(settled, first.checkpoint().copy());
 
       leadershipTerm.hasStarted = true;
       logStart(plan, source.history(), target.term());

@@ -48,7 +48,7 @@ final class StartOwners {
   private final LeadershipTerm leadershipTerm;
   private final Sink sink;
 
-  /** Null unless this start applies {@code --overwrite}. */
+  /** Null without {@code --overwrite}, or if an earlier start has applied it. */
   private final @Nullable Overwrite overwrite;
 
   /**
@@ -85,12 +85,16 @@ final class StartOwners {
     }
   }
 
-  StartOwners(
-      PipelinePlan plan, LeadershipTerm leadershipTerm, Sink sink, @Nullable Overwrite overwrite) {
+  StartOwners(PipelinePlan plan, LeadershipTerm leadershipTerm, Sink sink) {
     this.plan = plan;
     this.leadershipTerm = leadershipTerm;
     this.sink = sink;
-    this.overwrite = overwrite;
+    this.overwrite = leadershipTerm.hasStarted ? null : plan.copy().overwrite();
+  }
+
+  /** Whether this start applies {@code --overwrite}. */
+  boolean overwrites() {
+    return overwrite != null;
   }
 
   /**
@@ -98,8 +102,8 @@ final class StartOwners {
    */
   void refuseOtherPipelineBeforeTerm(CheckpointStore store) {
     if (sink instanceof ExclusiveSink exclusive) {
-      exclusive.identify(new PipelineIdentity(plan.source(), plan.operations(), overwrite != null));
-      if (overwrite == null) {
+      exclusive.identify(new PipelineIdentity(plan.source(), plan.operations(), overwrites()));
+      if (!overwrites()) {
         leadershipTerm.refuseOtherPipeline(exclusive, store);
       }
     }
@@ -112,7 +116,7 @@ final class StartOwners {
   void refuseNamesakeBeforeFence() {
     OwnerStore store = sink instanceof OwningSink it ? it.ownersBeforeFence().orElse(null) : null;
     if (store == null
-        || overwrite != null
+        || overwrites()
         || store.read().writers().stream()
             .noneMatch(it -> it.pipeline().equals(store.pipeline()))) {
       return;
@@ -149,9 +153,9 @@ final class StartOwners {
             new OwnSource(self, origin.subset(), () -> OwnSource.list(plan.source(), edits)),
             origin.follows(),
             plan.copy().isOn(),
-            overwrite != null,
+            overwrites(),
             stored);
-    if (stored.isEmpty() && overwrite == null) {
+    if (stored.isEmpty() && !overwrites()) {
       // With a checkpoint, the source has already been compared with the stored one.
       Namesakes.refuse(store, ownership.owners(), source.stream().deployment(), origin.hosts());
     }
@@ -166,7 +170,7 @@ final class StartOwners {
 
   private Settlement settleTables(Ownership ownership, CopyState progress) {
     Seizure seizure =
-        overwrite != null && ownership.owners().hasOthers()
+        overwrites() && ownership.owners().hasOthers()
             ? findTablesToSeize(ownership, progress.edits())
             : Seizure.NONE;
     Set<Namespace> seized = seizure.listed().keySet();
