@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The engine as a simulation runs it, for one leadership: production's {@link Attempts} and stages,
- * without their threads. Whoever holds it steps the stages, in whatever order.
+ * without their threads. The caller steps the stages, in any order.
  */
 public final class SimulatedPipeline implements AutoCloseable {
   private final PipelinePlan plan;

@@ -19,7 +19,10 @@ import java.util.concurrent.TimeUnit;
 final class GatheredEvents {
   private static final long MAX_BYTES = 2 << 20;
 
-  /** All views share an event, but each has keys of its own. So a view takes few at a time. */
+  /**
+   * All views share the memory of an event, but each view derives keys of its own from it. Taking
+   * few events at a time limits the memory for those keys.
+   */
   private static final int EVENTS_AT_ONCE = 2_000;
 
   /** Far less than the five minutes for which MongoDB knows former keys. */

@@ -168,7 +168,10 @@ public final class Differences implements AutoCloseable {
     return isLoadDue && Setback.OTHER_LOADS.equals(setback);
   }
 
-  /** A view whose whole reads served no change may never need its totals. */
+  /**
+   * Whether to load the totals before the next change. If no change has caused a whole read yet,
+   * the view may never change, and the load would be wasted.
+   */
   boolean wantsLoadInAdvance() {
     return awaitsTurn() || (isLoadDue && wholeReadsInARow > 0 && attempts.allowsLoadInAdvance());
   }

@@ -104,7 +104,10 @@ final class JoinOrder {
     return shown;
   }
 
-  /** Follows the array of the matches, and what is computed from it, through the later stages. */
+  /**
+   * Whether a later stage chooses by position among a join's matches. This follows their array, and
+   * each field that is computed from it, through the stages.
+   */
   private static boolean isReadByPosition(String as, List<BsonDocument> later) {
     Fields ordered = Fields.NONE.with(FieldPath.of(as), Fields.ALL);
     for (BsonDocument stage : later) {

@@ -78,7 +78,10 @@ record Setback(Kind kind, String reason) {
     };
   }
 
-  /** Only a whole read shows whether the view itself fails. */
+  /**
+   * MongoDB has rejected a query for the totals. The view itself may still work, so this only fails
+   * the attempt. If it does not, the next whole read reports that.
+   */
   private static Setback ofRejection(MongoException e) {
     if (e.getCode() != Aggregations.PLAN_KILLED) {
       MongoFailures.throwIfWorthRetrying(e);

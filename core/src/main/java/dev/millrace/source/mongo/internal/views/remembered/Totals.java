@@ -34,7 +34,7 @@ interface Totals extends AutoCloseable {
      */
     void replace(@Nullable List<BsonValue> groups, Query query);
 
-    /** Compares with the tolerances of {@code verify}. */
+    /** Whether the remembered rows equal the query's, within the tolerances of {@code verify}. */
     boolean areResultOf(Query query);
   }
 
