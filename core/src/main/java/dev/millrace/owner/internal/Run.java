@@ -19,6 +19,9 @@ public final class Run implements AutoCloseable {
   /** The id of a run about which nothing is known. */
   public static final String UNKNOWN = "unknown";
 
+  /** The id of a pipeline that was stopped on request. It keeps its tables as if it ran. */
+  static final String STOPPED_ON_REQUEST = "stopped-on-request";
+
   private static final Set<String> OPEN = ConcurrentHashMap.newKeySet();
   private static final String MACHINE = machine();
   private static final String PROCESS = Long.toString(ProcessHandle.current().pid());
@@ -42,6 +45,9 @@ public final class Run implements AutoCloseable {
   static Optional<Boolean> isOpen(String id) {
     if (id.isEmpty()) {
       return Optional.of(false);
+    }
+    if (id.equals(STOPPED_ON_REQUEST)) {
+      return Optional.of(true);
     }
     String[] parts = id.split("/");
     if (parts.length != 3 || !parts[0].equals(MACHINE)) {

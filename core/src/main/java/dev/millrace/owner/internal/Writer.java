@@ -126,6 +126,19 @@ public record Writer(
     return new Writer(pipeline, deployment, hosts, rules, keepsRows, "", details);
   }
 
+  /**
+   * Returns the record of a pipeline that keeps its tables, because an operator will start it
+   * again.
+   */
+  public Writer stoppedOnRequest() {
+    return new Writer(
+        pipeline, deployment, hosts, rules, keepsRows, Run.STOPPED_ON_REQUEST, details);
+  }
+
+  public boolean isStoppedOnRequest() {
+    return run.equals(Run.STOPPED_ON_REQUEST);
+  }
+
   /** Names the pipeline and its source, for messages. */
   public String description() {
     return "pipeline " + pipeline + (hosts.isEmpty() ? "" : " (source " + hosts + ")");

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.checkpoint.internal.scope.StoredScope;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
@@ -40,7 +41,12 @@ public final class StoppedPipeline implements AutoCloseable {
   private final PipelineConfig pipeline;
   private final CheckpointStore store;
 
-  private StoppedPipeline(Wiring wiring, PipelineConfig pipeline, CheckpointStore store) {
+  /** The stop on request, which must outlast the command. */
+  private final Optional<StoredStop> stop;
+
+  private StoppedPipeline(
+      Wiring wiring, PipelineConfig pipeline, CheckpointStore store, Optional<StoredStop> stop) {
+    this.stop = stop;
     this.wiring = wiring;
     this.pipeline = pipeline;
     this.store = store;
@@ -60,10 +66,10 @@ public final class StoppedPipeline implements AutoCloseable {
         throw new CommandFailure(
             ExitCode.RUNNING,
             "MR-RUNNING",
-            "pipeline %s is running in the instance at %s: stop that instance first"
+            "pipeline %s is running in the instance at %s: run `millrace stop` first, or stop that instance"
                 .formatted(pipeline.name(), owner.get().address()));
       }
-      return new StoppedPipeline(wiring, pipeline, store);
+      return new StoppedPipeline(wiring, pipeline, store, stored.flatMap(StoredStop::in));
     } catch (RuntimeException e) {
       store.close();
       throw e;
@@ -72,12 +78,15 @@ public final class StoppedPipeline implements AutoCloseable {
 
   /** Takes a new term, as a start of the pipeline does. Returns it with the stored checkpoint. */
   public Begun takeTerm() {
-    return store.begin(new Owner(UUID.randomUUID().toString(), ""));
+    return store.begin(
+        stop.map(StoredStop::asOwner).orElseGet(() -> new Owner(UUID.randomUUID().toString(), "")));
   }
 
-  /** Releases the term, so that another process can run the pipeline. */
+  /** Releases the term, so that another process can run the pipeline. A stop on request stays. */
   public void release(Begun begun) {
-    store.release(begun.term());
+    if (stop.isEmpty()) {
+      store.release(begun.term());
+    }
   }
 
   /** Records the configured names and columns, because a command has applied them to the tables. */
@@ -129,7 +138,7 @@ public final class StoppedPipeline implements AutoCloseable {
             "",
             previous.map(Checkpoint::copy).orElse(CopyState.NONE),
             previous.map(Checkpoint::settings).orElse("")));
-    store.release(begun.term());
+    release(begun);
     LOG.info("pipeline {}: position set from {} to {}", pipeline.name(), old, position);
     console.out().println("pipeline    " + pipeline.name());
     console.out().println("was         " + old);
