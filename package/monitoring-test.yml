@@ -25,8 +25,29 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: a, pipeline: shop}
             exp_annotations:
-              summary: "No instance runs pipeline shop"
+              summary: "Pipeline shop is not running"
               action: "Run `millrace status FILE`. If MongoDB or the target is away, Millrace continues when it is back."
+
+  - name: a pipeline is stopped on request, until its oplog gets short
+    interval: 1m
+    input_series:
+      - {series: 'millrace_state{pipeline="shop", state="running"}', values: 0x30}
+      - {series: 'millrace_state{pipeline="shop", state="ended"}', values: 1x30}
+      - {series: 'millrace_stream_lag_seconds{pipeline="shop"}', values: NaNx30}
+      - {series: 'millrace_commit_delay_seconds{pipeline="shop"}', values: 0x30}
+      - {series: 'millrace_history_left_seconds{pipeline="shop"}', values: 20000x20 3600x10}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: MillraceNotRunning}
+      - {eval_time: 15m, alertname: MillraceAway}
+      - {eval_time: 15m, alertname: MillraceLag}
+      - {eval_time: 15m, alertname: MillraceHistoryShort}
+      - eval_time: 25m
+        alertname: MillraceHistoryShort
+        exp_alerts:
+          - exp_labels: {severity: critical, pipeline: shop}
+            exp_annotations:
+              summary: "Pipeline shop loses its place in 1h 0m 0s"
+              action: "MongoDB's oplog will soon not contain the changes that wait. If the pipeline is stopped on request, run `millrace start shop -f FILE`. Otherwise make the target available, or enlarge the oplog: db.adminCommand({replSetResizeOplog: 1, size: MEGABYTES}). On Atlas, raise the Minimum Oplog Window."
 
   - name: one of two pipelines with the same name and job retries
     interval: 1m
@@ -40,7 +61,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, pipeline: shop}
             exp_annotations:
-              summary: "No instance runs pipeline shop"
+              summary: "Pipeline shop is not running"
               action: "Run `millrace status FILE`. If MongoDB or the target is away, Millrace continues when it is back."
 
   - name: a snapshot without a stream is complete
@@ -179,7 +200,7 @@ tests:
           - exp_labels: {severity: warning, pipeline: shop}
             exp_annotations:
               summary: "Pipeline shop is 9m 0s late"
-              action: "The target or MongoDB is slow or away. The web page shows the error and the rate."
+              action: "Run `millrace status -p shop FILE`: it names the error, or the slow side."
       - {eval_time: 20m, alertname: MillraceHistoryShort}
       - eval_time: 31m
         alertname: MillraceHistoryShort
@@ -187,7 +208,7 @@ tests:
           - exp_labels: {severity: critical, pipeline: shop}
             exp_annotations:
               summary: "Pipeline shop loses its place in 3h 50m 0s"
-              action: "MongoDB's oplog will soon not contain the changes that wait. Make the target available, or enlarge the oplog: db.adminCommand({replSetResizeOplog: 1, size: MEGABYTES}). On Atlas, raise the Minimum Oplog Window."
+              action: "MongoDB's oplog will soon not contain the changes that wait. If the pipeline is stopped on request, run `millrace start shop -f FILE`. Otherwise make the target available, or enlarge the oplog: db.adminCommand({replSetResizeOplog: 1, size: MEGABYTES}). On Atlas, raise the Minimum Oplog Window."
       - {eval_time: 100m, alertname: MillraceOplogSmall}
 
   - name: the target commits every 15 minutes, and then fails to
@@ -203,7 +224,7 @@ tests:
           - exp_labels: {severity: warning, pipeline: shop}
             exp_annotations:
               summary: "Pipeline shop is 30m 0s late"
-              action: "The target or MongoDB is slow or away. The web page shows the error and the rate."
+              action: "Run `millrace status -p shop FILE`: it names the error, or the slow side."
 
   - name: an idle pipeline saves its position rarely, and the oplog is small
     interval: 1m
@@ -279,7 +300,7 @@ tests:
           - exp_labels: {severity: warning, pipeline: shop}
             exp_annotations:
               summary: "The target of shop rejected 2 documents"
-              action: "Run `millrace deadletters list -f FILE`: it shows the reasons."
+              action: "Run `millrace deadletters list -p shop -f FILE`: it shows the reasons."
       - eval_time: 8m
         alertname: MillraceMissingValues
         exp_alerts:
@@ -320,7 +341,7 @@ tests:
           - exp_labels: {severity: warning, pipeline: shop}
             exp_annotations:
               summary: "The snapshot of shop makes no progress"
-              action: "Run `millrace status FILE`. A paused collection continues after `millrace resume -f FILE`."
+              action: "Run `millrace status FILE`. A paused collection continues after `millrace resume -p shop -f FILE`."
 
   - name: the audit repairs rows
     interval: 1m

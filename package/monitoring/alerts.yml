@@ -17,7 +17,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "No instance runs pipeline {{ $labels.pipeline }}"
+          summary: "Pipeline {{ $labels.pipeline }} is not running"
           action: "Run `millrace status FILE`. If MongoDB or the target is away, Millrace continues when it is back."
       - alert: MillraceAway
         # A pipeline of the last day is missing. If its instance or pod still answers, a person has removed it.
@@ -48,7 +48,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "Pipeline {{ $labels.pipeline }} is {{ $value | humanizeDuration }} late"
-          action: "The target or MongoDB is slow or away. The web page shows the error and the rate."
+          action: "Run `millrace status -p {{ $labels.pipeline }} FILE`: it names the error, or the slow side."
       - alert: MillraceTableOld
         # A late stream makes all tables old, and has its own alert. Counting gives one alert for thousands of tables.
         expr: |
@@ -67,7 +67,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "Pipeline {{ $labels.pipeline }} loses its place in {{ $value | humanizeDuration }}"
-          action: "MongoDB's oplog will soon not contain the changes that wait. Make the target available, or enlarge the oplog: db.adminCommand({replSetResizeOplog: 1, size: MEGABYTES}). On Atlas, raise the Minimum Oplog Window."
+          action: "MongoDB's oplog will soon not contain the changes that wait. If the pipeline is stopped on request, run `millrace start {{ $labels.pipeline }} -f FILE`. Otherwise make the target available, or enlarge the oplog: db.adminCommand({replSetResizeOplog: 1, size: MEGABYTES}). On Atlas, raise the Minimum Oplog Window."
       - alert: MillraceOplogSmall
         expr: millrace_history_left_seconds < 4 * 3600 and millrace_stream_lag_seconds <= 60 + millrace_commit_delay_seconds
         for: 1h
@@ -80,7 +80,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The target of {{ $labels.pipeline }} rejected {{ $value }} documents"
-          action: "Run `millrace deadletters list -f FILE`: it shows the reasons."
+          action: "Run `millrace deadletters list -p {{ $labels.pipeline }} -f FILE`: it shows the reasons."
       - alert: MillraceMissingValues
         expr: millrace_missing_values > 0
         labels: {severity: warning}
@@ -132,7 +132,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "The snapshot of {{ $labels.pipeline }} makes no progress"
-          action: "Run `millrace status FILE`. A paused collection continues after `millrace resume -f FILE`."
+          action: "Run `millrace status FILE`. A paused collection continues after `millrace resume -p {{ $labels.pipeline }} -f FILE`."
       - alert: MillraceErrorRepeats
         expr: increase(millrace_restarts_total[10m]) > 10 or increase(millrace_retries_total[10m]) > 5
         labels: {severity: warning}

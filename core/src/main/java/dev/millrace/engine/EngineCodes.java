@@ -258,6 +258,16 @@ public final class EngineCodes implements CodeSection {
             "Millrace takes a new snapshot, because it cannot deliver missed changes one by one.",
             "Nothing."),
         new Code(
+            "MR-STOP-STORED",
+            Reaction.REFUSES,
+            "An operator has stopped the pipeline with `millrace stop`. No command, copy or instance runs it until that stop ends.",
+            "Run `millrace start` beside the instance. If none runs, start one with `millrace run` first."),
+        new Code(
+            "MR-STOP-REFUSED",
+            Reaction.REFUSES,
+            "The pipeline belongs to a command such as `copy`, and cannot be stopped on request. Or its checkpoint store is a plugin's, which cannot keep a stop.",
+            "End the command with Ctrl-C. With a plugin, set `checkpoint: source`."),
+        new Code(
             "MR-STOP-UNCONFIRMED",
             Reaction.STOPS,
             "The pipeline stopped before the target had confirmed all changes. The next start can deliver them again, unless the target stores the resume position.",

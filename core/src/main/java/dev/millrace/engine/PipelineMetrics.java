@@ -5,6 +5,7 @@ import dev.millrace.engine.internal.pipeline.MetricsRecorder;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Interruption;
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.util.List;
@@ -79,6 +80,12 @@ public final class PipelineMetrics {
   @Internal
   public List<Interruption> interruptions() {
     return recorder.interruptions.newestFirst();
+  }
+
+  /** Where the pipeline spends its time. */
+  @Internal
+  public ActivityClock activities() {
+    return recorder.activities;
   }
 
   /** Checkpoints written to the store. */

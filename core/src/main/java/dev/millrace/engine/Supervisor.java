@@ -1,12 +1,15 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.engine.internal.pipeline.Attempts;
 import dev.millrace.engine.internal.pipeline.EarlierStarts;
 import dev.millrace.engine.internal.pipeline.HistoryWatch;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.Rehearsal;
+import dev.millrace.engine.internal.pipeline.RequestedStop;
 import dev.millrace.engine.internal.pipeline.StopRecord;
+import dev.millrace.engine.internal.pipeline.StopRequests;
 import dev.millrace.engine.internal.pipeline.SupervisorStatus;
 import dev.millrace.engine.internal.pipeline.TargetWatchdog;
 import dev.millrace.engine.internal.snapshot.OperatorRequests;
@@ -22,6 +25,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.source.internal.views.ViewState;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -60,11 +65,21 @@ public final class Supervisor implements AutoCloseable {
   private final Object monitor = new Object();
   private final Thread thread;
   private final TargetWatchdog watchdog;
-  private final StopRecord stopRecord = new StopRecord();
+  private final HistoryWatch history;
+  private final StopRequests requests;
+  private final StopRecord stopRecord;
   private final EarlierStarts earlierStarts = new EarlierStarts();
 
   /** Updates need no lock, because only the supervising thread writes this field once it runs. */
   private volatile SupervisorStatus status = SupervisorStatus.waiting(0);
+
+  /** The last leadership of this instance; null before the first. */
+  private volatile @Nullable Lead lastLead;
+
+  /**
+   * Whether a successor has the metrics, so that a late end of this thread must not change them.
+   */
+  private volatile boolean hasSuccessor;
 
   private volatile boolean stopping;
   private volatile Predicate<Failure> retriesDeniedAccess = failure -> false;
@@ -85,23 +100,125 @@ public final class Supervisor implements AutoCloseable {
       Owner owner,
       PipelineMetrics metrics,
       LongSupplier nanoClock) {
+    this(plan, leadership, owner, metrics, nanoClock, new StopRequests());
+  }
+
+  private Supervisor(
+      PipelinePlan plan,
+      Leadership leadership,
+      Owner owner,
+      PipelineMetrics metrics,
+      LongSupplier nanoClock,
+      StopRequests requests) {
+    this.requests = requests;
+    this.stopRecord = new StopRecord(requests);
     this.plan = plan;
     this.leadership = leadership;
     this.owner = owner;
     this.metrics = metrics;
     this.watchdog = new TargetWatchdog(plan.name(), nanoClock, this::endRunning);
+    this.history =
+        new HistoryWatch(
+            plan.name(),
+            () -> Optional.ofNullable(status.running()).map(it -> it.opened().copySource()),
+            () -> this.plan.source().copying(CopyState.Edits.NONE),
+            metrics.recorder);
     this.thread =
         new Thread(LogContext.ofPipeline(plan.name(), this::run), "millrace-" + plan.name());
   }
 
   /** Returns a supervisor to start after this one is closed. It continues the same metrics. */
   public Supervisor successor(PipelinePlan next) {
-    metrics.recorder.restarts.increment();
-    metrics.recorder.interruptions.restartedOnRequest();
-    Supervisor successor = new Supervisor(next, leadership, owner, metrics, System::nanoTime);
+    hasSuccessor = true;
+    Supervisor successor =
+        new Supervisor(next, leadership, owner, metrics, System::nanoTime, requests);
     successor.earlierStarts.continueAfter(earlierStarts);
+    successor.lastLead = lastLead;
     successor.status = SupervisorStatus.waiting(runs());
+    if (requestedStop().isPresent()) {
+      successor.status = successor.status.withState(new PipelineState.Ended());
+      metrics.recorder.became(successor.status.state());
+      metrics.recorder.awaitsStart();
+    } else {
+      metrics.recorder.restarts.increment();
+      metrics.recorder.interruptions.restartedOnRequest();
+    }
     return successor;
+  }
+
+  /**
+   * Lets an operator stop the pipeline. While it is stopped, its state is {@code Ended}, but {@link
+   * #end} does not complete. Without this call, a stored stop is an error.
+   *
+   * @param whenFound runs when a start finds a stored stop
+   */
+  @Internal
+  public void acceptStops(Runnable whenFound) {
+    requests.enable(whenFound);
+  }
+
+  /** The operator's stop that is in force; empty on a follower. */
+  @Internal
+  public Optional<RequestedStop> requestedStop() {
+    return requests.inForce();
+  }
+
+  /**
+   * Puts a stop in force. Then close this supervisor, start its {@link #successor}, and call {@link
+   * #storeStop} on that.
+   *
+   * @throws MillraceException if this instance is not the leader
+   */
+  @Internal
+  public void requestStop() {
+    requests.stop(requireLead(), state());
+  }
+
+  /** Stores the requested stop, and lets the metrics show how long the oplog lasts. */
+  @Internal
+  public RequestedStop storeStop() {
+    RequestedStop result = requests.store(plan);
+    history.awaitFirstCheck();
+    return result;
+  }
+
+  /**
+   * Ends a requested stop, so that the {@link #successor} of this closed supervisor runs the
+   * pipeline. Does nothing on a follower.
+   */
+  @Internal
+  public void requestStart() {
+    Optional.ofNullable(lastLead).filter(Lead::held).ifPresent(requests::start);
+  }
+
+  /**
+   * Lets the first start apply the plan's {@code --overwrite}, although the pipeline ran before.
+   */
+  @Internal
+  public void allowOverwrite() {
+    earlierStarts.allowOverwrite(true);
+  }
+
+  /**
+   * Ends a requested stop of this closed supervisor for good, so that the tables can pass to other
+   * pipelines.
+   *
+   * @return why that could not be stored; empty if it was
+   */
+  @Internal
+  public Optional<String> abandonStop() {
+    return requests.abandon(plan);
+  }
+
+  private Lead requireLead() {
+    Lead lead = lastLead;
+    if (lead == null || !lead.held()) {
+      throw Failure.transientFailure(
+          "MR-NOT-RUNNING",
+          "this instance is not the leader: send the request to the leader, which `millrace cluster status` names",
+          null);
+    }
+    return lead;
   }
 
   public void start() {
@@ -187,6 +304,15 @@ public final class Supervisor implements AutoCloseable {
     return pipeline == null ? List.of() : pipeline.opened().sink().postponedChanges();
   }
 
+  /** See {@link TimedSink}; empty while the pipeline does not run, or if its target cannot tell. */
+  @Internal
+  public Map<Namespace, Double> tableShares() {
+    Pipeline pipeline = status.running();
+    return pipeline != null && pipeline.opened().sink() instanceof TimedSink it
+        ? it.tableShares()
+        : Map.of();
+  }
+
   /** How the pipeline keeps its views current; empty while it does not run. */
   @Internal
   public List<ViewState> views() {
@@ -210,7 +336,10 @@ public final class Supervisor implements AutoCloseable {
   public CompletableFuture<Void> request(CopyRequest request) {
     Pipeline pipeline = status.running();
     return pipeline == null
-        ? CompletableFuture.failedFuture(OperatorRequests.notRunningError())
+        ? CompletableFuture.failedFuture(
+            requestedStop()
+                .map(it -> new StoredStop(it.time()).refusal())
+                .orElseGet(OperatorRequests::notRunningError))
         : pipeline.request(request);
   }
 
@@ -294,12 +423,7 @@ public final class Supervisor implements AutoCloseable {
             .daemon()
             .name(thread.getName() + "-watchdog")
             .start(LogContext.inherited(watchdog::run));
-    HistoryWatch history =
-        new HistoryWatch(
-            name(),
-            () -> Optional.ofNullable(status.running()).map(it -> it.opened().copySource()),
-            () -> plan.source().copying(CopyState.Edits.NONE),
-            metrics.recorder);
+
     Thread.ofPlatform()
         .daemon()
         .name(thread.getName() + "-oplog")
@@ -323,15 +447,26 @@ public final class Supervisor implements AutoCloseable {
 
   /** Runs the pipeline whenever this instance is the leader, until it is closed or done. */
   private PipelineState supervise() throws InterruptedException {
-    if (leadership.cluster().isPresent()) {
+    if (leadership.cluster().isPresent() && requestedStop().isEmpty()) {
       runTrialStarts();
     }
     PipelineState last = new PipelineState.Ended();
     while (!stopping) {
       Lead lead = leadership.await();
+      lastLead = lead;
       lead.onLoss(this::onLeadershipLost);
-      try (Attempts attempts = new Attempts(owner, lead, stopRecord, earlierStarts)) {
-        last = runWhileLeader(lead, attempts);
+      if (leadership.cluster().isPresent() && !requests.isStartAsked()) {
+        // Another leader may have run the pipeline since the operator has given consent.
+        earlierStarts.allowOverwrite(false);
+      }
+      if (requestedStop().isEmpty()) {
+        try (Attempts attempts = new Attempts(owner, lead, stopRecord, earlierStarts)) {
+          last = runWhileLeader(lead, attempts);
+        }
+      }
+      if (requestedStop().isPresent() && !stopping) {
+        last = awaitStart(lead);
+        continue;
       }
       become(last);
       if (last instanceof PipelineState.Ended) {
@@ -356,6 +491,18 @@ public final class Supervisor implements AutoCloseable {
       }
     }
     return last instanceof PipelineState.Waiting ? new PipelineState.Ended() : last;
+  }
+
+  /**
+   * Keeps a pipeline that was stopped on request at rest, until it is closed or leadership is lost.
+   */
+  private PipelineState awaitStart(Lead lead) throws InterruptedException {
+    become(new PipelineState.Ended());
+    awaitLoss(lead);
+    if (!stopping) {
+      become(new PipelineState.Waiting(""));
+    }
+    return status.state();
   }
 
   /**
@@ -409,7 +556,7 @@ public final class Supervisor implements AutoCloseable {
       }
       OutOfMemory.reportIfCauseOf(failure);
       failure = connections.causeOf(failure);
-      if (stopping || !lead.held()) {
+      if (stopping || !lead.held() || requestedStop().isPresent()) {
         break;
       }
       LOG.debug("pipeline {}: attempt {} failed", currentPlan.name(), attempt, failure);
@@ -508,7 +655,12 @@ public final class Supervisor implements AutoCloseable {
 
   private void publish(SupervisorStatus changed) {
     PipelineState next = changed.state();
-    metrics.recorder.became(next);
+    if (!hasSuccessor) {
+      metrics.recorder.became(next);
+      if (next instanceof PipelineState.Ended && requestedStop().isPresent()) {
+        metrics.recorder.awaitsStart();
+      }
+    }
     status = changed;
     if (!(next instanceof PipelineState.Waiting || next instanceof PipelineState.Starting)) {
       firstStartOutcome.complete(next);
@@ -532,6 +684,8 @@ public final class Supervisor implements AutoCloseable {
               "pipeline {}: starting{}",
               plan.name(),
               s.attempt() == 1 ? "" : " attempt " + s.attempt());
+      case PipelineState.Ended ended when !stopping && requestedStop().isPresent() ->
+          LOG.info("pipeline {}: stopped on request, until you run `millrace start`", plan.name());
       default -> LOG.info("pipeline {}: {} {}", plan.name(), next.name(), next.detail());
     }
   }
@@ -553,8 +707,16 @@ public final class Supervisor implements AutoCloseable {
       // save.
       thread.interrupt();
     }
+    boolean isOnRequest = requestedStop().isPresent();
+    if (isOnRequest && status.running() == null) {
+      // A start can wait long for a target that is down, and must not write after the stop.
+      watchdog.disconnect();
+    }
     try {
       thread.join(plan.stopWithin().plusSeconds(5).toMillis());
+      if (isOnRequest) {
+        watchdog.disconnect();
+      }
       stopRecord.storeIfDue(plan);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -7,12 +7,14 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import dev.millrace.model.Term;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -302,5 +304,27 @@ public abstract class CheckpointStoreContractTest {
       assertFailsWith(Failure.Transient.class, use);
     }
     assertThat(open().read()).contains(new Stored(term, Optional.empty(), Optional.of(OWNER)));
+  }
+
+  @Test
+  void aStoredStopFencesTheLastWriterAndRefusesEachStartUntilItIsLifted() {
+    CheckpointStore running = open();
+    Checkpoint saved = next(running.begin(OWNER).term());
+    running.save(saved);
+    StoredStop stop = new StoredStop(Instant.parse("2027-01-04T12:00:00Z"));
+
+    Term stopped = open().begin(stop.asOwner()).term();
+
+    assertFailsWith(Failure.Fenced.class, () -> running.resume(saved.term()));
+    assertThatThrownBy(() -> open().begin(OTHER))
+        .isInstanceOfSatisfying(
+            MillraceException.class, e -> assertThat(StoredStop.isRefusal(e)).isTrue());
+    assertThat(open().read().orElseThrow().term()).isEqualTo(stopped);
+    // A command such as `position set` takes a term, and leaves the stop in force.
+    assertThat(open().begin(stop.asOwner()).term()).isEqualTo(stopped.next());
+    assertThat(open().read().flatMap(StoredStop::in)).contains(stop);
+
+    StoredStop.lift(open());
+    assertThat(open().begin(OTHER).checkpoint()).contains(saved);
   }
 }

@@ -199,4 +199,17 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
     assertThat(second).hasSize(200);
     assertThat(sink.rejected().get(ORDERS)).isEqualTo(first);
   }
+
+  @Test
+  void logsItsDeadLettersInOneLine() {
+    try (LoggedWarnings log = new LoggedWarnings()) {
+      deliver(source.insert(ORDERS, doc(1, "bad")), source.insert(ORDERS, doc(2, "bad")));
+      deliver(source.insert(ORDERS, doc(3, "bad")));
+
+      assertThat(log.text().lines().filter(it -> it.contains("dead letters")))
+          .singleElement()
+          .asString()
+          .contains(code(), "shop.orders", "Number: 2");
+    }
+  }
 }

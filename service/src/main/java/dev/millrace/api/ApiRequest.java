@@ -23,6 +23,8 @@ public sealed interface ApiRequest {
   record Snapshot(List<String> collections, @JsonInclude(NON_DEFAULT) boolean keepRows)
       implements ApiRequest {}
 
+  record Start(@JsonInclude(NON_DEFAULT) boolean overwrite) implements ApiRequest {}
+
   record Renew(String collection, List<String> ids) implements ApiRequest {}
 
   record DeadLetters(

@@ -35,5 +35,6 @@ public record InstanceInfo(String millrace, String instance, String started, Str
       @JsonInclude(NON_EMPTY) Optional<String> role,
       Map<String, String> pipelines,
       @JsonInclude(NON_EMPTY) Map<String, List<String>> suspended,
-      @JsonInclude(NON_EMPTY) List<String> targetSilent) {}
+      @JsonInclude(NON_EMPTY) List<String> targetSilent,
+      @JsonInclude(NON_EMPTY) List<String> stoppedOnRequest) {}
 }

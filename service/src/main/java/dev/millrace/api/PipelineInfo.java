@@ -2,6 +2,7 @@ package dev.millrace.api;
 
 import dev.millrace.verify.MissingValueReport;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** An element of {@code /api/pipelines}. docs/reference/http.md describes the fields. */
@@ -36,7 +37,16 @@ public record PipelineInfo(
     long saves,
     Optional<SnapshotInfo> copy,
     Optional<AuditInfo> audit,
-    List<View> views) {
+    List<View> views,
+    Optional<HealthInfo> health,
+    Optional<Stop> stop,
+    Optional<Time> time) {
+  /** A stop on request. */
+  public record Stop(String since, boolean stored) {}
+
+  /** Where the pipeline has spent its recent time. */
+  public record Time(Map<String, Double> shares, Optional<String> slowestTable) {}
+
   public record PostponedChange(String code, String message) {}
 
   public record View(

@@ -9,6 +9,8 @@ import dev.millrace.cli.control.ReloadCommand;
 import dev.millrace.cli.control.RestartCommand;
 import dev.millrace.cli.control.ResumeCommand;
 import dev.millrace.cli.control.SnapshotCommand;
+import dev.millrace.cli.control.StartCommand;
+import dev.millrace.cli.control.StopCommand;
 import dev.millrace.cli.copy.CopyCommand;
 import dev.millrace.cli.copy.InitCommand;
 import dev.millrace.cli.copy.TemporaryInstance;
@@ -63,6 +65,8 @@ final class Commands {
               "verify",
               console -> new VerifyCommand(console, TemporaryInstance::start)),
           new Entry(Subject.INSPECT, "explain", ExplainCommand::new),
+          new Entry(Subject.CONTROL, "stop", StopCommand::new),
+          new Entry(Subject.CONTROL, "start", StartCommand::new),
           new Entry(Subject.CONTROL, "collections", CollectionsCommand::with),
           new Entry(Subject.CONTROL, "snapshot", SnapshotCommand::new),
           new Entry(Subject.CONTROL, "rebuild", RebuildCommand::new),

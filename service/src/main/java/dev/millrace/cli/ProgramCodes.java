@@ -55,7 +55,7 @@ public final class ProgramCodes implements CodeSection {
             "MR-RUNNING",
             Reaction.REFUSES,
             "The pipeline, or the member of the cluster, is running.",
-            "Stop it first."),
+            "Stop the pipeline with `millrace stop`, or end the process of the member."),
         new Code(
             "MR-JAVA",
             Reaction.REFUSES,

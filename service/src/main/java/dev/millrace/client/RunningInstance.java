@@ -25,8 +25,10 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
@@ -180,6 +182,18 @@ public final class RunningInstance {
   /** As {@link #pipelineInfos}, but with the fields that this version does not know. */
   public Optional<JsonNode> pipelines() {
     return id().flatMap(any -> get("/api/pipelines", JsonNode.class)).filter(JsonNode::isArray);
+  }
+
+  /**
+   * The names of the pipelines that are stopped on request; empty if the instance does not answer.
+   */
+  public Optional<Set<String>> stoppedOnRequest() {
+    return get("/api/pipelines?collections=none", PipelineInfo[].class)
+        .map(all ->
+            Stream.of(all)
+                .filter(it -> it.stop().isPresent())
+                .map(PipelineInfo::name)
+                .collect(Collectors.toSet()));
   }
 
   /** Returns the grouped notices of a pipeline; none if the instance does not answer. */

@@ -6,7 +6,8 @@ import dev.millrace.config.CollectionNames;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyRequest.Pause;
 import dev.millrace.engine.CopyRequest.Resume;
-import dev.millrace.sink.internal.KeptRows;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import io.javalin.http.Context;
 import java.util.List;
 import java.util.Optional;
@@ -30,6 +31,16 @@ record ChangeRoutes(ControlOptions control, SlowRequests requests) {
     routes.post("verify", (c, it) -> answer(c, () -> verify(it)));
     Reload reload = control.reload();
     routes.post("restart", (c, it) -> answer(c, () -> reload.restart(it.name())));
+    routes.post("stop", (c, it) -> answer(c, () -> reload.stop(it.name())));
+    routes.post(
+        "start",
+        (c, it) ->
+            answer(
+                c,
+                () ->
+                    reload.start(
+                        it.name(),
+                        new RequestBody(c, it, ApiRequest.Start.class).flag("overwrite"))));
     routes.post("reload", (c, it) -> answer(c, () -> reload.reload(Optional.of(it.name()))));
     routes.all().post("/api/reload", c -> answer(c, () -> reload.reload(Optional.empty())));
   }
@@ -93,17 +104,28 @@ record ChangeRoutes(ControlOptions control, SlowRequests requests) {
             context,
             () -> {
               CopyRequest asked = request.apply(new RequestBody(context, pipeline, type), pipeline);
-              return pipeline.request(asked).thenApply(v -> successMessage(asked, pipeline));
+              // A change of the collections restarts the pipeline, which then has no view of them.
+              RequestEffects effects =
+                  new RequestEffects(pipeline.copy(), pipeline.config().keptRows());
+              return pipeline
+                  .request(asked)
+                  .thenApply(v -> effects.of(asked))
+                  .exceptionallyCompose(
+                      e -> CompletableFuture.failedFuture(explained(e, asked, pipeline)));
             });
   }
 
-  private static String successMessage(CopyRequest request, PipelineHandle pipeline) {
-    String applied = "request applied and saved; `millrace status` shows the progress";
-    KeptRows kept = pipeline.config().keptRows();
-    return request instanceof CopyRequest.Again again && !again.keepsRows() && kept.any()
-        ? "%s. The snapshot will DELETE the rows that the settings keep (%s)"
-            .formatted(applied, kept.settings())
-        : applied;
+  /** Users expect {@code pause} to take the name of a pipeline, and to stop it. */
+  private static Throwable explained(Throwable error, CopyRequest asked, PipelineHandle pipeline) {
+    return error.getCause() instanceof MillraceException it
+            && it.failure().code().equals("MR-COLLECTION-UNKNOWN")
+            && asked instanceof Pause
+            && asked.names().contains(pipeline.name())
+        ? Failure.fatal(
+            it.failure().code(),
+            "%s is a pipeline, and `pause` takes the names of collections, whose snapshots it pauses. To stop the pipeline, run `millrace stop`"
+                .formatted(pipeline.name()))
+        : error;
   }
 
   private void answer(Context context, Supplier<CompletableFuture<String>> work) {

@@ -150,7 +150,7 @@ public final class ControlServer implements AutoCloseable {
    */
   private void pipelines(Context context) {
     boolean all = !"none".equals(context.queryParam("collections"));
-    Json.answer(context, pipelines.stream().map(it -> Views.pipeline(it, all)).toList());
+    Json.answer(context, pipelines.stream().map(it -> Views.pipeline(it, all, instance)).toList());
   }
 
   private void configuration(Context context) {
@@ -167,13 +167,14 @@ public final class ControlServer implements AutoCloseable {
   }
 
   /**
-   * The leader is ready if all pipelines run and their targets answer. A follower is ready if it
-   * knows the leader.
+   * The leader is ready if all pipelines run and their targets answer, except those that are
+   * stopped on request. A follower is ready if it knows the leader.
    */
   private void ready(Context context) {
     Map<String, String> states = new LinkedHashMap<>();
     Map<String, List<String>> suspended = new LinkedHashMap<>();
     List<String> silent = new ArrayList<>();
+    List<String> stopped = new ArrayList<>();
     boolean running = true;
     for (PipelineHandle one : pipelines) {
       List<Namespace> names = one.copy().suspended();
@@ -181,7 +182,8 @@ public final class ControlServer implements AutoCloseable {
         suspended.put(one.name(), names.stream().map(Namespace::toString).toList());
       }
       PipelineState state = one.state();
-      running &= state instanceof PipelineState.Running;
+      one.requestedStop().ifPresent(it -> stopped.add(one.name()));
+      running &= state instanceof PipelineState.Running || stopped.contains(one.name());
       one.silence().ifPresent(it -> silent.add(one.name()));
       states.put(one.name(), state.name());
     }
@@ -190,7 +192,7 @@ public final class ControlServer implements AutoCloseable {
     Json.answer(
         context.status(ready ? 200 : UNAVAILABLE),
         new InstanceInfo.Readiness(
-            ready ? "UP" : "DOWN", role.map(Views::word), states, suspended, silent));
+            ready ? "UP" : "DOWN", role.map(Views::word), states, suspended, silent, stopped));
   }
 
   private void metrics(Context context) {

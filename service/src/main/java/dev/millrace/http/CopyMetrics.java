@@ -21,7 +21,8 @@ final class CopyMetrics {
     this.pipelines = pipelines;
     this.copied =
         MultiGauge.builder("millrace.copy.rows")
-            .description("Documents of the collection that its snapshot has copied so far")
+            .description(
+                "Documents that the snapshot has copied so far, without those that changed meanwhile and arrived as changes")
             .register(registry);
     this.estimated =
         MultiGauge.builder("millrace.copy.estimated.rows")

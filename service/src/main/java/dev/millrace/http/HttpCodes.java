@@ -67,7 +67,7 @@ public final class HttpCodes implements CodeSection {
                 + " instead would be refused its table. Nothing was changed.",
             "The message names the reason. Usually the new pipeline lacks the private fields of the"
                 + " old one: add them to its `source.private`. To hand the table over without them,"
-                + " stop Millrace, and start that pipeline once with `run --pipeline NAME --overwrite`."),
+                + " add the collection to the new pipeline first, reload, and run `millrace start --overwrite -p NAME`."),
         new Code(
             "MR-RELOAD-RESTART",
             Reaction.REFUSES,

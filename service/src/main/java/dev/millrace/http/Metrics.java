@@ -16,6 +16,7 @@ final class Metrics implements AutoCloseable {
   private final PrometheusMeterRegistry registry =
       new PrometheusMeterRegistry(PrometheusConfig.DEFAULT);
 
+  private final HealthMetrics health;
   private final CopyMetrics copies;
   private final AgeMetrics ages;
   private final MissingValueMetrics missingValues;
@@ -28,6 +29,7 @@ final class Metrics implements AutoCloseable {
     Gauge.builder("millrace.leader", instance, Metrics::leads)
         .description("1 if this instance is the leader and runs the pipelines, otherwise 0")
         .register(registry);
+    health = new HealthMetrics(registry, instance, pipelines);
     copies = new CopyMetrics(registry, pipelines);
     ages = new AgeMetrics(registry, pipelines);
     missingValues = new MissingValueMetrics(registry, pipelines);
@@ -141,6 +143,7 @@ final class Metrics implements AutoCloseable {
   }
 
   String text() {
+    health.refresh();
     copies.refresh();
     ages.refresh();
     missingValues.refresh();

@@ -7,6 +7,8 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.internal.pipeline.RequestedStop;
+import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
@@ -38,6 +40,11 @@ public interface PipelineHandle {
     return Optional.empty();
   }
 
+  /** The operator's stop that is in force. The state is then {@code Ended}. */
+  default Optional<RequestedStop> requestedStop() {
+    return Optional.empty();
+  }
+
   /** When the pipeline entered its current state. */
   default Instant since() {
     return Instant.EPOCH;
@@ -47,6 +54,23 @@ public interface PipelineHandle {
 
   /** The bytes that were read from the source and wait for delivery. */
   long queueBytes();
+
+  /** See {@link PipelineMetrics#streamLagSeconds}. */
+  default long streamLagSeconds() {
+    return metrics().streamLagSeconds();
+  }
+
+  /** See {@link PipelineMetrics#historyLeftSeconds}. */
+  default long historyLeftSeconds() {
+    return metrics().historyLeftSeconds();
+  }
+
+  /**
+   * The fraction of the recent time that each activity has taken; empty unless the pipeline runs.
+   */
+  default Map<Activity, Double> activityShares() {
+    return metrics().activities().recentShares();
+  }
 
   /** The number of documents that the target has rejected. */
   long deadLetters();
@@ -77,6 +101,13 @@ public interface PipelineHandle {
   }
 
   CopyView copy();
+
+  /**
+   * The fraction of the recent time that each table's writes have taken, if the target can tell.
+   */
+  default Map<Namespace, Double> tableShares() {
+    return Map.of();
+  }
 
   /** The live views; empty while the pipeline does not run. */
   default List<ViewState> views() {
@@ -148,6 +179,11 @@ public interface PipelineHandle {
       }
 
       @Override
+      public Optional<RequestedStop> requestedStop() {
+        return supervisor.requestedStop().filter(any -> state() instanceof PipelineState.Ended);
+      }
+
+      @Override
       public Instant since() {
         return supervisor.since();
       }
@@ -192,6 +228,11 @@ public interface PipelineHandle {
       @Override
       public DeadLetterStore letters() {
         return deadLetters.get();
+      }
+
+      @Override
+      public Map<Namespace, Double> tableShares() {
+        return supervisor.tableShares();
       }
 
       @Override

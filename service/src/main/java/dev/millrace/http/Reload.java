@@ -4,7 +4,7 @@ import dev.millrace.model.MillraceException;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Applies the current configuration to the running pipelines. */
+/** Stops and starts pipelines, and applies the current configuration to them. */
 public interface Reload {
   /**
    * Re-reads the configuration, and restarts the pipelines whose settings have changed.
@@ -27,4 +27,19 @@ public interface Reload {
    *     MR-PIPELINE} if the configuration no longer has this pipeline
    */
   CompletableFuture<String> restart(String pipeline);
+
+  /**
+   * Stops this pipeline until {@link #start} or {@link #restart}, and stores that.
+   *
+   * @return completes with a message when the pipeline writes no more, even if the stop could not
+   *     be stored; or exceptionally if this instance is not the leader
+   */
+  CompletableFuture<String> stop(String pipeline);
+
+  /**
+   * As {@link #restart}, but leaves a running pipeline alone, unless it must overwrite.
+   *
+   * @param overwrites gives this one start the consent of {@code --overwrite}
+   */
+  CompletableFuture<String> start(String pipeline, boolean overwrites);
 }

@@ -1,5 +1,6 @@
 package dev.millrace.http;
 
+import dev.millrace.api.HealthInfo;
 import dev.millrace.api.InstanceInfo;
 import dev.millrace.api.InterruptionInfo;
 import dev.millrace.api.NoticeInfo;
@@ -33,7 +34,8 @@ final class Views {
    *
    * @param listsCollections whether to list the individual collections
    */
-  static PipelineInfo pipeline(PipelineHandle pipeline, boolean listsCollections) {
+  static PipelineInfo pipeline(
+      PipelineHandle pipeline, boolean listsCollections, Instance instance) {
     PipelineMetrics metrics = pipeline.metrics();
     // Present if the target has not answered for too long.
     Optional<Failure> targetTimeout = pipeline.silence();
@@ -72,7 +74,18 @@ final class Views {
         metrics.saves(),
         Optional.of(CopyViews.of(pipeline, listsCollections)),
         pipeline.audit().map(it -> new AuditViews(it, Instant.now()).summary(listsCollections)),
-        pipeline.views().stream().map(Views::liveView).toList());
+        pipeline.views().stream().map(Views::liveView).toList(),
+        health(pipeline, instance),
+        pipeline
+            .requestedStop()
+            .map(it -> new PipelineInfo.Stop(it.time().toString(), it.isStored())),
+        LagCause.of(pipeline).info());
+  }
+
+  static Optional<HealthInfo> health(PipelineHandle pipeline, Instance instance) {
+    boolean isFollower =
+        instance.cluster().get().filter(it -> it.role() == ClusterView.Role.FOLLOWER).isPresent();
+    return PipelineHealth.of(pipeline, isFollower, Instant.now());
   }
 
   private static PipelineInfo.View liveView(ViewState it) {

@@ -39,7 +39,12 @@ final class WriteGuard {
                     ::formatted)
             .orElse(
                 "the HTTP API is read-only, because no token is configured: set HTTP_TOKEN and restart Millrace");
-    return Optional.of(new ApiResponse(FORBIDDEN, "MR-HTTP-READ-ONLY", message));
+    boolean isWrong = generated.isPresent() && context.header("Authorization") != null;
+    return Optional.of(
+        new ApiResponse(
+            FORBIDDEN,
+            "MR-HTTP-READ-ONLY",
+            isWrong ? "the token is wrong, and " + message : message));
   }
 
   /**

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 /** Measures and shortens text in the columns of a terminal. */
 public final class TerminalText {
   private static final Pattern CONTROL = Pattern.compile("\\p{Cc}");
+  private static final Pattern CONTROL_IN_LINES = Pattern.compile("(?!\\r?\\n|\\t)\\p{Cc}");
   private static final Pattern GRAPHEME = Pattern.compile("\\X");
   private static final int EMOJI_SELECTOR = 0xFE0F;
 
@@ -15,6 +16,11 @@ public final class TerminalText {
   /** Replaces control characters, with which a collection's name could move the cursor. */
   public static String printable(String text) {
     return CONTROL.matcher(text).replaceAll("?");
+  }
+
+  /** As {@link #printable}, for a whole message, which keeps its line breaks and tabs. */
+  public static String printableLines(String text) {
+    return CONTROL_IN_LINES.matcher(text).replaceAll("?");
   }
 
   public static int width(String text) {

@@ -394,6 +394,11 @@ public final class Wiring {
 
   /** Returns a probe for each kind of server in use. It passes if all such servers answer. */
   public Map<String, Probe> probes() {
+    return probes(Set.of());
+  }
+
+  /** As {@link #probes()}, without the targets of these pipelines. */
+  public Map<String, Probe> probes(Set<String> stopped) {
     Set<Secret> deployments = new LinkedHashSet<>();
     Map<String, List<Probe>> byKind = new LinkedHashMap<>();
     for (PipelineConfig pipeline : config.pipelines()) {
@@ -404,9 +409,11 @@ public final class Wiring {
       }
     }
     for (PipelineConfig pipeline : config.pipelines()) {
-      byKind
-          .computeIfAbsent(pipeline.target().type(), k -> new ArrayList<>())
-          .add(pipeline.target().probe());
+      if (!stopped.contains(pipeline.name())) {
+        byKind
+            .computeIfAbsent(pipeline.target().type(), k -> new ArrayList<>())
+            .add(pipeline.target().probe());
+      }
     }
     Map<String, Probe> probes = new LinkedHashMap<>();
     byKind.forEach((kind, all) -> probes.put(kind, Probe.all(all)));

@@ -132,7 +132,7 @@ paths:
         default: {$ref: "#/components/responses/refused"}
   /api/pipelines:
     get:
-      summary: State, lag, position, snapshot progress and live views of each pipeline
+      summary: State, verdict, lag, position, snapshot progress and live views of each pipeline
       parameters:
         - {name: collections, in: query, schema: {enum: [none]}, description: "leaves the list of collections out"}
       responses:
@@ -240,6 +240,25 @@ paths:
     post:
       summary: Compares all documents with the target in the background
       security: [{token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/done"}
+        "202": {$ref: "#/components/responses/accepted"}
+        default: {$ref: "#/components/responses/refused"}
+  /api/pipelines/{name}/stop:
+    parameters: [{$ref: "#/components/parameters/pipeline"}]
+    post:
+      summary: Stops the pipeline until a start, and stores that
+      security: [{token: []}]
+      responses:
+        "200": {$ref: "#/components/responses/done"}
+        "202": {$ref: "#/components/responses/accepted"}
+        default: {$ref: "#/components/responses/refused"}
+  /api/pipelines/{name}/start:
+    parameters: [{$ref: "#/components/parameters/pipeline"}]
+    post:
+      summary: Starts a stopped pipeline, with the configuration file as it is
+      security: [{token: []}]
+      requestBody: {content: {application/json: {schema: {type: object, properties: {overwrite: {type: boolean, description: "makes the target equal to the source, which DELETES other rows"}}}}}}
       responses:
         "200": {$ref: "#/components/responses/done"}
         "202": {$ref: "#/components/responses/accepted"}

@@ -1,15 +1,16 @@
 // The web page: reads the HTTP API every second. Its parts are the modules in the folder `page`.
 import { get, Poll } from "./page/api.js";
 import { showCluster } from "./page/cluster.js";
-import { $, make, setChildren, setText, setTone } from "./page/dom.js";
+import { $, make, setChildren, setMessage, setText, setTone } from "./page/dom.js";
 import { ago, clock, count, counted } from "./page/format.js";
+import { verdictOf, VERDICTS } from "./page/health.js";
 import { Pipeline } from "./page/pipeline.js";
 
 /** More pipelines than this begin as a list, one line each. */
 const MOST_OPEN = 2;
 
 const STATES = ["stopped", "retrying", "starting", "waiting", "running", "ended"];
-const urgency = p => STATES.indexOf(p.state) * 2 + (p.dead_letters || p.copy.summary.suspended ? 0 : 1);
+const urgency = p => VERDICTS.indexOf(verdictOf(p)) * STATES.length + STATES.indexOf(p.state);
 
 /** By name, in the order of the page. */
 let pipelines = new Map();
@@ -55,6 +56,15 @@ const showInTab = (colour, news) => {
   document.title = (news ? news + " – " : "") + "Millrace";
 };
 
+/** The card of the pipeline with the worst verdict can be far down, so its reason stands at the top too. */
+const showWorst = (all, verdict) => {
+  const node = $("#worst"), p = all.find(it => verdictOf(it) === verdict);
+  node.hidden = !p?.health?.reason || ($("#cluster").hidden && pipelines.keys().next().value === p.name);
+  if (node.hidden) return;
+  setMessage(node, `${p.name} ${verdict.name === "behind" ? "is " : ""}${verdict.label}: ${p.health.reason}`);
+  setTone(node, verdict.tone);
+};
+
 const show = ([all, instance, cluster]) => {
   answeredAt = Date.now();
   $("#silence").hidden = true;
@@ -63,13 +73,10 @@ const show = ([all, instance, cluster]) => {
   $("#instance").title = "Started " + clock(Date.parse(instance.started));
   showCluster(cluster);
   showPipelines(all);
-  const stopped = all.filter(p => p.state === "stopped").length;
-  const late = cluster.role === "follower" ? 0 : all.filter(p => p.state !== "running" && p.state !== "ended").length;
-  const silent = all.filter(p => p.target_silent).length;
-  if (stopped) showInTab("c4192a", stopped + " stopped");
-  else if (late) showInTab("d29922", late + " not running");
-  else if (silent) showInTab("d29922", silent + " waiting for a target");
-  else showInTab("1a7f37", "");
+  const worst = VERDICTS.find(it => all.some(p => verdictOf(p) === it)), n = all.filter(p => verdictOf(p) === worst).length;
+  showWorst(all, worst);
+  if (!worst) showInTab("8792a0", "");
+  else showInTab(worst.colour, worst.name === "well" ? "" : `${n} ${n === 1 ? worst.label : worst.plural}`);
 };
 
 const showSilence = () => {

@@ -128,12 +128,36 @@ class ChangeRoutesTest {
                 new Namespace("shop", "a.b"), List.of(new BsonInt64(7), new BsonString("x"))));
   }
 
-  private void told(String what, String body) throws Exception {
+  private String told(String what, String body) throws Exception {
     HttpResponse<String> done = ask(what, body);
     assertThat(done.statusCode()).as(done.body()).isEqualTo(200);
-    assertThat(done.body())
-        .isEqualTo(
-            "{\"message\":\"request applied and saved; `millrace status` shows the progress\"}");
+    return done.body();
+  }
+
+  @Test
+  void eachAnswerNamesItsEffect() throws Exception {
+    assertThat(told("pause", ""))
+        .contains("none is running", "Changes are still written", "`millrace stop`");
+    assertThat(told("collections", "{\"add\": [\"shop.a\"]}"))
+        .contains("added shop.a:", "`millrace reload` discards");
+
+    pipeline.copy = FakePipeline.someCopied();
+    assertThat(told("pause", "")).doesNotContain("none is running");
+    assertThat(told("snapshot", "{\"collections\": [\"orders\"]}"))
+        .contains("new snapshot of orders", "`millrace resume`");
+    assertThat(told("snapshot", "{\"collections\": [\"users\"]}"))
+        .doesNotContain("`millrace resume`");
+  }
+
+  @Test
+  void aPauseOfThePipelinesNameAdvisesTheStop() throws Exception {
+    pipeline.answer =
+        CompletableFuture.failedFuture(Failure.fatal("MR-COLLECTION-UNKNOWN", "unknown"));
+
+    assertThat(ask("pause", "{\"collections\": [\"%s\"]}".formatted(pipeline.name())).body())
+        .contains("is a pipeline", "`millrace stop`");
+    assertThat(ask("pause", "{\"collections\": [\"other\"]}").body())
+        .doesNotContain("`millrace stop`");
   }
 
   @ParameterizedTest

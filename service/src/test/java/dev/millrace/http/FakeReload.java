@@ -21,4 +21,14 @@ public final class FakeReload implements Reload {
     restarts.add(pipeline);
     return CompletableFuture.completedFuture("restarted " + pipeline);
   }
+
+  @Override
+  public CompletableFuture<String> stop(String pipeline) {
+    return CompletableFuture.completedFuture("stopped " + pipeline);
+  }
+
+  @Override
+  public CompletableFuture<String> start(String pipeline, boolean overwrites) {
+    return CompletableFuture.completedFuture((overwrites ? "overwrote " : "started ") + pipeline);
+  }
 }

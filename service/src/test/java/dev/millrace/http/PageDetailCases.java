@@ -55,7 +55,7 @@ abstract class PageDetailCases extends PageFixture {
     browser.open(listener.url());
     sees("7 notices");
     assertThat(browser.run("document.querySelector('.body').innerText").asString())
-        .startsWith("Delivered")
+        .startsWith("queries miss 70 values")
         .doesNotContain("--retype");
     browser.click("7 notices Columns lack 70 values");
     sees("--retype");
@@ -93,7 +93,7 @@ abstract class PageDetailCases extends PageFixture {
     browser.type("script");
     sees("1 found");
     assertThat(column(0)).containsExactly("shop." + EVIL);
-    assertThat(browser.run("document.title").asString()).isEqualTo("Millrace");
+    assertThat(browser.run("document.title").asString()).isEqualTo("1 behind – Millrace");
   }
 
   @Test
@@ -121,7 +121,7 @@ abstract class PageDetailCases extends PageFixture {
     browser.click("New snapshot of shop.users");
     sees("DELETED");
     confirmWithToken(TOKEN, "New snapshot");
-    sees("New snapshot of shop.users: request applied");
+    sees("New snapshot of shop.users: requested a new snapshot");
     assertThat(shop.asked).containsExactly(new CopyRequest.Again(List.of("shop.users"), false));
   }
 

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import dev.millrace.config.HttpConfig;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.internal.time.Activity;
 import dev.millrace.model.CollectionCopy.Status;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
@@ -58,7 +59,7 @@ abstract class PageStateCases extends PageFixture {
       browser.run("sessionStorage.setItem('millrace-token', 'of-the-last-start')");
       browser.click("Restart: pipeline shop");
       browser.click("Restart");
-      sees("Restart: the HTTP API is read-only without the token");
+      sees("Restart: the token is wrong");
       browser.click("Restart: pipeline shop");
       sees("the content of " + file);
       confirmWithToken(Files.readString(file).strip(), "Restart");
@@ -99,7 +100,7 @@ abstract class PageStateCases extends PageFixture {
     browser.open(listener.url());
     sees("the oplog begins at 2 Jan 2020, 13:20, see --at 2020-01-02T07:50:56Z");
     sees("What to do: ");
-    assertThat(browser.run("document.title").asString()).isEqualTo("1 stopped – Millrace");
+    assertThat(browser.run("document.title").asString()).isEqualTo("1 needs you – Millrace");
     browser.click("Restart: pipeline shop");
     sees("Other pipelines continue.");
     confirmWithToken("wrong", "Restart");
@@ -114,12 +115,60 @@ abstract class PageStateCases extends PageFixture {
   }
 
   @Test
+  void aPipelineIsStoppedAndStartedWithItsButtons() {
+    browser.open(listener.url());
+    sees("New snapshot");
+    browser.click("Stop: pipeline shop");
+    sees("writes nothing more");
+    confirmWithToken(TOKEN, "Stop");
+    seesBeside("Stop: pipeline shop", "result good: Stop: stopped shop");
+
+    shop.stopOnRequest();
+    sees("stopped on request at 2 Jan 2020");
+    browser.click("Start: pipeline shop");
+    browser.click("Start");
+    seesBeside("Start: pipeline shop", "result good: Start: started shop");
+  }
+
+  @Test
+  void theBadgeAndTheIconShowTheVerdictAndAPhoneShowsItsReasonAtOnce() {
+    browser.width(390);
+    browser.open(listener.url());
+    seesVerdict("well", "1a7f37");
+
+    other.lagSeconds = 53;
+    other.activityShares = Map.of(Activity.WRITING, 0.97, Activity.READING, 0.03);
+    seesVerdict("behind", "d29922");
+    sees("Recent time: 97% waiting for the target");
+
+    other.copy = FakePipeline.oneSuspended();
+    seesVerdict("needs you", "c4192a");
+    sees("a trigger fails");
+    sees("analytics needs you: shop.users is suspended");
+    assertThat(
+            browser.run("document.querySelector('#worst').getBoundingClientRect().bottom").asInt())
+        .isBetween(1, 600);
+  }
+
+  private void seesVerdict(String badge, String iconColour) {
+    await()
+        .untilAsserted(() -> {
+          assertThat(
+                  browser.texts(
+                      "[...document.querySelectorAll('.verdict')].map(it => it.innerText)"))
+              .contains(badge);
+          assertThat(browser.run("document.querySelector('link[rel=icon]').href").asString())
+              .contains(iconColour);
+        });
+  }
+
+  @Test
   void aSilentTargetShowsAlthoughItsPipelineRuns() {
     shop.silence = Optional.of(new Failure.Transient("MR-SINK-SILENT", "no answer for 21 s"));
     browser.open(listener.url());
     sees("no answer for 21 s");
     sees("What to do: ");
-    assertThat(browser.run("document.title").asString()).startsWith("1 waiting for a target");
+    assertThat(browser.run("document.title").asString()).startsWith("1 behind");
 
     shop.silence = Optional.empty();
     await().until(() -> browser.run("document.title").asString().equals("Millrace"));

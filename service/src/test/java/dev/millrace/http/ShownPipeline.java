@@ -10,6 +10,8 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.engine.internal.pipeline.RequestedStop;
+import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -40,6 +42,12 @@ final class ShownPipeline implements PipelineHandle {
   final List<CopyRequest> asked = new CopyOnWriteArrayList<>();
   volatile Predicate<DeadLetter> accepts = any -> true;
 
+  volatile long lagSeconds;
+  volatile long historyLeftSeconds = -1;
+  volatile Map<Activity, Double> activityShares = Map.of();
+  volatile Map<Namespace, Double> tableShares = Map.of();
+  private volatile Optional<RequestedStop> stop = Optional.empty();
+
   ShownPipeline(String name) {
     config = FakePipeline.config(name, List.of());
   }
@@ -49,6 +57,36 @@ final class ShownPipeline implements PipelineHandle {
     Field field = PipelineMetrics.class.getDeclaredField("recorder");
     field.setAccessible(true);
     return (MetricsRecorder) field.get(metrics);
+  }
+
+  void stopOnRequest() {
+    stop = Optional.of(new RequestedStop(Instant.parse("2020-01-02T07:50:56Z"), Optional.empty()));
+    state = new PipelineState.Ended();
+  }
+
+  @Override
+  public Optional<RequestedStop> requestedStop() {
+    return stop;
+  }
+
+  @Override
+  public long streamLagSeconds() {
+    return lagSeconds;
+  }
+
+  @Override
+  public long historyLeftSeconds() {
+    return historyLeftSeconds;
+  }
+
+  @Override
+  public Map<Activity, Double> activityShares() {
+    return activityShares;
+  }
+
+  @Override
+  public Map<Namespace, Double> tableShares() {
+    return tableShares;
   }
 
   @Override

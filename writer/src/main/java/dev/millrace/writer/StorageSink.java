@@ -16,6 +16,7 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.table.MissingTables;
 import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableParcel;
@@ -48,7 +49,7 @@ import org.jspecify.annotations.Nullable;
  * prevent it, by making the requests of earlier connections fail: see {@link
  * TableStorage#takeOver}.
  */
-final class StorageSink extends TableWriter {
+final class StorageSink extends TableWriter implements TimedSink {
   private final TableStorage storage;
   private final TableOptions options;
   private final String pipeline;
@@ -250,5 +251,10 @@ final class StorageSink extends TableWriter {
   protected void disconnect() {
     storage.close();
     thread.close();
+  }
+
+  @Override
+  public Map<Namespace, Double> tableShares() {
+    return tables.times.shares();
   }
 }

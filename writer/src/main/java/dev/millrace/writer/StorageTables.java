@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.internal.time.RecentTimes;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Failure;
@@ -50,6 +51,9 @@ import org.jspecify.annotations.Nullable;
  * the storage must run on the sink's writing thread.
  */
 final class StorageTables implements Tables<RuntimeException> {
+  /** How long the writes to each table take. Any thread may read it. */
+  final RecentTimes<Namespace> times = new RecentTimes<>(System::nanoTime);
+
   private final StorageCalls calls;
   private final TableOptions options;
 
@@ -198,7 +202,9 @@ final class StorageTables implements Tables<RuntimeException> {
       writes.add(() -> {
         try {
           if (!suspensions.skips(name) && errors.values().stream().allMatch(Blame::isAssigned)) {
+            long began = System.nanoTime();
             LogContext.runFor(name, () -> write(name, step));
+            times.add(name, System.nanoTime() - began);
           }
         } catch (RuntimeException e) {
           errors.put(name, e);

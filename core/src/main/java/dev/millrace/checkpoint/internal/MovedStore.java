@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Both stores count the same terms, so such a process and this one fence each other.
  */
 public record MovedStore(AdoptingStore target, CheckpointStore file)
-    implements CheckpointStore, AuditStore {
+    implements StoredStop.Keeper, AuditStore {
   /**
    * Returns the newer state. But if the two follow different collections, the file's checkpoint
    * counts: commands with different settings have a file each, and can share a pipeline's name.

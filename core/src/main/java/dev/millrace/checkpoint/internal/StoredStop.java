@@ -18,12 +18,17 @@ import java.util.Optional;
  */
 public record StoredStop(Instant time) {
   /** The code of the error with which a store refuses a start. */
-  public static final String CODE = "MR-STOP-STORED";
+  private static final String CODE = "MR-STOP-STORED";
 
   private static final String PREFIX = "stopped on request at ";
 
   /** A store whose {@code begin} calls {@link #refuseStart} before it raises the term. */
-  public interface Keeper extends CheckpointStore {}
+  public interface Keeper extends CheckpointStore {
+    /** Whether the store can answer while the target is down. */
+    default boolean isApartFromTarget() {
+      return false;
+    }
+  }
 
   /** The owner with which {@link CheckpointStore#begin} stores this stop. */
   public Owner asOwner() {
@@ -54,6 +59,10 @@ public record StoredStop(Instant time) {
     if (stop.isPresent() && of(next).isEmpty()) {
       throw stop.get().refusal();
     }
+  }
+
+  public static boolean isRefusal(MillraceException error) {
+    return error.failure().code().equals(CODE);
   }
 
   public MillraceException refusal() {

@@ -19,6 +19,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.checkpoint.internal.CheckpointUpdate;
 import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.advice.Messages;
@@ -62,7 +63,7 @@ import org.jspecify.annotations.Nullable;
  * ObjectId, value: token}}. A pipeline without a position resumes from their newest token.
  */
 @Unlisted
-public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
+public final class MongoCheckpointStore implements CheckpointStore, AuditStore, StoredStop.Keeper {
   /** The timeout keeps a missing majority from blocking the thread for ever. */
   private static final WriteConcern MAJORITY =
       WriteConcern.MAJORITY.withWTimeout(10, TimeUnit.SECONDS);
@@ -187,6 +188,12 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
     }
   }
 
+  @Override
+  @Internal
+  public boolean isApartFromTarget() {
+    return inSource;
+  }
+
   private Begun beginOnce(Owner owner) {
     BsonDocument before = newest();
     if (before != null
@@ -195,6 +202,7 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore {
       // unsupported format, before anything is changed.
       checkpointIn(new BsonDocument("checkpoint", before));
     }
+    StoredStop.refuseStart(before == null ? Optional.empty() : ownerIn(before), owner);
     WritingSession.end(client, before);
     BsonValue last = before == null ? null : before.get("term");
     BsonDocument raise =

@@ -1,17 +1,19 @@
 package dev.millrace.deadletters.internal;
 
 import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.model.Namespace;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
 
 /**
- * Decides when dead letters are stored, moved and deleted, and counts them. A subclass supplies the
- * storage. A document has at most one dead letter, and only while the target lacks its newest
- * state. Collections without dead letters cost no request.
+ * Decides when dead letters are stored, moved and deleted, and counts and logs them. A subclass
+ * supplies the storage. A document has at most one dead letter, and only while the target lacks its
+ * newest state. Collections without dead letters cost no request.
  *
  * <p>A target reports the events of a batch, calls {@link #prepareCommit} in the batch's
  * transaction, and then {@link #committed} or {@link #rolledBack}. Any thread may call {@link
@@ -27,6 +29,11 @@ public abstract class DeadLetterRules<T, E extends Exception> {
   private Map<Namespace, Long> counts = new HashMap<>();
 
   private boolean areCountsStale;
+
+  private final DeadLetterLog log = new DeadLetterLog(System::nanoTime);
+
+  /** The new dead letters of the open transaction. A repeated attempt adds none twice. */
+  private final Map<DeadLetterId, DeadLetter> unlogged = new LinkedHashMap<>();
 
   /** Counts the dead letters of each collection that has any. */
   protected abstract Map<Namespace, Long> countStored(T transaction) throws E;
@@ -86,6 +93,7 @@ public abstract class DeadLetterRules<T, E extends Exception> {
     if (!others.isEmpty()) {
       put(transaction, others);
       others.forEach(deadLetter -> changed(deadLetter.namespace()));
+      others.forEach(it -> unlogged.put(it.address(), it.withoutDocument()));
     }
   }
 
@@ -164,10 +172,13 @@ public abstract class DeadLetterRules<T, E extends Exception> {
 
   public final void committed() {
     committedCounts = Map.copyOf(counts);
+    log.stored(List.copyOf(unlogged.values()));
+    unlogged.clear();
   }
 
   public final void rolledBack() {
     counts = new HashMap<>(committedCounts);
+    unlogged.clear();
     areCountsStale = false;
   }
 

@@ -45,13 +45,15 @@ public final class OwnerMessages {
           case PRIVATE_FIELDS ->
               owners.stream().allMatch(it -> it.rules().isComplete())
                   ? "whose private fields this pipeline would show. If they must stay hidden, add them to `source.private`"
-                  : "which has other settings for its rows, and may hide private fields. To let Millrace compare them, start and stop it once with this release";
+                  : "which has other settings for its rows, and may hide private fields. To let Millrace compare them, run it once with this release";
           case OTHER_FILTER ->
               "whose rows this pipeline's filter may leave out, so a stop of that pipeline does not hand the table over";
           case MAY_RESTART ->
               "which has stopped, but may only be restarting. The table passes in about 15 s, unless that pipeline returns";
           case RUNNING ->
-              "which has not stopped. If this pipeline replaces it, stop it. If it was killed or could not reach the target, start and stop it again";
+              owners.stream().anyMatch(Writer::isStoppedOnRequest)
+                  ? "which is stopped on request, and keeps its tables. If this pipeline replaces it, delete it from its file and reload, or use the command `remove` on it"
+                  : "which has not stopped. If this pipeline replaces it, end its process, or delete it from its file and reload. If it was killed or could not reach the target, start and end its process again";
         };
     return "the table belongs to %s, %s. To keep both, give this pipeline %s, or exclude the collection. To take the table over %s, add --overwrite to `run` or `copy` once"
         .formatted(

@@ -182,6 +182,11 @@ public final class Ownership {
     store.release(self);
   }
 
+  /** Records a stop on request, during which no successor may follow. */
+  public void keepTables() {
+    store.amend(self.run(), self.stoppedOnRequest());
+  }
+
   /**
    * Whether a foreign table looks like that of this pipeline under an earlier name. If its
    * collection was dropped in between, only this pipeline can still report the rows that are left

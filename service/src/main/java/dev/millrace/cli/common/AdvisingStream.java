@@ -1,10 +1,14 @@
 package dev.millrace.cli.common;
 
+import dev.millrace.progress.TerminalText;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
 
-/** Completes the {@link Advice} in each text that it prints. Bytes pass unchanged. */
+/**
+ * Completes the {@link Advice} in each text that it prints, and replaces the control characters
+ * that names can bring. Bytes pass unchanged.
+ */
 @SuppressWarnings("AnnotateFormatMethod") // It overrides the methods of PrintStream.
 final class AdvisingStream extends PrintStream {
 
@@ -19,12 +23,12 @@ final class AdvisingStream extends PrintStream {
 
   @Override
   public void print(String text) {
-    stream.print(advice.complete(String.valueOf(text)));
+    stream.print(shown(String.valueOf(text)));
   }
 
   @Override
   public void println(String line) {
-    stream.println(advice.complete(String.valueOf(line)));
+    stream.println(shown(String.valueOf(line)));
   }
 
   @Override
@@ -46,6 +50,10 @@ final class AdvisingStream extends PrintStream {
 
   /** Prints a line whose layout depends on the length of the completed commands. */
   void printLaidOut(String line, UnaryOperator<String> layout) {
-    stream.println(layout.apply(advice.complete(line)));
+    stream.println(layout.apply(shown(line)));
+  }
+
+  private String shown(String text) {
+    return TerminalText.printableLines(advice.complete(text));
   }
 }

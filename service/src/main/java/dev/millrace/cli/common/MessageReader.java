@@ -23,7 +23,7 @@ final class MessageReader {
 
   /** The commands that need a configuration file, or the addresses of source and target. */
   private static final String COMMANDS =
-      "copy|init|run|check|status|verify|collections|snapshot|rebuild|pause|resume|reload|restart|cutover|position|deadletters|tables|cluster";
+      "copy|init|run|check|status|verify|collections|snapshot|rebuild|pause|resume|reload|restart|stop|start|cutover|position|deadletters|tables|cluster";
 
   /** A command in backticks, unless it asks for help or has placeholders for addresses. */
   private static final Pattern COMMAND =

@@ -4,6 +4,7 @@ import dev.millrace.api.ApiRequest;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.PipelineOption;
+import java.io.File;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 
@@ -15,7 +16,7 @@ abstract class CollectionsRequestCommand extends RequestCommand {
       description = {
         "Collections, named as in the configuration: `users`, or `shop.users` if the pipeline replicates all databases. Default: all."
       })
-  List<String> names = List.of();
+  private List<String> names = List.of();
 
   CollectionsRequestCommand(Console console, String action) {
     super(console, action, new ConfigFileOptions(), new PipelineOption.One());
@@ -23,6 +24,16 @@ abstract class CollectionsRequestCommand extends RequestCommand {
 
   @Override
   ApiRequest body() {
-    return new ApiRequest.PauseOrResume(withoutAddresses(names));
+    return new ApiRequest.PauseOrResume(collections());
+  }
+
+  /**
+   * Takes the configuration file from the arguments. A collection can be named like one that does
+   * not exist.
+   */
+  List<String> collections() {
+    return withoutAddresses(names).stream()
+        .filter(it -> !new File(it).isFile() || !options.takeFileFrom(List.of(it)).isEmpty())
+        .toList();
   }
 }

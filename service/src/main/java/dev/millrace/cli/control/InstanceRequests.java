@@ -58,6 +58,12 @@ public final class InstanceRequests implements AutoCloseable {
         config, find(InstanceSearch.toApply(config), List.of(), options), console);
   }
 
+  /** As {@link #about}, but also accepts a pipeline whose source or target was edited. */
+  static InstanceRequests toStop(MillraceConfig config, Console console) {
+    return new InstanceRequests(
+        config, Optional.of(InstanceSearch.of(config).atPort().require(List.of())), console);
+  }
+
   private static Optional<RunningInstance> find(
       InstanceSearch search, List<String> pipelines, ConfigFileOptions options) {
     return options.hasAddresses()

@@ -8,7 +8,7 @@ import picocli.CommandLine.Command;
     name = "pause",
     description = {
       "Pauses the snapshot of collections; streaming continues.",
-      "The next commit point waits until you run `millrace resume`."
+      "The next commit point waits until you run `millrace resume`. To stop all writes, use `millrace stop`."
     },
     exitCodeList = {
       ExitCode.HELP_OK,

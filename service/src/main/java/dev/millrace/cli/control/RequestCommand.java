@@ -27,7 +27,7 @@ public abstract class RequestCommand implements Callable<Integer> {
 
   private final Console console;
   private final String action;
-  @Mixin private final ConfigFileOptions options;
+  @Mixin final ConfigFileOptions options;
   @Mixin private final PipelineOption pipelineOption;
 
   /**

@@ -47,7 +47,7 @@ public final class SnapshotCommand extends CollectionsRequestCommand {
 
   @Override
   ApiRequest body() {
-    return new ApiRequest.Snapshot(withoutAddresses(names), keepsRows);
+    return new ApiRequest.Snapshot(collections(), keepsRows);
   }
 
   @Override

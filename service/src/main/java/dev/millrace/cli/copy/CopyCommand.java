@@ -223,7 +223,7 @@ public final class CopyCommand implements Callable<Integer> {
 
   /** Takes a free port, so that a copy neither needs nor blocks that of {@code millrace run}. */
   private static RunningProgram start(MillraceConfig config) {
-    return RunningProgram.start(
+    return RunningProgram.startJob(
         config.alone(new HttpConfig(HttpConfig.LOOPBACK, 0)).withoutWarnings());
   }
 

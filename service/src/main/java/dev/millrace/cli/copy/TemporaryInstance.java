@@ -2,6 +2,7 @@ package dev.millrace.cli.copy;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -106,7 +107,7 @@ public final class TemporaryInstance implements LocalPipeline {
     OutOfMemoryExit.useExitCode(ExitCode.OUT_OF_MEMORY);
     TemporaryInstance started =
         new TemporaryInstance(
-            RunningProgram.start(
+            RunningProgram.startJob(
                 config
                     .with(List.of(untilClosed(pipeline)))
                     .alone(new HttpConfig(HttpConfig.LOOPBACK, 0))
@@ -150,6 +151,10 @@ public final class TemporaryInstance implements LocalPipeline {
           store
               .read()
               .orElseThrow(() -> notStarted("it never ran. Run `millrace copy` first", pipeline));
+      StoredStop.in(stored)
+          .ifPresent(it -> {
+            throw it.refusal();
+          });
       Optional<Checkpoint> last = stored.checkpoint().filter(it -> !it.scope().isEmpty());
       if (last.isPresent()
           && !last.get().scope().equals(wiring.scope(pipeline, last.get().copy().edits()))) {

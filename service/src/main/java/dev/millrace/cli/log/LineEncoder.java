@@ -8,6 +8,7 @@ import ch.qos.logback.core.encoder.EncoderBase;
 import dev.millrace.config.LogConfig.Format;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.progress.TerminalText;
 import java.nio.charset.StandardCharsets;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -73,7 +74,7 @@ public final class LineEncoder extends EncoderBase<ILoggingEvent> {
         .append(' ')
         .append("%-5s".formatted(event.getLevel()))
         .append(' ')
-        .append(flat(advice.apply(message)).strip());
+        .append(TerminalText.printableLines(flat(advice.apply(message)).strip()));
     IThrowableProxy thrown = event.getThrowableProxy();
     if (thrown != null) {
       line.append(" | ").append(flat(ThrowableProxyUtil.asString(thrown)));

@@ -18,7 +18,7 @@ import picocli.CommandLine.Command;
     },
     footer = {
       "",
-      "Stop the pipeline before you change its position.",
+      "Stop the pipeline with `millrace stop` before you change its position.",
       "",
       "Example:",
       "  ./millrace position show millrace.yaml"

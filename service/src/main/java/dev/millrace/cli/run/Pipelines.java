@@ -12,6 +12,7 @@ import dev.millrace.http.PipelineHandle;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.CollectionCopy;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.wiring.Wiring;
@@ -28,8 +29,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
@@ -50,7 +51,8 @@ final class Pipelines implements Reloader.PipelineControl {
   private final Owner owner;
   private final MemoryBudget budget;
   private final Map<String, MemoryShare> shares = new HashMap<>();
-  private final Consumer<List<PipelineConfig>> whenChanged;
+  private final boolean acceptsStops;
+  private final BiConsumer<List<PipelineConfig>, Set<String>> whenChanged;
   private final List<Supervisor> supervisors = new CopyOnWriteArrayList<>();
   private final List<PipelineHandle> handles = new CopyOnWriteArrayList<>();
   private final Map<String, WiredPipeline> wired = new ConcurrentHashMap<>();
@@ -64,13 +66,15 @@ final class Pipelines implements Reloader.PipelineControl {
 
   /**
    * @param whenChanged receives all configurations after pipelines were added, removed or
-   *     restarted, or got other logins
+   *     restarted, or got other logins; and the names of those that are stopped on request
    */
   Pipelines(
       Leadership leadership,
       Owner owner,
       MemoryBudget budget,
-      Consumer<List<PipelineConfig>> whenChanged) {
+      boolean acceptsStops,
+      BiConsumer<List<PipelineConfig>, Set<String>> whenChanged) {
+    this.acceptsStops = acceptsStops;
     this.leadership = leadership;
     this.owner = owner;
     this.budget = budget;
@@ -126,7 +130,46 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   @Override
-  public synchronized CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring) {
+  public String stopOnRequest(String name) {
+    WiredPipeline running =
+        wired(name)
+            .orElseThrow(() -> Failure.fatal("MR-PIPELINE", "there is no pipeline named " + name));
+    running.supervisor().requestStop();
+    try {
+      stop(List.of(name));
+      // The successor stays at rest, and watches the oplog.
+      start(running.inUse(), running.wiring());
+    } finally {
+      changed();
+    }
+    Supervisor resting = find(name).orElseThrow();
+    return ReloadAnswers.stopped(name, resting.storeStop(), resting.metrics().historyLeftSeconds());
+  }
+
+  @Override
+  public boolean isStoppedOnRequest(String name) {
+    return find(name).flatMap(Supervisor::requestedStop).isPresent();
+  }
+
+  @Override
+  public Optional<PipelineState> state(String name) {
+    return find(name).map(Supervisor::state);
+  }
+
+  @Override
+  public CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring) {
+    return start(config, wiring, false);
+  }
+
+  @Override
+  public CompletableFuture<PipelineState> startOnRequest(
+      PipelineConfig config, Wiring wiring, boolean overwrites) {
+    find(config.name()).ifPresent(Supervisor::requestStart);
+    return start(config, wiring, overwrites);
+  }
+
+  private synchronized CompletableFuture<PipelineState> start(
+      PipelineConfig config, Wiring wiring, boolean overwrites) {
     if (closed) {
       throw Failure.transientFailure("MR-NOT-RUNNING", "Millrace is stopping", null);
     }
@@ -142,6 +185,7 @@ final class Pipelines implements Reloader.PipelineControl {
             wiring,
             limiter(config),
             share,
+            overwrites,
             plan ->
                 before
                     .map(one -> one.successor(plan))
@@ -149,6 +193,9 @@ final class Pipelines implements Reloader.PipelineControl {
             this::publishConfigs);
     wired.put(name, pipeline);
     Supervisor next = pipeline.supervisor();
+    if (acceptsStops) {
+      next.acceptStops(this::publishConfigs);
+    }
     PipelineHandle handle = pipeline.handle();
     if (before.isPresent()) {
       int at = supervisors.indexOf(before.get());
@@ -212,7 +259,13 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   @Override
-  public synchronized void remove(String name) {
+  public Optional<String> remove(String name) {
+    Optional<String> error = find(name).flatMap(Supervisor::abandonStop);
+    forget(name);
+    return error;
+  }
+
+  private synchronized void forget(String name) {
     wired.remove(name);
     limiters.remove(name);
     supervisors.removeIf(one -> one.name().equals(name));
@@ -238,7 +291,12 @@ final class Pipelines implements Reloader.PipelineControl {
 
   private synchronized void publishConfigs() {
     if (!closed) {
-      whenChanged.accept(configs());
+      whenChanged.accept(
+          configs(),
+          supervisors.stream()
+              .map(Supervisor::name)
+              .filter(this::isStoppedOnRequest)
+              .collect(Collectors.toSet()));
     }
   }
 
@@ -264,9 +322,8 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   @Override
-  public boolean isEdited(String name) {
-    CopyView copy = find(name).map(Supervisor::copy).orElse(CopyView.NONE);
-    return !copy.edits().added().isEmpty() || !copy.edits().removed().isEmpty();
+  public CopyState.Edits edits(String name) {
+    return find(name).map(Supervisor::copy).orElse(CopyView.NONE).edits();
   }
 
   @Override

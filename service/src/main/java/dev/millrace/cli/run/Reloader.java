@@ -1,5 +1,7 @@
 package dev.millrace.cli.run;
 
+import static dev.millrace.cli.run.ReloadAnswers.stateSuffix;
+
 import dev.millrace.config.ClusterConfig;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
@@ -7,7 +9,9 @@ import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.http.Reload;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
@@ -25,9 +29,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -80,20 +86,35 @@ final class Reloader implements Reload {
      */
     CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring);
 
+    /** As {@link #start}, but ends a stop on request, which {@link #start} leaves in force. */
+    CompletableFuture<PipelineState> startOnRequest(
+        PipelineConfig config, Wiring wiring, boolean overwrites);
+
+    /** Does the work of {@link Reload#stop}, and returns its answer. */
+    String stopOnRequest(String name);
+
+    boolean isStoppedOnRequest(String name);
+
+    Optional<PipelineState> state(String name);
+
     /** Applies the scan limit of these settings to the running pipeline. */
     void limit(PipelineConfig config);
 
     /** The settings that a pipeline runs with. Its logins may be newer than the last reload. */
     Optional<PipelineConfig> inUse(String name);
 
-    /** Removes a stopped pipeline. */
-    void remove(String name);
+    /**
+     * Removes a stopped pipeline, and ends its stop on request.
+     *
+     * @return why that end could not be stored; empty if it was
+     */
+    Optional<String> remove(String name);
 
     /** Signals that all stops and starts of this reload are done. */
     void changed();
 
-    /** Whether a command has added collections to the running pipeline, or removed some. */
-    boolean isEdited(String name);
+    /** The collections that commands have added to the running pipeline, or removed from it. */
+    CopyState.Edits edits(String name);
 
     CompletableFuture<Void> request(String name, CopyRequest request);
   }
@@ -148,7 +169,39 @@ final class Reloader implements Reload {
   }
 
   @Override
+  public CompletableFuture<String> stop(String name) {
+    return onReloadThread(() -> {
+      String answer = control.stopOnRequest(name);
+      LogContext.ofPipeline(name, () -> LOG.info("{}", answer)).run();
+      return CompletableFuture.completedFuture(answer);
+    });
+  }
+
+  @Override
+  public CompletableFuture<String> start(String name, boolean overwrites) {
+    return onReloadThread(() ->
+        switch (control.state(name).orElse(null)) {
+          case PipelineState.Waiting any ->
+              throw Failure.transientFailure(
+                  "MR-NOT-RUNNING",
+                  "this instance is not the leader: send the request to the leader, which `millrace cluster status` names",
+                  null);
+          case PipelineState.Running any when !overwrites ->
+              CompletableFuture.completedFuture(
+                  "pipeline %s is running already; nothing has changed".formatted(name));
+          case null, default ->
+              startAgain(name, overwrites)
+                  .thenApply(it -> ReloadAnswers.started(name, it, overwrites));
+        });
+  }
+
+  @Override
   public CompletableFuture<String> restart(String name) {
+    return startAgain(name, false)
+        .thenApply(it -> "pipeline " + name + " was restarted" + stateSuffix(it));
+  }
+
+  private CompletableFuture<PipelineState> startAgain(String name, boolean overwrites) {
     MillraceConfig next = read();
     PipelineConfig config =
         next.pipelines().stream()
@@ -161,7 +214,12 @@ final class Reloader implements Reload {
                         .formatted(name)));
     return onReloadThread(() -> {
       Map<String, CompletableFuture<PipelineState>> started =
-          replace(next, List.of(config), Set.of());
+          replace(
+                  next,
+                  List.of(config),
+                  Set.of(),
+                  (it, wiring) -> control.startOnRequest(it, wiring, overwrites))
+              .started();
       CompletableFuture<PipelineState> state = started.get(name);
       if (state == null) {
         throw stillStopping(name);
@@ -175,7 +233,7 @@ final class Reloader implements Reload {
             && RefusedLogins.isRefusalOfFileLogin(retrying.failure().code(), config)) {
           throw new MillraceException(retrying.failure(), null);
         }
-        return "pipeline " + name + " was restarted" + stateSuffix(now);
+        return now;
       });
     });
   }
@@ -187,7 +245,7 @@ final class Reloader implements Reload {
         null);
   }
 
-  private CompletableFuture<String> onReloadThread(Supplier<CompletableFuture<String>> work) {
+  private <T> CompletableFuture<T> onReloadThread(Supplier<CompletableFuture<T>> work) {
     return CompletableFuture.supplyAsync(work, thread).thenCompose(Function.identity());
   }
 
@@ -216,8 +274,11 @@ final class Reloader implements Reload {
     Set<String> removed = known.stream().filter(isSelected).collect(Collectors.toSet());
     wanted.forEach(pipeline -> removed.remove(pipeline.name()));
     requireWriters(next, changed, removed);
-    Map<String, CompletableFuture<PipelineState>> started =
-        changed.isEmpty() && removed.isEmpty() ? Map.of() : replace(next, changed, removed);
+    Replaced replaced =
+        changed.isEmpty() && removed.isEmpty()
+            ? new Replaced(Map.of(), List.of())
+            : replace(next, changed, removed, control::start);
+    Map<String, CompletableFuture<PipelineState>> started = replaced.started();
     configuration.applied(next, isSelected);
 
     List<CompletableFuture<String>> results = new ArrayList<>();
@@ -225,7 +286,8 @@ final class Reloader implements Reload {
       String name = pipeline.name();
       if (!changed.contains(pipeline)) {
         String what = applyLimit(pipeline) ? " uses the changed scan_limit" : " has no changes";
-        results.add(undoCollectionEdits(name).thenApply(v -> name + what));
+        results.add(
+            undoCollectionEdits(name).thenApply(undone -> name + what + undone + stopSuffix(name)));
       } else if (!started.containsKey(name)) {
         results.add(CompletableFuture.failedFuture(stillStopping(name)));
       } else {
@@ -236,14 +298,12 @@ final class Reloader implements Reload {
                 .thenCompose(state ->
                     (state instanceof PipelineState.Running
                             ? undoCollectionEdits(name)
-                            : CompletableFuture.<Void>completedFuture(null))
-                        .thenApply(v -> name + what + stateSuffix(state))));
+                            : CompletableFuture.completedFuture(""))
+                        .thenApply(undone ->
+                            name + what + undone + stateSuffix(state) + stopSuffix(name))));
       }
     }
-    removed.stream()
-        .sorted()
-        .map(name -> CompletableFuture.completedFuture(name + " was removed"))
-        .forEach(results::add);
+    replaced.removals().forEach(it -> results.add(CompletableFuture.completedFuture(it)));
     return CompletableFuture.allOf(results.toArray(CompletableFuture<?>[]::new))
         .thenApply(v -> {
           String sentence =
@@ -275,17 +335,21 @@ final class Reloader implements Reload {
     return true;
   }
 
-  /** Undoes {@code collections add} and {@code remove}, so that the file applies again. */
-  private CompletableFuture<Void> undoCollectionEdits(String name) {
-    return control.isEdited(name)
-        ? control.request(name, new CopyRequest.Reload())
-        : CompletableFuture.completedFuture(null);
+  /**
+   * Undoes {@code collections add} and {@code remove}, so that the file applies again. Completes
+   * with the words for the answer.
+   */
+  private CompletableFuture<String> undoCollectionEdits(String name) {
+    CopyState.Edits edits = control.edits(name);
+    return edits.added().isEmpty() && edits.removed().isEmpty()
+        ? CompletableFuture.completedFuture("")
+        : control
+            .request(name, new CopyRequest.Reload())
+            .thenApply(v -> ReloadAnswers.discarded(edits));
   }
 
-  private static String stateSuffix(PipelineState state) {
-    return state instanceof PipelineState.Running || state.detail().isEmpty()
-        ? ""
-        : " and is %s (%s)".formatted(state.name(), state.detail());
+  private String stopSuffix(String name) {
+    return control.isStoppedOnRequest(name) ? " and stays stopped on request" : "";
   }
 
   /**
@@ -304,34 +368,43 @@ final class Reloader implements Reload {
   }
 
   /**
+   * @param started the started pipelines, each with its state after the start
+   * @param removals the answer for each removed pipeline
+   */
+  private record Replaced(
+      Map<String, CompletableFuture<PipelineState>> started, List<String> removals) {}
+
+  /**
    * Stops all affected pipelines before it starts any, because one may take over another's file or
    * table.
-   *
-   * @return the started pipelines, each with its state after the start
    */
-  private Map<String, CompletableFuture<PipelineState>> replace(
-      MillraceConfig next, List<PipelineConfig> changed, Set<String> removed) {
+  private Replaced replace(
+      MillraceConfig next,
+      List<PipelineConfig> changed,
+      Set<String> removed,
+      BiFunction<PipelineConfig, Wiring, CompletableFuture<PipelineState>> start) {
     Set<String> stopping = new HashSet<>(removed);
     changed.forEach(pipeline -> stopping.add(pipeline.name()));
     stopping.retainAll(applied.keySet());
     Map<String, CompletableFuture<PipelineState>> started = new LinkedHashMap<>();
+    List<String> removals = new ArrayList<>();
     try {
       Set<String> stopped = control.stop(stopping);
-      for (String name : removed) {
-        control.remove(name);
+      for (String name : new TreeSet<>(removed)) {
+        removals.add(ReloadAnswers.removed(name, control.remove(name)));
         applied.remove(name);
       }
       Wiring wiring = new Wiring(next);
       for (PipelineConfig pipeline : changed) {
         String name = pipeline.name();
         if (stopped.contains(name) || !applied.containsKey(name)) {
-          started.put(name, control.start(pipeline, wiring));
+          started.put(name, start.apply(pipeline, wiring));
           applied.put(name, new Applied(pipeline, next.own()));
         }
       }
     } finally {
       control.changed();
     }
-    return started;
+    return new Replaced(started, removals);
   }
 }

@@ -85,7 +85,7 @@ public final class RunCommand implements Callable<Integer> {
   @Option(
       names = "--overwrite",
       description =
-          "At this start, accept another or an emptied MongoDB, take over the tables of other pipelines, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster. Default: off.")
+          "At this start, accept another or an emptied MongoDB, take over the tables of other pipelines, and make the tables equal to the source: DELETE the rows whose documents it lacks. Only for one pipeline, outside a cluster; beside a running instance or cluster, use `millrace start --overwrite`. Default: off.")
   private boolean overwrite;
 
   private RunCommand(Console console) {
@@ -126,7 +126,7 @@ public final class RunCommand implements Callable<Integer> {
     // A follower would keep the request until it leads, which can be weeks later.
     if (config.cluster().isPresent()) {
       throw CommandFailure.usage(
-          "--overwrite needs a single instance: stop the cluster, and run this command once without `cluster` in the file, or with RAFT_CLUSTER_SIZE=1");
+          "this --overwrite needs a single instance: start the cluster without it, and then run `millrace start --overwrite`");
     }
     return config.with(List.of(config.pipelines().getFirst().overwriting(Set.of())));
   }

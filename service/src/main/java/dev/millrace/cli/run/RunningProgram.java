@@ -50,6 +50,7 @@ public final class RunningProgram implements AutoCloseable {
   private final Leadership leadership;
   private final Pipelines pipelines;
   private final Optional<Relief> relief;
+  private final HealthProbes probes;
   private final Optional<GeneratedToken> token;
   private final CompletableFuture<ControlServer> server;
   private final CompletableFuture<Void> closed = new CompletableFuture<>();
@@ -61,12 +62,14 @@ public final class RunningProgram implements AutoCloseable {
       Leadership leadership,
       Pipelines pipelines,
       Optional<Relief> relief,
+      HealthProbes probes,
       Optional<GeneratedToken> token,
       CompletableFuture<ControlServer> server) {
     this.listener = listener;
     this.leadership = leadership;
     this.pipelines = pipelines;
     this.relief = relief;
+    this.probes = probes;
     this.token = token;
     this.server = server;
   }
@@ -81,6 +84,14 @@ public final class RunningProgram implements AutoCloseable {
   }
 
   /**
+   * As {@link #start(MillraceConfig)}, for a command that waits for its pipelines. They cannot be
+   * stopped on request.
+   */
+  public static RunningProgram startJob(MillraceConfig config) {
+    return start(config, () -> new ConfigResult.Valid(config), false);
+  }
+
+  /**
    * Starts an instance. The HTTP server loads in the background when the first client connects, so
    * that it does not delay the first change.
    *
@@ -88,6 +99,11 @@ public final class RunningProgram implements AutoCloseable {
    * @throws MillraceException if the port cannot be bound; nothing runs then
    */
   public static RunningProgram start(MillraceConfig config, Supplier<ConfigResult> configReader) {
+    return start(config, configReader, true);
+  }
+
+  private static RunningProgram start(
+      MillraceConfig config, Supplier<ConfigResult> configReader, boolean acceptsStops) {
     Listener listener = Listener.bind(config.http());
     Wiring wiring = new Wiring(config);
     AtomicReference<List<PipelineConfig>> applied = new AtomicReference<>(config.pipelines());
@@ -113,14 +129,17 @@ public final class RunningProgram implements AutoCloseable {
     CompletableFuture<ControlServer> server = new CompletableFuture<>();
     HeapSize.warnIfTooSmall(config.pipelines());
     MemoryBudget budget = MemoryBudget.ofHeap();
+    HealthProbes probes = new HealthProbes(config, leadership);
+    server.thenAccept(probes::serve);
     Pipelines pipelines =
         new Pipelines(
             leadership,
             owner,
             budget,
-            now -> {
+            acceptsStops,
+            (now, stopped) -> {
               applied.set(now);
-              server.thenAccept(it -> it.probe(new Wiring(config.with(inUse.get())).probes()));
+              probes.use(now, stopped);
             });
     pipelines.startAll(config.pipelines(), wiring);
     // The launcher script passes the folder for the token file and the chart data.
@@ -139,10 +158,10 @@ public final class RunningProgram implements AutoCloseable {
     Optional<Relief> relief =
         config.cluster().map(any -> Relief.of(leadership, pipelines.supervisors()));
     RunningProgram program =
-        new RunningProgram(listener, leadership, pipelines, relief, token, server);
+        new RunningProgram(listener, leadership, pipelines, relief, probes, token, server);
     Supplier<ControlServer> http =
         () ->
-            ControlServer.start(listener, instance, pipelines.handles(), wiring.probes(), control);
+            ControlServer.start(listener, instance, pipelines.handles(), probes.current(), control);
     Thread.ofPlatform().name("millrace-http-start").daemon().start(() -> program.serve(http));
     return program;
   }
@@ -247,6 +266,7 @@ public final class RunningProgram implements AutoCloseable {
     stopped.complete(null);
     // Wait for a server that is still starting: its acceptor would spin on a closed port.
     ControlServer up = server.exceptionally(e -> null).join();
+    probes.close();
     if (up != null) {
       up.close();
     }

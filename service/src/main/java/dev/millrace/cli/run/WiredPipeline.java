@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 
 /**
@@ -37,18 +38,27 @@ final class WiredPipeline implements LoginRotation.Rotated {
   private final LoginRotation rotation = new LoginRotation(this);
   private volatile PipelineConfig config;
 
+  /**
+   * @param overwrites whether the first start has the consent of {@code --overwrite}, which the
+   *     settings do not keep
+   */
   WiredPipeline(
       PipelineConfig config,
       Wiring wiring,
       ScanLimiter limiter,
       MemoryShare share,
+      boolean overwrites,
       Function<PipelinePlan, Supervisor> supervising,
       Runnable whenRotated) {
     this.config = config;
     this.wiring = wiring;
     this.whenRotated = whenRotated;
-    this.planner = it -> wiring.plan(it, limiter).within(share);
+    this.planner =
+        it -> wiring.plan(overwrites ? it.overwriting(Set.of()) : it, limiter).within(share);
     this.supervisor = supervising.apply(planner.apply(config));
+    if (overwrites) {
+      supervisor.allowOverwrite();
+    }
     this.audit = SupervisedAudit.of(this::inUse, wiring, limiter, supervisor);
   }
 
@@ -59,6 +69,10 @@ final class WiredPipeline implements LoginRotation.Rotated {
   static boolean canEnd(PipelineConfig pipeline) {
     return pipeline.target().endsWithItsReader()
         || pipeline.copy().snapshot() == CopyPlan.Snapshot.ONLY;
+  }
+
+  Wiring wiring() {
+    return wiring;
   }
 
   Supervisor supervisor() {

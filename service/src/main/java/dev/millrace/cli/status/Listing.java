@@ -76,9 +76,7 @@ final class Listing {
     List<List<String>> table = new ArrayList<>(List.of(headings));
     for (Row row : rows) {
       List<String> cells = new ArrayList<>(row.cells());
-      if (isTerminal) {
-        cells.set(0, TerminalText.printable(cells.getFirst()));
-      }
+      cells.set(0, TerminalText.printable(cells.getFirst()));
       table.add(cells);
     }
     if (!rows.isEmpty()) {

@@ -15,7 +15,7 @@ import java.util.Locale;
  */
 final class SnapshotTable {
   private static final List<String> HEADINGS =
-      List.of("COLLECTION", "SNAPSHOT", "ROWS", "RANGES", "AGE", "DETAIL");
+      List.of("COLLECTION", "SNAPSHOT", "COPIED", "RANGES", "AGE", "DETAIL");
 
   /** What is known of the pipeline. */
   enum Pipeline {
@@ -34,6 +34,18 @@ final class SnapshotTable {
 
   void print(List<SnapshotInfo.Collection> collections) {
     listing.printCollections(shown(HEADINGS), collections.stream().map(this::row).toList());
+    if (collections.stream().anyMatch(SnapshotTable::seemsToLackRows)) {
+      listing
+          .out()
+          .println(
+              "COPIED leaves out the documents that changed during the snapshot: those arrived as changes");
+    }
+  }
+
+  private static boolean seemsToLackRows(SnapshotInfo.Collection one) {
+    return one.status().equals("done")
+        && one.copied() > 0
+        && one.copied() < one.estimated().orElse(0L);
   }
 
   private List<String> shown(List<String> cells) {
@@ -88,6 +100,10 @@ final class SnapshotTable {
   }
 
   private String rows(SnapshotInfo.Collection one) {
+    if (one.suspended()) {
+      // Its table keeps its rows, and no snapshot is running.
+      return "-";
+    }
     long estimated = one.estimated().orElse(-1L);
     return listing.isTerminal() && one.hasPendingSnapshot() && estimated > 0
         ? "%s (%d %%)"

@@ -32,7 +32,7 @@ import tools.jackson.databind.JsonNode;
 @Command(
     name = "status",
     description = {
-      "Shows the state of each pipeline.",
+      "Shows the state of each pipeline, and its verdict: well, behind, or needs you.",
       "If no instance runs this configuration, shows the stored resume positions. With SOURCE TARGET, it then shows how far the copy got."
     },
     exitCodeList = {
@@ -154,7 +154,7 @@ public final class StatusCommand implements Callable<Integer> {
     if (json) {
       addToJson(instance.address(), sent);
     } else {
-      printOverview(live);
+      new Overview(console).print(live);
       // Addresses are no file that the instance could reload.
       SnapshotStatus copies =
           new SnapshotStatus(options.hasAddresses() ? config.with(List.of()) : config, listing);
@@ -195,29 +195,6 @@ public final class StatusCommand implements Callable<Integer> {
       printNames(listing, stored, pipeline);
     }
     return stored.hasAllSnapshots() ? ExitCode.OK : ExitCode.FAILED;
-  }
-
-  private void printOverview(List<PipelineInfo> pipelines) {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("PIPELINE", "STATE", "CHANGES", "LAG", "SAVED", "DETAIL"));
-    for (PipelineInfo pipeline : pipelines) {
-      rows.add(
-          List.of(
-              pipeline.name(),
-              pipeline.state(),
-              Long.toString(pipeline.events()),
-              pipeline.lagSeconds().map(it -> it + " s").orElse("-"),
-              pipeline.savedPositionTime().orElse("-"),
-              pipeline.detail()));
-    }
-    console.advice().about("");
-    Table.print(rows, console.out());
-    for (PipelineInfo pipeline : pipelines) {
-      if (!pipeline.advice().isEmpty()) {
-        console.advice().about(pipeline.name());
-        console.out().println(pipeline.name() + ": what to do: " + pipeline.advice());
-      }
-    }
   }
 
   private static String whyNoLiveStatus(RunningInstance instance, boolean answers) {

@@ -1,9 +1,11 @@
 package dev.millrace.cli.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import dev.millrace.api.PipelineInfo;
 import dev.millrace.api.SnapshotInfo;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.checkpoint.internal.age.TableTime;
 import dev.millrace.cli.common.InstanceSearch;
@@ -28,7 +30,11 @@ import java.util.TreeMap;
  *     pipeline
  */
 record StoredStatus(
-    String name, boolean wasStarted, Optional<String> runningAt, Optional<Checkpoint> checkpoint) {
+    String name,
+    boolean wasStarted,
+    Optional<String> runningAt,
+    Optional<Checkpoint> checkpoint,
+    Optional<StoredStop> stop) {
   static final List<String> HEADINGS = List.of("PIPELINE", "STATE", "SAVED", "POSITION");
 
   static StoredStatus read(PipelineConfig pipeline, MillraceConfig config) {
@@ -40,14 +46,18 @@ record StoredStatus(
           found
               .flatMap(it -> InstanceSearch.of(config).runningOwner(it, pipeline.name()))
               .map(CheckpointStore.Owner::address),
-          found.flatMap(Stored::checkpoint));
+          found.flatMap(Stored::checkpoint),
+          found.flatMap(StoredStop::in));
     }
   }
 
   List<String> row() {
     return List.of(
         name,
-        runningAt.map(address -> "running at " + address).orElse(state().replace('_', ' ')),
+        runningAt
+            .map(address -> "running at " + address)
+            .or(() -> stop.map(any -> "stopped on request"))
+            .orElse(state().replace('_', ' ')),
         time().orElse("-"),
         position().orElse("-"));
   }
@@ -128,7 +138,8 @@ record StoredStatus(
       Optional<String> runningAt,
       Optional<String> savedPosition,
       Optional<String> savedPositionTime,
-      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Copy> copy) {}
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<Copy> copy,
+      @JsonInclude(JsonInclude.Include.NON_ABSENT) Optional<PipelineInfo.Stop> stop) {}
 
   record Copy(List<Age> collections) {
     static Copy of(Checkpoint stored) {
@@ -143,7 +154,14 @@ record StoredStatus(
   record Age(String name, Optional<String> completeUpTo, long ageSeconds) {}
 
   Json json() {
-    return new Json(name, state(), runningAt, position(), time(), checkpoint.map(Copy::of));
+    return new Json(
+        name,
+        state(),
+        runningAt,
+        position(),
+        time(),
+        checkpoint.map(Copy::of),
+        stop.map(it -> new PipelineInfo.Stop(it.time().toString(), true)));
   }
 
   private String state() {

@@ -135,7 +135,7 @@ final class TablesUpgrade implements Callable<Integer> {
         .println(
             options.hasAddresses()
                 ? "Complete. To bring the rows up to date, run `millrace copy`."
-                : "Complete. Start the pipeline again.");
+                : "Complete. Start the pipeline again: after a stop on request, run `millrace start`.");
     return ExitCode.OK;
   }
 

@@ -2,7 +2,7 @@
 import { Actions } from "./actions.js";
 import { get, pipelinePath, Poll, Rates } from "./api.js";
 import { $, button, make, setMessage, setText, setTone } from "./dom.js";
-import { ago, count, counted, duration, orDash, rate } from "./format.js";
+import { ago, count, duration, orDash, rate } from "./format.js";
 import { snapshotWarning } from "./snapshot.js";
 
 const PAGE = 10;
@@ -17,7 +17,7 @@ const snapshotText = (c, speed) => {
   if (c.followed_by.length) return "followed by pipeline " + c.followed_by.join(" and ");
   if (c.suspended) return "the table rejects writes" + reason;
   // A collection that was created later needs no snapshot, so a count of 0 says nothing about its table.
-  if (c.status === "done") return "complete" + (c.copied ? ", " + counted(c.copied, "document") : "") + reason;
+  if (c.status === "done") return "complete" + (c.copied ? ", " + count(c.copied) + " copied" : "") + reason;
   if (c.status !== "pending") return STATUS[c.status] + reason;
   const done = count(c.copied) + (c.estimated ? " of about " + count(c.estimated) : " documents");
   const left = speed >= 1 && c.estimated > c.copied ? duration((c.estimated - c.copied) / speed) + " left" : "";
@@ -27,6 +27,7 @@ const snapshotText = (c, speed) => {
 const showSnapshot = (cell, c, table) => {
   if (!cell.firstChild) cell.append(make("span"), make("progress"));
   const [text, bar] = cell.children, isPending = c.status === "pending";
+  cell.title = c.status === "done" ? "Documents that changed during the snapshot arrived as changes, and do not count as copied" : "";
   cell.colSpan = isLeftOut(c) ? COLUMNS.length - 1 : 1;
   bar.hidden = !isPending || c.suspended;
   bar.value = c.estimated ? Math.min(1, c.copied / c.estimated) : 0;
@@ -134,7 +135,9 @@ export class Collections {
   }
 
   #title() {
-    const { collections = 0, pending, suspended } = this.#summary;
+    const { collections = 0, suspended } = this.#summary;
+    // The API counts a suspended collection as pending too, although no snapshot of it runs.
+    const pending = Math.max(0, this.#summary.pending - suspended);
     const trouble = [
       pending && count(pending) + " with an incomplete snapshot",
       suspended && count(suspended) + " whose table rejects writes"].filter(Boolean).join(", ");

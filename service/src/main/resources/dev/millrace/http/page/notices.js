@@ -3,7 +3,7 @@ import { get, pipelinePath, Poll } from "./api.js";
 import { $, fill, fromTemplate, make, setChildren, setMessage, setText } from "./dom.js";
 import { counted } from "./format.js";
 
-export const noticesInBrief = ({ postponed_changes: postponed, missing_values: missing }) => [
+const noticesInBrief = ({ postponed_changes: postponed, missing_values: missing }) => [
   postponed.length && counted(postponed.length, "table") + " with postponed changes",
   missing.length && "Columns lack " + counted(missing.reduce((sum, it) => sum + it.count, 0), "value")].filter(Boolean).join(". ");
 

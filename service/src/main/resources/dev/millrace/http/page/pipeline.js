@@ -6,17 +6,18 @@ import { Charts } from "./charts.js";
 import { Collections } from "./collections.js";
 import { $, fromTemplate, make, setMessage, setText, setTone } from "./dom.js";
 import { age, bytes, count, counted, duration, orDash, rate, secondsAgo } from "./format.js";
+import { timeText, verdictOf } from "./health.js";
 import { History } from "./history.js";
 import { DeadLetters } from "./letters.js";
-import { Notices, noticesInBrief } from "./notices.js";
+import { Notices } from "./notices.js";
 import { showSnapshot, snapshotOf, snapshotWarning } from "./snapshot.js";
 import { Views, withoutIndex } from "./views.js";
 
-const TONES = { running: "good", stopped: "bad", ended: "quiet" };
-const toneOf = p => p.target_silent ? "warn" : TONES[p.state] ?? "warn";
-const problemOf = p => p.state === "running" && !p.target_silent ? "" : p.detail;
+const toneOf = p => verdictOf(p)?.tone ?? "warn";
 
-const SHORT_OPLOG_SECONDS = 4 * 3600;
+/** A follower has no verdict, and says what it waits for. */
+const problemOf = p => p.health ? p.health.reason : p.detail;
+
 const LONG_LAG_SECONDS = 60;
 
 const FIGURES = [
@@ -27,8 +28,8 @@ const FIGURES = [
   ["Position saved", p => orDash(p.saved_age_seconds, secondsAgo), "When the resume position was last saved"],
   ["Oplog lasts", p => orDash(p.copy.history_left_seconds, duration), "If delivery stops now, MongoDB's oplog contains the resume position for this long"]];
 
-const commitText = ({ time, consistent, reason }) => !time ? "none yet"
-  : consistent ? `${time}. The target contains all changes up to this time.`
+const commitText = ({ time, consistent, reason }, deadLetters) => !time ? "none yet"
+  : consistent ? `${time}. The target contains all changes up to this time${deadLetters ? ", except " + counted(deadLetters, "dead letter") : ""}.`
   : `${time}. The target is not consistent${reason ? ": " + reason : ""}.`;
 
 const verificationTone = v => v.state === "failed" ? "bad" : v.state !== "done" ? "quiet" : v.equal ? "good" : v.differences ? "bad" : "warn";
@@ -60,9 +61,13 @@ class Body {
     const actions = new Actions(this.#at(".actions"), { ended: () => this.verification.now() });
     const add = (text, path, consequence) => actions.add(text, `${text}: pipeline ${name}`, () =>
       ({ address: pipelinePath(name, path), title: `${text}: ${name}`, consequence }));
+    this.start = add("Start", "start", "The pipeline starts with the configuration file as it is now, and delivers the changes since its stop.");
+    this.start.classList.add("main");
+    this.stop = add("Stop", "stop", "Millrace writes nothing more to the target until you start the pipeline, also after a restart."
+      + " If MongoDB's oplog loses the resume position meanwhile, a new snapshot is necessary. Other pipelines continue.");
     this.restart = add("Restart", "restart",
       "The pipeline starts again with the configuration file as it is now, and resumes where it stopped. Other pipelines continue.");
-    add("New snapshot", "snapshot", snapshotWarning("all collections"));
+    this.snapshot = add("New snapshot", "snapshot", snapshotWarning("all collections"));
     this.pause = add("Pause snapshots", "pause", "Millrace copies no more existing documents until you resume. It continues to deliver changes.");
     this.resume = add("Resume snapshots", "resume", "Millrace continues to copy existing documents.");
     add("Verify", "verify", "Millrace compares every document in MongoDB with the target. This only reads, but takes time and loads both.");
@@ -74,9 +79,12 @@ class Body {
     FIGURES.forEach(([, value], i) => setText(this.figures[i], value(p)));
     const isPaused = p.copy.edits.paused.length > 0;
     this.restart.classList.toggle("main", p.state === "stopped");
-    this.pause.hidden = isPaused || !p.copy.summary.pending;
+    this.start.hidden = !p.stop;
+    this.stop.hidden = p.state === "waiting" || p.stop?.stored === true;
+    this.restart.hidden = this.snapshot.hidden = Boolean(p.stop);
+    this.pause.hidden = isPaused || !p.copy.progress;
     this.resume.hidden = !isPaused;
-    setMessage(this.#at(".commit"), commitText(p.copy.commit));
+    setMessage(this.#at(".commit"), commitText(p.copy.commit, p.dead_letters));
     setMessage(this.#at(".delivered"), p.position_time ?? "none yet");
     setText(this.#at(".delivered-token"), p.position ?? "");
     setMessage(this.#at(".saved"), p.saved_position_time ?? "none yet");
@@ -86,15 +94,12 @@ class Body {
   }
 
   #showTrouble(p) {
-    const trouble = this.#at(".trouble"), oplog = this.#at(".oplog"), left = p.copy.history_left_seconds;
+    const trouble = this.#at(".trouble"), advice = p.health?.advice;
     trouble.hidden = !problemOf(p);
     setTone(trouble, toneOf(p));
     setMessage(this.#at(".detail"), problemOf(p));
-    setMessage(this.#at(".advice"), p.advice ? "What to do: " + p.advice : "");
-    const keepsUp = !problemOf(p) && p.stream_lag_seconds < LONG_LAG_SECONDS;
-    oplog.hidden = left === null || left >= SHORT_OPLOG_SECONDS || keepsUp;
-    setText(oplog, oplog.hidden ? "" : `Unless delivery continues, MongoDB's oplog loses the resume position in about ${duration(left)}.`
-      + " Then a new snapshot is necessary. Make the target available, or enlarge the oplog.");
+    setMessage(this.#at(".advice"), advice ? "What to do: " + advice : "");
+    setText(this.#at(".time"), timeText(p));
   }
 
   #showVerification(answer) {
@@ -126,23 +131,20 @@ export class Pipeline {
       setTone(node, tone);
     };
     const speed = this.#rates.of("events", p.events);
-    this.node.classList.toggle("stopped", p.state === "stopped");
+    this.node.classList.toggle("needs-you", toneOf(p) === "bad");
     show(".route", `${p.source} → ${p.sink}`, "quiet");
     const snapshot = this.snapshot = snapshotOf(p, this.#rates);
-    show(".state", snapshot?.title ?? p.state, !snapshot || p.target_silent ? toneOf(p) : snapshot.paused ? "warn" : "");
+    show(".verdict", verdictOf(p)?.label ?? "", toneOf(p));
+    show(".state", snapshot?.title ?? p.state, "quiet");
     show(".since", snapshot ? "" : "for " + age(p.since), "quiet");
     show(".rate", orDash(speed, rate) + (snapshot?.speed ? " rows/s" : " changes/s"), speed ? "" : "quiet");
     // During a snapshot, the lag is only its duration. It matters again if the snapshot or the stream stands still.
     if (snapshot && snapshot.speed !== 0 && p.stream_lag_seconds < LONG_LAG_SECONDS) show(".lag", snapshot.timeLeft);
     else show(".lag", "lag " + orDash(p.lag_seconds, duration), p.lag_seconds >= LONG_LAG_SECONDS + p.scan_pause_seconds ? "warn" : "quiet");
     show(".rejected", p.dead_letters ? counted(p.dead_letters, "dead letter") : "", "warn");
-    const problem = $(".problem", this.node), { suspended } = p.copy.summary;
-    setMessage(problem, problemOf(p)
-      || (suspended ? counted(suspended, "collection") + " whose table rejects writes" : "")
-      || (p.audit?.differing ? "Audit: " + p.audit.summary : "")
-      || noticesInBrief(p)
-      || withoutIndex(p));
-    setTone(problem, problemOf(p) ? toneOf(p) : suspended || p.audit?.differing ? "bad" : "warn");
+    const problem = $(".problem", this.node);
+    setMessage(problem, problemOf(p) || withoutIndex(p));
+    setTone(problem, problemOf(p) ? toneOf(p) : "warn");
     this.#updateBody();
   }
 

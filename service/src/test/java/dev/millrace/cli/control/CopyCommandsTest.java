@@ -81,11 +81,7 @@ class CopyCommandsTest {
       awaitCopied(running, "orders");
       awaitSame("orders");
 
-      assertThat(execute("collections", "add", "users").out())
-          .isEqualTo(
-              "request applied and saved; `millrace status -f "
-                  + file()
-                  + "` shows the progress\n");
+      assertThat(execute("collections", "add", "users").out()).startsWith("added users:");
       awaitCopied(running, "orders", "users");
       awaitSame("orders", "users");
       assertThat(execute("status").out())

@@ -125,10 +125,12 @@ class RequestCommandTest {
             new CopyRequest.Again(List.of("orders")),
             new CopyRequest.Pause(List.of("orders", "users")),
             new CopyRequest.Resume(List.of()));
-    assertThat(text(out))
-        .isEqualTo(
-            ("request applied and saved; `millrace status -f " + file + "` shows the progress\n")
-                .repeat(6));
+    assertThat(text(out).lines())
+        .hasSize(6)
+        .first()
+        .asString()
+        .startsWith("added a, b_*:")
+        .contains("`millrace status -f " + file + "` shows the progress");
   }
 
   @Test

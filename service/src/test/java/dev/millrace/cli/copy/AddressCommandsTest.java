@@ -127,7 +127,7 @@ class AddressCommandsTest extends CopyFixture {
           .containsPattern(database + " +running")
           .contains("field id is in column id_ of table carts");
       assertThat(succeeded("verify --repair")).contains("\"repaired\":0");
-      assertThat(succeeded("snapshot users")).contains("applied and saved");
+      assertThat(succeeded("snapshot users")).contains("requested a new snapshot");
       succeeded("pause");
       succeeded("resume");
       for (String line : List.of("run", "position set --now", "position skip")) {

@@ -16,6 +16,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.lab.Lab;
 import dev.millrace.lab.NatsClients;
 import dev.millrace.lab.Ports;
+import dev.millrace.testing.LoggedWarnings;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
 import dev.millrace.testing.SystemTest;
@@ -317,7 +318,12 @@ class DeadLettersCommandTest {
       String large = "x".repeat(10_000);
       try (RunningProgram running = start()) {
         awaitRunning(running);
-        docs.insertMany(List.of(doc(2, large), doc(3, large), doc(4, large), doc(5, "a")));
+        try (LoggedWarnings log = new LoggedWarnings()) {
+          docs.insertMany(List.of(doc(2, large), doc(3, large), doc(4, large), doc(5, "a")));
+          await()
+              .untilAsserted(
+                  () -> assertThat(log.text()).contains("MR-NATS-TOO-LARGE", "dead letters"));
+        }
         awaitLetters(3);
         assertThat(execute("list").out()).contains("MR-NATS-TOO-LARGE", "needs a message of 1");
         assertThat(execute("show", "2").out())

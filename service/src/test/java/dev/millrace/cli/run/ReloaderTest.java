@@ -9,6 +9,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Term;
 import dev.millrace.source.ScanLimit;
@@ -79,8 +80,30 @@ class ReloaderTest {
     }
 
     @Override
-    public void remove(String name) {
+    public CompletableFuture<PipelineState> startOnRequest(
+        PipelineConfig config, Wiring wiring, boolean overwrites) {
+      return start(config, wiring);
+    }
+
+    @Override
+    public String stopOnRequest(String name) {
+      return "stopped " + name;
+    }
+
+    @Override
+    public boolean isStoppedOnRequest(String name) {
+      return false;
+    }
+
+    @Override
+    public Optional<PipelineState> state(String name) {
+      return Optional.of(next);
+    }
+
+    @Override
+    public Optional<String> remove(String name) {
       done.add("remove " + name);
+      return Optional.empty();
     }
 
     @Override
@@ -97,8 +120,10 @@ class ReloaderTest {
     public void changed() {}
 
     @Override
-    public boolean isEdited(String name) {
-      return edited.contains(name);
+    public CopyState.Edits edits(String name) {
+      return edited.contains(name)
+          ? new CopyState.Edits(new TreeSet<>(Set.of("invoices")), new TreeSet<>(), new TreeSet<>())
+          : CopyState.Edits.NONE;
     }
 
     @Override
@@ -141,7 +166,9 @@ class ReloaderTest {
   void reloadOfAnUnchangedFileDiscardsChangesMadeWhileRunning() {
     pipelines.edited.add("a");
 
-    assertThat(reload()).isEqualTo("applied the configuration: a has no changes, b has no changes");
+    assertThat(reload())
+        .isEqualTo(
+            "applied the configuration: a has no changes (this discards the added invoices: only the collections that the file includes get further changes), b has no changes");
 
     assertThat(pipelines.done).containsExactly("forget the changes of a");
   }
@@ -184,7 +211,8 @@ class ReloaderTest {
     edit("name: a", "name: c");
 
     assertThat(reload())
-        .isEqualTo("applied the configuration: c was added, b has no changes, a was removed");
+        .isEqualTo(
+            "applied the configuration: c was added, b has no changes, a was removed (its data and its records stay in the target)");
 
     assertThat(pipelines.done).containsExactly("stop a", "remove a", "start c");
   }

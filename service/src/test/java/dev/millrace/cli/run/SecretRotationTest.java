@@ -286,7 +286,11 @@ class SecretRotationTest {
       CountDownLatch election = new CountDownLatch(1);
       Pipelines pipelines =
           new Pipelines(
-              leaderAfter(election), new Owner("me", ""), MemoryBudget.ofHeap(), now -> {});
+              leaderAfter(election),
+              new Owner("me", ""),
+              MemoryBudget.ofHeap(),
+              true,
+              (now, stopped) -> {});
       try {
         pipelines.startAll(config.pipelines(), new Wiring(config));
         mongo.runOnPrimary(new Document("updateUser", "app").append("pwd", SECOND));

@@ -59,7 +59,7 @@ class ListingTest {
     assertThat(printed(terminal, Pipeline.RUNNING))
         .isEqualTo(
             """
-            COLLECTION  SNAPSHOT    ROWS       AGE  DETAIL
+            COLLECTION  SNAPSHOT    COPIED     AGE  DETAIL
             shop.c299   unreadable  0 (0 %)         no right
             shop.c200   running     40 (40 %)
             298 more collections: 200 done, 98 waiting

@@ -1,10 +1,10 @@
 package dev.millrace.sql;
 
 import dev.millrace.checkpoint.AuditStore;
-import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.checkpoint.internal.CheckpointDelta;
 import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a transient error the {@link Database} is closed, and the next call opens a new one.
  */
-public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
+public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
   private final Place place;
   private final StateTable state;
   private final AuditTable audit;
@@ -121,6 +121,7 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
           state.create(connection);
           new LateTables(place.dialect(), connection).createForCheckpoints();
           Optional<Stored> before = state.read(connection);
+          StoredStop.refuseStart(before.flatMap(Stored::owner), owner);
           Term term = before.map(Stored::term).orElse(Term.NONE).next();
           state.setTerm(connection, term);
           state.setOwner(connection, term, Optional.of(owner));
@@ -159,6 +160,11 @@ public final class SqlCheckpointStore implements CheckpointStore, AuditStore {
   @Override
   public boolean isWrittenBySink() {
     return place.isTarget();
+  }
+
+  @Override
+  public boolean isApartFromTarget() {
+    return !place.isTarget();
   }
 
   @Override

@@ -5,6 +5,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.deadletters.RetriedDocuments;
 import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.time.RecentTimes;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Finding;
@@ -16,6 +17,7 @@ import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.internal.Escalation;
+import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchWrite;
 import dev.millrace.sql.batch.Recovery;
@@ -68,7 +70,7 @@ import org.bson.BsonValue;
  * which other connections write ({@code EarlyWrites}), can commit before their batch. A separate
  * thread writes, so that the next batch is converted meanwhile.
  */
-public final class SqlSink extends TableWriter {
+public final class SqlSink extends TableWriter implements TimedSink {
 
   /**
    * An idle sink checks that the database has not lost the last batch, as it can in a failover.
@@ -80,6 +82,7 @@ public final class SqlSink extends TableWriter {
 
   private static final Duration LATER_CHECKS = Duration.ofMinutes(15);
 
+  private final RecentTimes<Namespace> times = new RecentTimes<>(System::nanoTime);
   private final Database database;
   private final TableOptions config;
   private final Function<RawValue, String> key;
@@ -345,6 +348,11 @@ public final class SqlSink extends TableWriter {
    * @param steps the batch's operations on tables, in order
    * @param through the checkpoint after the batch's last change
    */
+  @Override
+  public Map<Namespace, Double> tableShares() {
+    return times.shares();
+  }
+
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     checkAfter = steps.isEmpty() ? LATER_CHECKS : FIRST_CHECK;
     // sweepCheck() decides which rows may be deleted because a snapshot did not find them.
@@ -358,7 +366,8 @@ public final class SqlSink extends TableWriter {
             suspended,
             recovery,
             sweepCheck(),
-            guard());
+            guard(),
+            times);
     return writer.start(() -> {
       List<TableStep> admitted = recovery.repeating(() -> guard().admit(steps, through));
       reviewInherited(through);

@@ -86,6 +86,6 @@ public final class Attempts implements AutoCloseable {
   /** Shows other pipelines on this machine that no further attempt follows. */
   @Override
   public void close() {
-    leadershipTerm.run().close();
+    stopRecord().requests().endRun(leadershipTerm.run());
   }
 }

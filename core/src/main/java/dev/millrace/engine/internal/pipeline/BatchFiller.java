@@ -4,6 +4,8 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.Sequencer;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.internal.memory.MemoryShare;
+import dev.millrace.internal.time.Activity;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Change;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -107,7 +109,7 @@ final class BatchFiller {
 
   /** Lets the target prepare this batch while the previous one is still in flight. */
   void sendAhead() {
-    filling.sendAhead();
+    ActivityClock.during(Activity.WRITING, filling::sendAhead);
   }
 
   /** Sends the batch, and begins the next one. */

@@ -4,6 +4,8 @@ import dev.millrace.engine.internal.snapshot.Sequencer;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.memory.MemoryShare;
+import dev.millrace.internal.time.Activity;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Position;
@@ -103,7 +105,8 @@ final class BatchSender {
     long bytes = batch.bytes();
     sent = sequencer.checkpoint();
     sink.continuesFrom(acknowledged, coordinator.toResume());
-    inFlight = new InFlight(batch.send(sent), sequencer.covered(), counted, bytes, tally, hasTurn);
+    Delivery delivery = ActivityClock.call(Activity.WRITING, () -> batch.send(sent));
+    inFlight = new InFlight(delivery, sequencer.covered(), counted, bytes, tally, hasTurn);
     oldest.batchSent();
   }
 
@@ -112,7 +115,7 @@ final class BatchSender {
     InFlight it = inFlight;
     if (it != null) {
       inFlight = null;
-      Checkpoint through = it.delivery().await();
+      Checkpoint through = ActivityClock.call(Activity.WRITING, it.delivery()::await);
       if (it.hasTurn()) {
         memory.endTurn();
       }
@@ -146,7 +149,7 @@ final class BatchSender {
     WrittenBatches written = uncommitted;
     if (written != null && sink instanceof BufferingSink buffering) {
       lead.confirm();
-      acknowledge(written, buffering.commit());
+      acknowledge(written, ActivityClock.call(Activity.WRITING, buffering::commit));
       uncommitted = null;
     }
   }

@@ -1,8 +1,11 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.internal.snapshot.ReadRequests;
 import dev.millrace.engine.internal.snapshot.Sequencer;
 import dev.millrace.engine.internal.snapshot.SnapshotCoordinator;
+import dev.millrace.internal.time.Activity;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Position;
@@ -25,9 +28,11 @@ public final class DeliverStage implements Stage {
 
   private final Sink sink;
   private final EventQueue queue;
+  private final ReadRequests reads;
   private final Sequencer sequencer;
   private final SnapshotCoordinator coordinator;
 
+  private final MetricsRecorder metrics;
   private final BatchSender sender;
   private final BatchFiller batch;
   private final @Nullable OwnerWatch owners;
@@ -36,6 +41,7 @@ public final class DeliverStage implements Stage {
   DeliverStage(
       PipelineStart start,
       EventQueue queue,
+      ReadRequests reads,
       Sequencer sequencer,
       SnapshotCoordinator coordinator,
       SaveStage saver,
@@ -44,6 +50,8 @@ public final class DeliverStage implements Stage {
       LongSupplier nanoClock) {
     this.sink = start.sink();
     this.queue = queue;
+    this.reads = reads;
+    this.metrics = metrics;
     this.owners = start.ownership().map(it -> new OwnerWatch(it, nanoClock)).orElse(null);
     this.sequencer = sequencer;
     this.coordinator = coordinator;
@@ -149,11 +157,25 @@ public final class DeliverStage implements Stage {
     // The stream cannot advance during the reader's pause, and the poll after it wakes this thread.
     boolean watchesStream = !queue.isPausing() && waitsForStream();
     long millis = batch.limitWait(watchesStream ? 20 : LONGEST_WAIT_MILLIS);
-    if (coordinator.defersEvents()) {
-      queue.awaitWake(millis);
-    } else {
-      queue.awaitItem(millis);
-    }
+    ActivityClock.during(
+        waitsForSource() ? Activity.READING : Activity.IDLE,
+        () -> {
+          if (coordinator.defersEvents()) {
+            queue.awaitWake(millis);
+          } else {
+            queue.awaitItem(millis);
+          }
+        });
+  }
+
+  /**
+   * Whether MongoDB has more to send. A pause that the pipeline makes to gather changes is no wait
+   * for MongoDB.
+   */
+  private boolean waitsForSource() {
+    boolean gathers = queue.isPausing() || (batch.hasChanges() && !batch.isUnfinished());
+    return reads.hasOpenChunks()
+        || !(metrics.isCurrent() || gathers || sender.hasUnstoredBatches());
   }
 
   /**

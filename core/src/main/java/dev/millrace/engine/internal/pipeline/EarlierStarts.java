@@ -15,6 +15,11 @@ public final class EarlierStarts {
     hasAppliedOverwrite = predecessor.hasAppliedOverwrite;
   }
 
+  /** Sets whether the next start applies the {@code --overwrite} of its plan. */
+  public void allowOverwrite(boolean isAllowed) {
+    hasAppliedOverwrite = !isAllowed;
+  }
+
   void recordSuccess() {
     hasRun = true;
     hasAppliedOverwrite = true;

@@ -34,6 +34,25 @@ record FencedTarget(
       Beginning beginning,
       ResourceStack resources) {
     CheckpointStore store = resources.keep(plan.store().get());
+    try {
+      return fence(plan, store, leadershipTerm, metrics, beginning, resources);
+    } catch (MillraceException e) {
+      // The warnings about the oplog need the position of a stopped pipeline.
+      leadershipTerm
+          .findStoredStop(store, e)
+          .flatMap(CheckpointStore.Stored::checkpoint)
+          .ifPresent(it -> metrics.resumesFrom(it.position()));
+      throw e;
+    }
+  }
+
+  private static FencedTarget fence(
+      PipelinePlan plan,
+      CheckpointStore store,
+      LeadershipTerm leadershipTerm,
+      MetricsRecorder metrics,
+      Beginning beginning,
+      ResourceStack resources) {
     Sink sink = resources.keep(openSink(plan, leadershipTerm, store));
     if (sink instanceof SweepingSink sweeping) {
       // Before a sweep deletes rows, SecondOpinion checks in the source that a sample of their

@@ -8,6 +8,7 @@ import dev.millrace.source.OplogState;
 import dev.millrace.source.internal.oplog.OplogForecast;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -22,6 +23,7 @@ import org.slf4j.LoggerFactory;
 public final class HistoryWatch {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
   private static final Duration EVERY = Duration.ofSeconds(10);
+  private static final long FIRST_CHECK_SECONDS = 5;
   private static final int CHECKS_BETWEEN_WARNINGS = 6;
   private static final long USUAL_LAG_SECONDS = 60;
 
@@ -30,6 +32,7 @@ public final class HistoryWatch {
   private final Supplier<CopySource> opener;
   private final MetricsRecorder metrics;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private final CompletableFuture<Void> hasBegun = new CompletableFuture<>();
   private @Nullable CopySource own;
   private @Nullable OplogForecast forecast;
   private long checksSinceWarning = CHECKS_BETWEEN_WARNINGS;
@@ -52,6 +55,11 @@ public final class HistoryWatch {
   /** Watches until {@link #stop}. */
   public void run() {
     try {
+      if (metrics.isAwaitingStart()) {
+        // The answer to the stop says how long the oplog lasts.
+        check();
+      }
+      hasBegun.complete(null);
       while (!stopped.await(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
         check();
       }
@@ -60,6 +68,11 @@ public final class HistoryWatch {
     } finally {
       disconnect();
     }
+  }
+
+  /** Waits a short time for the first check of a pipeline that was stopped on request. */
+  public void awaitFirstCheck() {
+    hasBegun.copy().completeOnTimeout(null, FIRST_CHECK_SECONDS, TimeUnit.SECONDS).join();
   }
 
   /** Ends {@link #run}. Thread-safe. */
@@ -76,25 +89,32 @@ public final class HistoryWatch {
     long lag = metrics.streamLagSeconds();
     // A pipeline that keeps up loses nothing, however short the oplog is.
     boolean isInDanger =
-        left >= 0 && left < OplogForecast.SHORT_SECONDS && lag > Math.min(left, USUAL_LAG_SECONDS);
+        left >= 0
+            && left < OplogForecast.SHORT_SECONDS
+            && (metrics.isAwaitingStart() || lag > Math.min(left, USUAL_LAG_SECONDS));
     if (isInDanger && checksSinceWarning >= CHECKS_BETWEEN_WARNINGS) {
       checksSinceWarning = 0;
       Warning.of(
               "MR-HISTORY-SHORT",
-              "{} changes from its oplog that pipeline {} has not delivered yet; its lag is {} s",
+              "{} changes from its oplog that pipeline {} has not delivered yet; {}",
               left == 0
                   ? "MongoDB has removed or is about to remove"
                   : "in about %d min MongoDB will remove".formatted(Math.ceilDiv(left, 60)),
               pipeline,
-              lag)
+              metrics.isAwaitingStart()
+                  ? "it is stopped on request"
+                  : "its lag is %d s".formatted(lag))
           .advice(
-              "Make the target available or faster, or enlarge the oplog with replSetResizeOplog (on Atlas: the cluster's setting Minimum Oplog Window)")
+              "{}, or enlarge the oplog with replSetResizeOplog (on Atlas: the cluster's setting Minimum Oplog Window)",
+              metrics.isAwaitingStart()
+                  ? "Run `millrace start`"
+                  : "Make the target available or faster")
           .log(HistoryWatch.class);
     }
   }
 
   private Optional<OplogState> read() {
-    if (metrics.shouldRunHere()) {
+    if (metrics.needsOplog()) {
       try {
         return connected().oplog();
       } catch (RuntimeException e) {

@@ -150,6 +150,10 @@ final class Lag {
     return !(state instanceof PipelineState.Waiting || state instanceof PipelineState.Ended);
   }
 
+  synchronized boolean isCurrent() {
+    return isRecent(currentAt);
+  }
+
   /** The lag: 0 if no change waits, -1 if unknown. */
   synchronized long seconds() {
     if (!shouldRunHere()) {

@@ -124,6 +124,11 @@ final class LeadershipTerm {
     }
   }
 
+  /** See {@link StopRequests#findStored}. A stop cannot be stored under this leader's own term. */
+  Optional<Stored> findStoredStop(CheckpointStore store, MillraceException startError) {
+    return term == null ? stop.requests().findStored(store, lead, startError) : Optional.empty();
+  }
+
   Lead lead() {
     return lead;
   }
@@ -144,7 +149,7 @@ final class LeadershipTerm {
       CheckpointStore store, Sink sink, boolean acceptsDataLoss, Runnable checkFirstStart) {
     lead.confirm();
     Term mine = term;
-    Begun begun = mine == null ? store.begin(owner) : resume(store, sink, mine);
+    Begun begun = mine == null ? stop.requests().begin(store, owner) : resume(store, sink, mine);
     Optional<Checkpoint> stored = begun.checkpoint();
     term = begun.term();
     hasRunBefore |= begun.checkpoint().isPresent();

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.time.Duration;
@@ -25,6 +26,7 @@ public final class MetricsRecorder {
   public final LongAdder restarts = new LongAdder();
   public final LongAdder saves = new LongAdder();
   public final Interruptions interruptions;
+  public final ActivityClock activities = new ActivityClock(System::nanoTime);
 
   /**
    * How far the oplog reaches back. {@link HistoryWatch} updates it, and {@link SaveStage} reads
@@ -39,6 +41,7 @@ public final class MetricsRecorder {
   private final Lag lag;
   private final ChangeCounts byCollection = new ChangeCounts();
 
+  private volatile boolean awaitsStart;
   private volatile long savedAt;
   private volatile long historyLeft = -1;
   private volatile @Nullable Position delivered;
@@ -64,7 +67,24 @@ public final class MetricsRecorder {
     this.interruptions = new Interruptions(clock);
   }
 
+  /**
+   * Records the end of a pipeline that an operator will start again. Call it after {@link #became}.
+   */
+  public void awaitsStart() {
+    awaitsStart = true;
+  }
+
+  boolean isAwaitingStart() {
+    return awaitsStart;
+  }
+
+  /** Whether this instance must warn before the oplog loses the pipeline's position. */
+  boolean needsOplog() {
+    return shouldRunHere() || awaitsStart;
+  }
+
   public void became(PipelineState state) {
+    awaitsStart = false;
     lag.became(state);
     interruptions.became(state);
     if (state instanceof PipelineState.Waiting) {
@@ -73,6 +93,11 @@ public final class MetricsRecorder {
       tables = null;
       historyLeft = -1;
     }
+  }
+
+  /** Whether the target has all changes, as of a recent reply of the source. */
+  boolean isCurrent() {
+    return lag.isCurrent();
   }
 
   boolean shouldRunHere() {
@@ -164,7 +189,7 @@ public final class MetricsRecorder {
   }
 
   public long historyLeftSeconds() {
-    return shouldRunHere() ? historyLeft : -1;
+    return needsOplog() ? historyLeft : -1;
   }
 
   public @Nullable Position deliveredPosition() {

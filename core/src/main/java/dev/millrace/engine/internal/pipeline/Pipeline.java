@@ -7,6 +7,7 @@ import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.owner.internal.Ownership;
@@ -40,12 +41,13 @@ public final class Pipeline implements AutoCloseable {
 
   private volatile boolean closing;
 
-  private Pipeline(PipelinePlan plan, PipelineParts parts, StopRecord stopRecord) {
+  private Pipeline(
+      PipelinePlan plan, PipelineParts parts, StopRecord stopRecord, ActivityClock clock) {
     this.stopRecord = stopRecord;
     this.name = plan.name();
     this.stopWithin = plan.stopWithin();
     this.parts = parts;
-    this.deliverThread = thread("deliver", parts.deliverer());
+    this.deliverThread = thread("deliver", () -> clock.measure(() -> run(parts.deliverer())));
     this.saveThread = thread("save", parts.saver());
     readThreads.add(thread("read", parts.reader()));
     for (int i = 0; i < parts.snapshotReaders().size(); i++) {
@@ -60,7 +62,7 @@ public final class Pipeline implements AutoCloseable {
    */
   public static Pipeline open(PipelinePlan plan, Attempts attempts, MetricsRecorder metrics) {
     PipelineParts parts = attempts.open(plan, metrics, new SnapshotRules(), System::nanoTime);
-    return new Pipeline(plan, parts, attempts.stopRecord());
+    return new Pipeline(plan, parts, attempts.stopRecord(), metrics.activities);
   }
 
   /** Starts the threads. The caller must stop or close the pipeline, also if this fails. */
@@ -113,8 +115,11 @@ public final class Pipeline implements AutoCloseable {
   }
 
   private Thread thread(String role, Stage stage) {
-    Thread thread =
-        new Thread(LogContext.ofPipeline(name, () -> run(stage)), "millrace-" + name + "-" + role);
+    return thread(role, () -> run(stage));
+  }
+
+  private Thread thread(String role, Runnable work) {
+    Thread thread = new Thread(LogContext.ofPipeline(name, work), "millrace-" + name + "-" + role);
     thread.setDaemon(true);
     return thread;
   }
@@ -201,6 +206,11 @@ public final class Pipeline implements AutoCloseable {
 
   private void release() {
     try {
+      if (stopRecord.requests().inForce().isPresent()) {
+        // Do this while the connections are open, because their end counts as a stop of the owner.
+        opened().ownership().ifPresent(Ownership::keepTables);
+        return;
+      }
       opened().store().release(opened().term());
       opened().ownership().ifPresent(Ownership::release);
       stopRecord.markStored();

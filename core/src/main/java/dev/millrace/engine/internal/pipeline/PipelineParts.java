@@ -107,7 +107,8 @@ record PipelineParts(
     metrics.tablesReached(coordinator.freshness());
     Sequencer sequencer = new Sequencer(opened.start(), queue, coordinator, plan.operations());
     DeliverStage deliverer =
-        new DeliverStage(opened, queue, sequencer, coordinator, saver, metrics, plan, nanoClock);
+        new DeliverStage(
+            opened, queue, reads, sequencer, coordinator, saver, metrics, plan, nanoClock);
     List<SnapshotReadStage> snapshotReaders = new ArrayList<>();
     if (copySource != null) {
       snapshotReaders.add(new SnapshotReadStage(copySource, reads, false));

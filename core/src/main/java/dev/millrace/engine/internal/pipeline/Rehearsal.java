@@ -2,6 +2,7 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.Checkpoint;
@@ -48,6 +49,9 @@ public final class Rehearsal {
     try {
       CheckpointStore store = resources.keep(plan.store().get());
       Optional<Stored> state = store.read();
+      if (state.flatMap(StoredStop::in).isPresent()) {
+        return false;
+      }
       Optional<Checkpoint> stored = state.flatMap(Stored::checkpoint);
       Sink sink = resources.keep(plan.sink().get());
       // The edits name the collections that an operator has added or removed at run time.

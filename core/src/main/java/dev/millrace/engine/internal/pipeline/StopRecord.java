@@ -38,7 +38,22 @@ public final class StopRecord {
 
   private final AtomicReference<@Nullable Due> unrecorded = new AtomicReference<>();
 
+  private final StopRequests requests;
+
+  public StopRecord() {
+    this(new StopRequests());
+  }
+
+  public StopRecord(StopRequests requests) {
+    this.requests = requests;
+  }
+
+  StopRequests requests() {
+    return requests;
+  }
+
   void becomesDue(Due due) {
+    requests.noteOwners(due.run().isPresent());
     unrecorded.set(due);
   }
 
@@ -50,7 +65,8 @@ public final class StopRecord {
   /** Writes to the store and the target at once, because either can be unreachable. */
   public synchronized void storeIfDue(PipelinePlan plan) {
     Due due = unrecorded.getAndSet(null);
-    if (due == null) {
+    // A stop on request must not hand over the tables.
+    if (due == null || requests.inForce().isPresent()) {
       return;
     }
     CompletableFuture.allOf(

@@ -111,6 +111,11 @@ public final class TargetWatchdog {
     return next;
   }
 
+  /** Closes the connections of the present start, and those that it opens later. Thread-safe. */
+  public void disconnect() {
+    Optional.ofNullable(current).ifPresent(it -> it.resources.close());
+  }
+
   /**
    * Returns an error if a call has been waiting for {@code REPORTS_AFTER} or longer. Thread-safe.
    */

@@ -27,6 +27,7 @@ public final class ReadRequests {
   private final Runnable whenDone;
   private final @Nullable CopySource source;
   private volatile boolean closed;
+  private int openChunks;
 
   /**
    * @param whenDone called on a reader thread when a result is ready to {@link #collect}
@@ -70,8 +71,19 @@ public final class ReadRequests {
     return closed ? new Outcome.NotAtThatTime() : Objects.requireNonNull(source).find(wanted);
   }
 
-  void submitChunk(Request<?> request) {
-    submit(request, chunks);
+  <T> void submitChunk(Request<T> request) {
+    openChunks++;
+    submit(
+        new Request<>(
+            request.read(),
+            request.done().andThen(any -> openChunks--),
+            request.failed().andThen(any -> openChunks--)),
+        chunks);
+  }
+
+  /** Whether the delivering thread expects the rows of a chunk. Only that thread may ask. */
+  public boolean hasOpenChunks() {
+    return openChunks > 0;
   }
 
   /** Submits a request other than a chunk. One reader executes these in order. */

@@ -1,7 +1,7 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.checkpoint.AuditStore;
-import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The term and the checkpoint in the state table, which the pipeline's sink writes too. */
-final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
+final class IcebergCheckpointStore implements StoredStop.Keeper, AuditStore {
   private static final Logger LOG = LoggerFactory.getLogger(IcebergCheckpointStore.class);
   private static final Duration FLUSH_WITHIN = Duration.ofSeconds(5);
 
@@ -46,7 +46,11 @@ final class IcebergCheckpointStore implements CheckpointStore, AuditStore {
 
   @Override
   public Begun begin(Owner owner) {
-    LakeState begun = update(it -> it.ownedBy(it.term() + 1, owner));
+    LakeState begun =
+        update(it -> {
+          StoredStop.refuseStart(Optional.ofNullable(it.owner()), owner);
+          return it.ownedBy(it.term() + 1, owner);
+        });
     return new Begun(new Term(begun.term()), begun.parsedCheckpoint());
   }
 

@@ -1,8 +1,8 @@
 package dev.millrace.targets.kafka;
 
-import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.internal.Continuity;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -39,7 +39,7 @@ import org.jspecify.annotations.Nullable;
  * write. Otherwise it writes outside a transaction, because taking the transactional id would fence
  * the running sink.
  */
-final class KafkaCheckpointStore implements CheckpointStore {
+final class KafkaCheckpointStore implements StoredStop.Keeper {
   private final KafkaTarget config;
   private final Clients clients;
   private final Admin admin;
@@ -105,6 +105,7 @@ final class KafkaCheckpointStore implements CheckpointStore {
           boolean isReplaced = isReplaced();
           StateTopic.State begun =
               replaceState(found -> {
+                StoredStop.refuseStart(found.owner(), owner);
                 StateTopic.State before =
                     isReplaced && found.equals(StateTopic.State.NONE)
                         ? StateTopic.State.lost(Term.NONE)

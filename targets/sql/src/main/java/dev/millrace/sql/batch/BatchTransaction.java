@@ -1,5 +1,6 @@
 package dev.millrace.sql.batch;
 
+import dev.millrace.internal.time.RecentTimes;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
@@ -63,7 +64,8 @@ public final class BatchTransaction implements Tables<SQLException> {
       SuspendedTables suspended,
       Recovery recovery,
       SweepCheck sweepCheck,
-      TableGuard guard) {
+      TableGuard guard,
+      RecentTimes<Namespace> times) {
     Bookkeeping<Connection, SQLException> books() {
       return new Bookkeeping<>(suspended, deadLetters, commits);
     }

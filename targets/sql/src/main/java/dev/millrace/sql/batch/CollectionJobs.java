@@ -139,14 +139,14 @@ final class CollectionJobs {
     }
   }
 
-  private static void inOrder(List<Job> some) throws SQLException {
+  private void inOrder(List<Job> some) throws SQLException {
     for (Job job : some) {
-      LogContext.runFor(job.name(), job.task()::run);
+      LogContext.runFor(job.name(), () -> queue.timed(job.name(), parts.times(), job.task()));
     }
   }
 
   private void together(List<Job> some) throws SQLException {
-    queue.together(byCollection(some).values(), CollectionJobs::inOrder);
+    queue.together(byCollection(some).values(), this::inOrder);
   }
 
   private static Map<Namespace, List<Job>> byCollection(List<Job> some) {

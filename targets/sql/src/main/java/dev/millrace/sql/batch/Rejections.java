@@ -2,8 +2,6 @@ package dev.millrace.sql.batch;
 
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.internal.log.Phrase;
-import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.catalog.Catalog;
@@ -66,18 +64,6 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
                     Collectors.groupingBy(
                         it -> it.row().version(),
                         Collectors.mapping(RowChange::id, Collectors.toList()))));
-    // A retried document was already logged at its first rejection.
-    if (retried.size() != rejected.size()) {
-      Warning.of(
-              first.code(),
-              "{}: Millrace could not write some documents of {collection} and stored them as dead letters. Number: {count}. The first is document {id}: {}",
-              database.name(),
-              first.namespace(),
-              rejected.size(),
-              abbreviated(first.id()),
-              Phrase.about(first.namespace(), first.reason()))
-          .log(Rejections.class);
-    }
   }
 
   private Row.Misfit rejection(RowChange change, SQLException why) {

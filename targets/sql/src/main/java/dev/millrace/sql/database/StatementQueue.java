@@ -1,5 +1,7 @@
 package dev.millrace.sql.database;
 
+import dev.millrace.internal.time.RecentTimes;
+import dev.millrace.model.Namespace;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -36,6 +38,14 @@ public interface StatementQueue {
   @FunctionalInterface
   interface TaskFor<T> {
     void run(T item) throws SQLException;
+  }
+
+  /** Runs the work of one collection, and adds the time that the database needs for it. */
+  default void timed(Namespace collection, RecentTimes<Namespace> times, Task task)
+      throws SQLException {
+    long began = System.nanoTime();
+    task.run();
+    times.add(collection, System.nanoTime() - began);
   }
 
   static StatementQueue of(Connection connection) {

@@ -5,6 +5,8 @@ import com.mongodb.client.MongoClient;
 import dev.millrace.internal.Mongosh;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
+import dev.millrace.internal.time.Activity;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ClusterTime;
@@ -264,7 +266,8 @@ public final class DocumentLookup implements AutoCloseable {
     windows.discard();
     CollectionLookup alone = new CollectionLookup(reader, collection, event.clusterTime());
     alone.documents.add(id, event.id());
-    alone.read(List.of(id), event.clusterTime(), IdQuery.ANY_SIZE);
+    ActivityClock.during(
+        Activity.LOOKING_UP, () -> alone.read(List.of(id), event.clusterTime(), IdQuery.ANY_SIZE));
     return alone;
   }
 

@@ -1,6 +1,8 @@
 package dev.millrace.source.mongo.internal.lookup;
 
 import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.time.Activity;
+import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.source.mongo.internal.connection.ConcurrentRequests;
 import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.source.mongo.internal.protocol.EventFields;
@@ -113,7 +115,7 @@ final class LookupQueue implements AutoCloseable {
     next = place;
     notifyAll();
     try {
-      awaitChange();
+      ActivityClock.during(Activity.LOOKING_UP, this::awaitChange);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw ConcurrentRequests.interrupted(e);

@@ -326,12 +326,6 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
           delete(table, id, marked.version());
         }
         case Row.Misfit it -> {
-          warnings.warn(
-              Warning.of(
-                      it.code(),
-                      "a document of {collection} cannot be stored, and becomes a dead letter",
-                      table.collection())
-                  .advice("To see why, run `millrace deadletters list`"));
           deadLetters.rejected(
               deadLetters.open(),
               List.of(

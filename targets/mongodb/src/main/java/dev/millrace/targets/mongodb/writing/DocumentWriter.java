@@ -5,7 +5,6 @@ import com.mongodb.client.ClientSession;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.MisfitPolicy;
-import dev.millrace.internal.log.Warning;
 import dev.millrace.json.FailedRow;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -127,11 +126,6 @@ final class DocumentWriter {
    */
   void search() {
     written().forEach(CollectionEdits::searchOnce);
-  }
-
-  /** Logs one warning for each collection with new dead letters. Call it after the commit. */
-  void report() {
-    written().forEach(CollectionEdits::report);
   }
 
   private static String abbreviated(String id) {
@@ -332,21 +326,6 @@ final class DocumentWriter {
       } catch (RejectedDocumentException e) {
         return Optional.of(e);
       }
-    }
-
-    void report() {
-      rejected.entrySet().stream()
-          .findFirst()
-          .ifPresent(first ->
-              Warning.of(
-                      first.getValue().code(),
-                      "{}: Millrace could not write some documents of {collection} and stored them as dead letters. Number: {count}. The first is document {id}: {}",
-                      target.name(),
-                      source,
-                      rejected.size(),
-                      abbreviated(first.getKey()),
-                      first.getValue().reason())
-                  .log(DocumentWriter.class));
     }
   }
 }

@@ -123,7 +123,7 @@ public final class PartTransaction implements Tables<RuntimeException> {
     }
     components.books().committed();
     components.written().committed(changed);
-    documents.report();
+
     toSuspend.forEach(components.errors()::warn);
   }
 

@@ -1,6 +1,7 @@
 package dev.millrace.targets.nats.deadletters;
 
 import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.internal.DeadLetterLog;
 import dev.millrace.deadletters.internal.LoggedDeadLetters;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.model.MillraceException;
@@ -35,6 +36,7 @@ public final class DeadLetterSubjects {
   /** The batches that are not acknowledged yet. The next batch may resolve their dead letters. */
   private final List<BatchChanges> inFlight = new ArrayList<>();
 
+  private final DeadLetterLog log = new DeadLetterLog(System::nanoTime);
   private boolean canPurge = true;
   private volatile long count;
 
@@ -63,12 +65,19 @@ public final class DeadLetterSubjects {
   public final class BatchChanges {
     private final Set<String> added = new LinkedHashSet<>();
     private final Set<String> resolved = new LinkedHashSet<>();
+    private final List<DeadLetter> unlogged = new ArrayList<>();
     private boolean checkDiscarded;
 
     public boolean hasUnresolved() {
       return !unresolved.isEmpty()
           || !added.isEmpty()
           || inFlight.stream().anyMatch(batch -> !batch.added.isEmpty());
+    }
+
+    /** As {@link #add}, for a dead letter that is new, and so must be logged. */
+    public void addRejected(OutgoingMessage message) {
+      LoggedDeadLetters.parse(message.body(), 0, "the stream").ifPresent(unlogged::add);
+      add(message.subject());
     }
 
     public void add(String subject) {
@@ -138,6 +147,7 @@ public final class DeadLetterSubjects {
     public void afterStored(long last) {
       inFlight.remove(this);
       unresolved.addAll(added);
+      log.stored(unlogged);
       resolved.forEach(subject -> remove(subject, OptionalLong.of(last)));
       if (checkDiscarded && !unresolved.isEmpty()) {
         unresolved.retainAll(store.subjects());

@@ -122,7 +122,7 @@ public final class JetStreamBatch extends CountingParcel {
 
   private void trackDeadLetters(Change change, OutgoingMessage message) {
     if (subjects.isDeadLetter(message.subject())) {
-      deadLetters.add(message.subject());
+      deadLetters.addRejected(message);
     } else if (deadLetters.hasUnresolved()) {
       switch (change) {
         // Consumers still lack the document or the change that was rejected.

@@ -2,6 +2,7 @@ package dev.millrace.targets.opensearch.writing;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.MovedStore;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
@@ -32,7 +33,7 @@ import tools.jackson.databind.node.ObjectNode;
  * the audit's progress as one document for each collection. These {@linkplain RecordIndex records}
  * are saved separately from the batches of changes.
  */
-public final class SearchPositions implements AdoptingStore {
+public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
   private static final Stored NEVER_RAN = new Stored(Term.NONE, Optional.empty(), Optional.empty());
 
   private final RecordIndex index;
@@ -73,6 +74,7 @@ public final class SearchPositions implements AdoptingStore {
     return enterTerm(
         update(own -> {
           Stored last = MovedStore.merge(own, earlier);
+          StoredStop.refuseStart(last.owner(), owner);
           return new Stored(last.term().next(), last.checkpoint(), Optional.of(owner));
         }));
   }

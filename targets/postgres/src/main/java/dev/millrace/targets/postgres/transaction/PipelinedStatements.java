@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres.transaction;
 
+import dev.millrace.internal.time.RecentTimes;
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;
 import java.lang.reflect.InvocationTargetException;
@@ -73,8 +75,21 @@ public final class PipelinedStatements implements StatementQueue {
 
   private long lastSentNanos;
 
+  private final StatementTimes statementTimes = new StatementTimes();
+
+  /** The collection whose task has the turn; null between such tasks. */
+  private @Nullable Namespace collection;
+
   @SuppressWarnings("ArrayRecordComponent") // never compared
-  public record Queued(String sql, @Nullable Object[] parameters, @Nullable RowReader reader) {}
+  public record Queued(
+      String sql,
+      @Nullable Object[] parameters,
+      @Nullable RowReader reader,
+      @Nullable Namespace collection) {
+    Queued(String sql, @Nullable Object[] parameters, @Nullable RowReader reader) {
+      this(sql, parameters, reader, null);
+    }
+  }
 
   public PipelinedStatements(Connection driver, SideConnections sides) throws SQLException {
     this.sides = sides;
@@ -164,7 +179,7 @@ public final class PipelinedStatements implements StatementQueue {
     if (recorded != null) {
       recorded.add(new Queued(sql, parameters, null));
     } else if (isHolding) {
-      enqueue(new Queued(sql, parameters, null));
+      enqueue(new Queued(sql, parameters, null, collection));
     } else {
       immediate.add(sql, parameters);
     }
@@ -200,7 +215,7 @@ public final class PipelinedStatements implements StatementQueue {
   public void addQuery(String sql, RowReader reader, @Nullable Object... parameters)
       throws SQLException {
     if (isHolding) {
-      enqueue(new Queued(sql, parameters, reader));
+      enqueue(new Queued(sql, parameters, reader, collection));
     } else {
       immediate.addQuery(sql, reader, parameters);
     }
@@ -223,9 +238,26 @@ public final class PipelinedStatements implements StatementQueue {
   @Override
   public void await() throws SQLException {
     if (isHolding && lockstep != null) {
+      Namespace own = collection;
       lockstep.awaitRoundTrip();
+      collection = own;
     } else {
       send();
+    }
+  }
+
+  @Override
+  public void timed(Namespace name, RecentTimes<Namespace> times, Task task) throws SQLException {
+    if (!isHolding) {
+      StatementQueue.super.timed(name, times, task);
+      return;
+    }
+    statementTimes.reportTo(times);
+    collection = name;
+    try {
+      task.run();
+    } finally {
+      collection = null;
     }
   }
 
@@ -313,7 +345,8 @@ public final class PipelinedStatements implements StatementQueue {
     if (queued.isEmpty()) {
       return;
     }
-    List<Queued> all = List.copyOf(queued);
+    long began = System.nanoTime();
+    List<Queued> all = statementTimes.timed(List.copyOf(queued));
     discard();
     String sql = all.stream().map(Queued::sql).collect(Collectors.joining(";"));
     try (PreparedStatement statement = driver.prepareStatement(sql)) {
@@ -329,6 +362,7 @@ public final class PipelinedStatements implements StatementQueue {
       }
     }
     lastSentNanos = System.nanoTime();
+    statementTimes.sent(began, lastSentNanos);
   }
 
   private static void read(PreparedStatement statement, @Nullable RowReader reader)

@@ -1,4 +1,4 @@
-package dev.millrace.harness;
+package dev.millrace.testing;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;

@@ -1,0 +1,196 @@
+package dev.millrace.engine.internal.pipeline;
+
+import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Begun;
+import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
+import dev.millrace.owner.internal.PipelineIdentity;
+import dev.millrace.owner.internal.Run;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * What an operator has last asked of a pipeline: to stop, or to start again. The supervisors that
+ * follow each other share one object, so a stop outlasts a reload. A request counts only while the
+ * leadership lasts in which it was made. After that, the {@link StoredStop} decides. Thread-safe.
+ */
+public final class StopRequests {
+  private static final Logger LOG = LoggerFactory.getLogger(StopRequests.class);
+
+  private sealed interface Request {
+    Lead lead();
+  }
+
+  /**
+   * @param mayStore false if the stored state is another process's, which a new term would fence
+   */
+  private record Stop(Lead lead, RequestedStop stop, boolean mayStore) implements Request {}
+
+  /** A start that has yet to lift the stored stop. */
+  private record Start(Lead lead) implements Request {}
+
+  private volatile @Nullable Request last;
+
+  /** Null if nobody could start the pipeline again, so that a stored stop is an error. */
+  private volatile @Nullable Runnable whenChanged;
+
+  /** Shows the pipelines on this machine that the tables are in use, even if that is not stored. */
+  private volatile @Nullable Run openRun;
+
+  private volatile boolean mayHaveOwners = true;
+
+  /**
+   * Lets a stopped pipeline wait for {@link #start}.
+   *
+   * @param listener runs when a stored stop is found, on the supervising thread
+   */
+  public void enable(Runnable listener) {
+    whenChanged = listener;
+  }
+
+  public Optional<RequestedStop> inForce() {
+    return last instanceof Stop it && it.lead().held() ? Optional.of(it.stop()) : Optional.empty();
+  }
+
+  public boolean isStartAsked() {
+    return last instanceof Start it && it.lead().held();
+  }
+
+  /** Puts a stop in force. The caller then ends the pipeline, and calls {@link #store}. */
+  public synchronized void stop(Lead lead, PipelineState state) {
+    if (whenChanged == null) {
+      throw Failure.fatal(
+          "MR-STOP-REFUSED",
+          "a command runs this pipeline, and nothing could start it again: end that command with Ctrl-C");
+    }
+    if (inForce().isPresent()) {
+      return;
+    }
+    boolean isForeign =
+        state instanceof PipelineState.Stopped(Failure why)
+            && (why instanceof Failure.Fenced || why.code().equals(PipelineIdentity.CODE));
+    String reason = isForeign ? state.detail() : "Millrace is still storing it";
+    Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
+    last = new Stop(lead, new RequestedStop(now, Optional.of(reason)), !isForeign);
+  }
+
+  /** Stores the stop that is in force. The result says whether that has worked. */
+  public RequestedStop store(PipelinePlan plan) {
+    if (!(last instanceof Stop it)) {
+      throw new IllegalStateException("no stop was requested");
+    }
+    if (!it.mayStore()) {
+      return it.stop();
+    }
+    Instant time = it.stop().time();
+    RequestedStop result =
+        new RequestedStop(
+            time, new StopWriter(plan, mayHaveOwners).store(new StoredStop(time), it.lead()));
+    last = new Stop(it.lead(), result, true);
+    return result;
+  }
+
+  /** Ends the stop. The next start lifts the stored one. */
+  public void start(Lead lead) {
+    last = new Start(lead);
+    closeRun();
+  }
+
+  /**
+   * Ends the stop of a pipeline that will not run again, so that its tables can pass to others.
+   *
+   * @return why that could not be stored; empty if it was
+   */
+  public Optional<String> abandon(PipelinePlan plan) {
+    boolean mayBeStored = last instanceof Stop it && it.lead().held() && it.mayStore();
+    last = null;
+    closeRun();
+    return mayBeStored ? new StopWriter(plan, mayHaveOwners).lift() : Optional.empty();
+  }
+
+  /** Takes a new term. After a requested start, this first lifts a stop that is in the way. */
+  Begun begin(CheckpointStore store, Owner owner) {
+    Begun begun;
+    try {
+      begun = store.begin(owner);
+    } catch (MillraceException e) {
+      if (!isStartAsked() || !StoredStop.isRefusal(e)) {
+        throw e;
+      }
+      StoredStop.lift(store);
+      begun = store.begin(owner);
+    }
+    lifted();
+    return begun;
+  }
+
+  private synchronized void lifted() {
+    if (last instanceof Start) {
+      last = null;
+    }
+  }
+
+  /**
+   * Puts a stored stop in force after a start has failed to take its term. A store that is not in
+   * the target is read after any error, so that the stop also holds while the target is down.
+   *
+   * @return the stored state, if it has a stop
+   */
+  Optional<Stored> findStored(CheckpointStore store, Lead lead, MillraceException startError) {
+    Runnable listener = whenChanged;
+    boolean isApart = store instanceof StoredStop.Keeper it && it.isApartFromTarget();
+    if (listener == null || !(isApart || StoredStop.isRefusal(startError))) {
+      return Optional.empty();
+    }
+    Optional<Stored> stored;
+    try {
+      if (isStartAsked()) {
+        StoredStop.lift(store);
+        return Optional.empty();
+      }
+      stored = store.read().filter(it -> StoredStop.in(it).isPresent());
+    } catch (MillraceException e) {
+      if (StoredStop.isRefusal(startError)) {
+        throw e;
+      }
+      LOG.debug("cannot read whether the pipeline was stopped on request", e);
+      return Optional.empty();
+    }
+    stored
+        .flatMap(StoredStop::in)
+        .ifPresent(it -> {
+          last = new Stop(lead, new RequestedStop(it.time(), Optional.empty()), true);
+          listener.run();
+        });
+    return stored;
+  }
+
+  void noteOwners(boolean hasOwners) {
+    mayHaveOwners = hasOwners;
+  }
+
+  /** Closes the run, or keeps it open for as long as the stop is in force. */
+  void endRun(Run run) {
+    if (last instanceof Stop it && it.lead().held()) {
+      closeRun();
+      openRun = run;
+      it.lead().onLoss(run::close);
+    } else {
+      run.close();
+    }
+  }
+
+  private void closeRun() {
+    Optional.ofNullable(openRun).ifPresent(Run::close);
+  }
+}

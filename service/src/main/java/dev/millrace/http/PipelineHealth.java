@@ -1,0 +1,324 @@
+package dev.millrace.http;
+
+import static dev.millrace.api.HealthInfo.BEHIND;
+import static dev.millrace.api.HealthInfo.NEEDS_YOU;
+import static dev.millrace.api.HealthInfo.WELL;
+
+import dev.millrace.api.HealthInfo;
+import dev.millrace.checkpoint.internal.age.TableAge;
+import dev.millrace.codes.Codes;
+import dev.millrace.engine.CopyPlan;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.internal.pipeline.RequestedStop;
+import dev.millrace.internal.Interruption;
+import dev.millrace.internal.Reason;
+import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.Namespace;
+import dev.millrace.progress.Wording;
+import dev.millrace.source.internal.oplog.OplogForecast;
+import dev.millrace.verify.MissingValueReport;
+import dev.millrace.verify.audit.AuditView;
+import dev.millrace.wiring.RefusedLogins;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Decides a pipeline's verdict, for {@code status}, the API, the metrics and the web page. It is
+ * <em>well</em> only if the target is complete and current, as far as Millrace knows. It is
+ * <em>behind</em> if the target lacks something that Millrace will deliver, and it <em>needs
+ * you</em> if that takes a person.
+ */
+final class PipelineHealth {
+  /** A longer lag is behind, unless the target's commits or the pauses of the stream explain it. */
+  static final long USUAL_LAG_SECONDS = 10;
+
+  /** The time that a scan may take, and the lag from which a short oplog is a danger. */
+  static final long LONG_LAG_SECONDS = 60;
+
+  /** A restart or a failover of a server ends sooner. */
+  static final Duration LONG_OUTAGE = Duration.ofMinutes(10);
+
+  private final PipelineHandle pipeline;
+  private final PipelineState state;
+  private final CopyView copy;
+  private final Instant now;
+
+  private PipelineHealth(PipelineHandle pipeline, Instant now) {
+    this.pipeline = pipeline;
+    this.state = pipeline.state();
+    this.copy = pipeline.copy();
+    this.now = now;
+  }
+
+  /**
+   * @param isFollower whether another instance is known to lead
+   * @return empty on a follower, because only the leader can tell
+   */
+  static Optional<HealthInfo> of(PipelineHandle pipeline, boolean isFollower, Instant now) {
+    PipelineHealth health = new PipelineHealth(pipeline, now);
+    return isFollower && health.state instanceof PipelineState.Waiting
+        ? Optional.empty()
+        : Optional.of(health.verdict());
+  }
+
+  /** The first rule that applies gives the main reason. */
+  private HealthInfo verdict() {
+    return Stream.<Supplier<Optional<HealthInfo>>>of(
+            this::stoppedByError,
+            this::shortOplog,
+            this::stoppedOnRequest,
+            this::notRunning,
+            this::blockedCollections,
+            this::differingRows,
+            this::deadLetters,
+            this::missingValues,
+            this::failingAudit,
+            this::silence,
+            this::laggingStream,
+            this::incompleteSnapshots,
+            this::oldTables,
+            this::postponedChanges)
+        .map(Supplier::get)
+        .flatMap(Optional::stream)
+        .findFirst()
+        .orElse(new HealthInfo(WELL, "", ""));
+  }
+
+  private static Optional<HealthInfo> found(String verdict, String reason, String advice) {
+    return Optional.of(new HealthInfo(verdict, reason, advice));
+  }
+
+  private Optional<HealthInfo> stoppedByError() {
+    return state instanceof PipelineState.Stopped
+        ? found(NEEDS_YOU, state.detail(), state.advice())
+        : Optional.empty();
+  }
+
+  private Optional<HealthInfo> shortOplog() {
+    long left = pipeline.historyLeftSeconds();
+    boolean isStopped = pipeline.requestedStop().isPresent();
+    boolean isLate = pipeline.streamLagSeconds() > LONG_LAG_SECONDS + intendedDelay();
+    if (left < 0 || left >= OplogForecast.SHORT_SECONDS || !(isStopped || isLate)) {
+      return Optional.empty();
+    }
+    HealthInfo cause =
+        stoppedOnRequest().or(this::notRunning).or(this::silence).orElseGet(this::lag);
+    return found(
+        NEEDS_YOU,
+        "MongoDB's oplog loses the resume position in about %s; %s"
+            .formatted(Wording.time(left), cause.reason()),
+        (cause.advice() + " To gain time, enlarge the oplog.").strip());
+  }
+
+  private Optional<HealthInfo> stoppedOnRequest() {
+    return pipeline.requestedStop().map(PipelineHealth::describe);
+  }
+
+  private static HealthInfo describe(RequestedStop stop) {
+    String reason = "stopped on request at " + stop.time();
+    return stop.storeError()
+        .map(why ->
+            new HealthInfo(
+                BEHIND,
+                "%s, but the stop is not stored (%s)".formatted(reason, why),
+                "A restart of Millrace can end this stop. To store it, run `millrace stop` again. To continue, run `millrace start`."))
+        .orElse(new HealthInfo(BEHIND, reason, "To continue, run `millrace start`."));
+  }
+
+  private Optional<HealthInfo> notRunning() {
+    if (state instanceof PipelineState.Running || isFinished()) {
+      return Optional.empty();
+    }
+    String error = lastErrorCode();
+    boolean needsPerson =
+        RefusedLogins.isRefusal(error) || pipeline.since().plus(LONG_OUTAGE).isBefore(now);
+    return found(
+        needsPerson ? NEEDS_YOU : BEHIND,
+        state.detail().isEmpty() ? state.name() : state.detail(),
+        Codes.action(error).orElse(""));
+  }
+
+  /** Each attempt passes through {@code Starting}, which must not change the verdict. */
+  private String lastErrorCode() {
+    return switch (state) {
+      case PipelineState.Retrying it -> it.failure().code();
+      case PipelineState.Starting it when it.attempt() > 1 ->
+          pipeline.metrics().interruptions().stream()
+              .findFirst()
+              .map(Interruption::code)
+              .orElse("");
+      default -> "";
+    };
+  }
+
+  /** Whether the pipeline has done all its work, as with {@code snapshot: only}. */
+  private boolean isFinished() {
+    return state instanceof PipelineState.Ended
+        && pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
+        && copy.listed();
+  }
+
+  private Optional<HealthInfo> blockedCollections() {
+    List<CopyView.Collection> blocked =
+        collections(it ->
+            it.suspended()
+                ? !Reason.decode(it.reason()).is(Reason.Kind.SNAPSHOT_DUE)
+                : it.status() == Status.UNREADABLE);
+    return blocked.stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                (it.suspended()
+                            ? "%s is suspended, and gets no changes"
+                            : "the snapshot of %s is blocked")
+                        .formatted(it.namespace())
+                    + andMore(blocked.size()),
+                it.reason()));
+  }
+
+  private List<CopyView.Collection> collections(Predicate<CopyView.Collection> which) {
+    return copy.collections().stream().filter(which).toList();
+  }
+
+  private static String andMore(int all) {
+    return all == 1 ? "" : " (and %s)".formatted(Wording.counted(all - 1, "more collection"));
+  }
+
+  private Optional<HealthInfo> differingRows() {
+    return pipeline
+        .audit()
+        .filter(it -> it.differing() > 0 || it.count(AuditView.Verdict.DECISION) > 0)
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                "the audit has found rows that differ from the source",
+                "The web page lists them. Find out what wrote to the target, then run `millrace verify --repair`."));
+  }
+
+  private Optional<HealthInfo> deadLetters() {
+    long count = pipeline.deadLetters();
+    return count > 0
+        ? found(
+            NEEDS_YOU,
+            "the target has rejected " + Wording.counted(count, "document"),
+            "To see why, run `millrace deadletters list`.")
+        : Optional.empty();
+  }
+
+  private Optional<HealthInfo> missingValues() {
+    List<MissingValueReport.Entry> fields =
+        new MissingValueReport(pipeline.missingValues()).entries();
+    long count = fields.stream().mapToLong(MissingValueReport.Entry::count).sum();
+    return fields.stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                "queries miss %s, %s field %s of %s"
+                    .formatted(
+                        Wording.counted(count, "value"),
+                        fields.size() == 1 ? "in" : "for example in",
+                        it.field(),
+                        it.collection()),
+                ""));
+  }
+
+  private Optional<HealthInfo> failingAudit() {
+    return pipeline
+        .audit()
+        .filter(it -> it.state() == AuditView.State.FAILING)
+        .map(it -> new HealthInfo(NEEDS_YOU, "the audit fails: " + it.error(), ""));
+  }
+
+  private Optional<HealthInfo> silence() {
+    return pipeline
+        .silence()
+        .map(it ->
+            new HealthInfo(
+                BEHIND, it.code() + ": " + it.message(), Codes.action(it.code()).orElse("")));
+  }
+
+  private long intendedDelay() {
+    return pipeline.config().target().commitDelay().plus(pipeline.config().gather()).toSeconds();
+  }
+
+  private Optional<HealthInfo> laggingStream() {
+    long seconds = pipeline.streamLagSeconds();
+    if (isFinished() || AgeMetrics.scanPause(pipeline) > 0) {
+      return Optional.empty();
+    }
+    if (seconds < 0) {
+      return found(BEHIND, "the lag is not known yet", "");
+    }
+    return seconds >= USUAL_LAG_SECONDS + intendedDelay() ? Optional.of(lag()) : Optional.empty();
+  }
+
+  private HealthInfo lag() {
+    LagCause cause = LagCause.of(pipeline);
+    return new HealthInfo(
+        BEHIND,
+        "the lag is " + Wording.time(pipeline.streamLagSeconds()) + cause.explanation(),
+        cause.advice());
+  }
+
+  private Optional<HealthInfo> incompleteSnapshots() {
+    if (copy.active() && !copy.listed()) {
+      return found(BEHIND, "the collections are not listed yet", "");
+    }
+    // Repeated scans are the usual work of a pipeline that scans, so there only the age counts.
+    Map<Namespace, TableAge> ages = pipeline.metrics().ages();
+    Predicate<CopyView.Collection> isRescan =
+        it ->
+            AgeMetrics.scanPause(pipeline) > 0
+                && ages.getOrDefault(it.namespace(), TableAge.UNKNOWN).completeUpTo().isPresent();
+    List<CopyView.Collection> pending =
+        collections(it ->
+            it.suspended() || (it.status().isPending() && (it.paused() || !isRescan.test(it))));
+    boolean isPaused = pending.stream().allMatch(CopyView.Collection::paused);
+    return pending.stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                BEHIND,
+                "the snapshot of %s is %s%s"
+                    .formatted(
+                        it.namespace(),
+                        isPaused ? "paused" : "not complete",
+                        andMore(pending.size())),
+                isPaused ? "To continue it, run `millrace resume`." : ""));
+  }
+
+  private Optional<HealthInfo> oldTables() {
+    long pause = AgeMetrics.scanPause(pipeline);
+    long usual = intendedDelay() + (pause > 0 ? pause + LONG_LAG_SECONDS : USUAL_LAG_SECONDS);
+    return pipeline.metrics().ages().entrySet().stream()
+        .max(Comparator.comparingLong(it -> it.getValue().seconds()))
+        .filter(it -> it.getValue().seconds() >= usual)
+        .map(it ->
+            new HealthInfo(
+                BEHIND,
+                "the table of %s is %s old%s"
+                    .formatted(
+                        it.getKey(),
+                        Wording.time(it.getValue().seconds()),
+                        LagCause.of(pipeline).explanation()),
+                ""));
+  }
+
+  private Optional<HealthInfo> postponedChanges() {
+    int count = pipeline.postponedChanges().size();
+    return count > 0
+        ? found(
+            BEHIND, "changes of %s are postponed".formatted(Wording.counted(count, "table")), "")
+        : Optional.empty();
+  }
+}

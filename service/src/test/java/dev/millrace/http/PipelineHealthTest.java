@@ -1,0 +1,125 @@
+package dev.millrace.http;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.api.HealthInfo;
+import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelineState;
+import dev.millrace.internal.Reason;
+import dev.millrace.internal.time.Activity;
+import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.Failure;
+import dev.millrace.model.Finding;
+import dev.millrace.model.Namespace;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class PipelineHealthTest {
+  private static final Namespace ORDERS = new Namespace("shop", "orders");
+
+  private final ShownPipeline pipeline = new ShownPipeline("shop");
+
+  private String verdict() {
+    return verdictAfter(Duration.ZERO);
+  }
+
+  private String verdictAfter(Duration inState) {
+    HealthInfo it =
+        PipelineHealth.of(pipeline, false, pipeline.since().plus(inState)).orElseThrow();
+    return it.verdict() + ": " + it.reason() + " " + it.advice();
+  }
+
+  private static CopyView orders(
+      Status status, String reason, boolean isPaused, boolean isSuspended) {
+    return PageFixture.snapshots(
+        new CopyView.Collection(ORDERS, status, reason, 0, 500, 0, 1, 0, isPaused, isSuspended));
+  }
+
+  @Test
+  void isWellOnlyWhileNothingIsMissing() {
+    pipeline.copy = orders(Status.DONE, "", false, false);
+    assertThat(verdict()).startsWith("well");
+
+    pipeline.lagSeconds = -1;
+    assertThat(verdict()).startsWith("behind: the lag is not known");
+    pipeline.lagSeconds = 0;
+    pipeline.postponedChanges = List.of(Finding.ok("a new column"));
+    assertThat(verdict()).startsWith("behind: changes of 1 table");
+    pipeline.copy = orders(Status.PENDING, "", false, false);
+    assertThat(verdict()).startsWith("behind: the snapshot of shop.orders is not complete");
+    pipeline.copy = orders(Status.PENDING, "", true, false);
+    assertThat(verdict()).startsWith("behind").contains("paused", "`millrace resume`");
+    pipeline.missingValues = Map.of(ORDERS, Map.of("zip", 2L));
+    assertThat(verdict()).startsWith("needs_you: queries miss 2 values, in field zip");
+    pipeline.letters.add(PageFixture.letter("1", "{}"));
+    assertThat(verdict()).startsWith("needs_you: the target has rejected 1 document");
+    pipeline.audit = PageFixture.auditWithADifference();
+    assertThat(verdict()).startsWith("needs_you: the audit has found");
+    pipeline.copy = orders(Status.PENDING, "it is locked", false, true);
+    assertThat(verdict())
+        .startsWith("needs_you: shop.orders is suspended")
+        .endsWith("it is locked");
+  }
+
+  @Test
+  void aSuspensionThatOnlyWaitsForItsSnapshotNeedsNobody() {
+    pipeline.copy =
+        orders(Status.PENDING, Reason.Kind.SNAPSHOT_DUE.with("new columns").encoded(), false, true);
+
+    assertThat(verdict()).startsWith("behind");
+  }
+
+  @Test
+  void aLagNamesItsLargestShareAndOnlyATableThatExplainsIt() {
+    pipeline.lagSeconds = 53;
+    pipeline.activityShares = Map.of(Activity.WRITING, 0.9, Activity.READING, 0.1);
+    pipeline.tableShares = Map.of(ORDERS, 0.01);
+    assertThat(verdict())
+        .startsWith("behind: the lag is 53 s: 90 % of the time goes to waiting for the target")
+        .doesNotContain("orders");
+
+    pipeline.tableShares = Map.of(ORDERS, 0.8, new Namespace("shop", "users"), 0.05);
+    assertThat(verdict()).contains("shop.orders is the slowest");
+
+    pipeline.activityShares = Map.of(Activity.WRITING, 0.2, Activity.LOOKING_UP, 0.8);
+    assertThat(verdict()).contains("80 % of the time goes to looking up").doesNotContain("orders");
+  }
+
+  @Test
+  void anOutageNeedsAPersonIfItLastsOrIsAboutALogin() {
+    pipeline.state = retrying("MR-POSTGRES-AWAY");
+    assertThat(verdict()).startsWith("behind: MR-POSTGRES-AWAY");
+    assertThat(verdictAfter(PipelineHealth.LONG_OUTAGE.plusSeconds(1))).startsWith("needs_you");
+
+    pipeline.state = retrying("MR-POSTGRES-LOGIN");
+    assertThat(verdict()).startsWith("needs_you");
+  }
+
+  private static PipelineState retrying(String code) {
+    return new PipelineState.Retrying(new Failure.Transient(code, "no"), Duration.ZERO);
+  }
+
+  @Test
+  void aStopIsBehindUntilTheOplogGetsShort() {
+    pipeline.historyLeftSeconds = 3_600;
+    assertThat(verdict()).as("a pipeline that keeps up loses nothing").startsWith("well");
+
+    pipeline.stopOnRequest();
+    assertThat(verdict())
+        .startsWith("needs_you: MongoDB's oplog loses")
+        .contains("stopped on request", "`millrace start`");
+    pipeline.historyLeftSeconds = 100_000;
+    assertThat(verdict()).startsWith("behind: stopped on request");
+  }
+
+  @Test
+  void onlyAFollowerHasNoVerdict() {
+    pipeline.state = new PipelineState.Waiting("1 of 3 instances");
+
+    assertThat(PipelineHealth.of(pipeline, true, Instant.EPOCH)).isEmpty();
+    assertThat(verdict()).startsWith("behind: 1 of 3 instances");
+  }
+}
