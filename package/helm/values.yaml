@@ -17,6 +17,12 @@ config: ""
 # Names of your Secrets. Each key is the file /run/secrets/NAME/KEY.
 secrets: []
 
+# The token for commands and for the page's buttons. The chart generates one, unless you give it here, as http.token in
+# config, or as HTTP_TOKEN in env. Give it if you deploy with `helm template`, as Argo CD does.
+token:
+  existingSecret: ""      # the name of your Secret
+  key: token              # the key in that Secret
+
 # As in a container. JAVA_OPTS gives options to Java.
 env: []
 envFrom: []

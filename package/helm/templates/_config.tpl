@@ -48,7 +48,10 @@
 {{/* The variables that the chart sets, without those of the user's `env`. */}}
 {{- define "millrace.variables" -}}
 {{- $settings := include "millrace.settings" . | fromYaml }}
-{{- $variables := dict "HTTP_TOKEN_FILE" "/run/millrace/token" }}
+{{- $variables := dict }}
+{{- if include "millrace.tokenSecret" . }}
+  {{- $_ := set $variables "HTTP_TOKEN_FILE" "/run/millrace/token" }}
+{{- end }}
 {{- if not .Values.config }}
   {{- $_ := set $variables "HTTP_PORT" $settings.http.port }}
   {{- $names := dict "size" "RAFT_CLUSTER_SIZE" "name" "RAFT_CLUSTER_NAME" "address" "RAFT_ADDRESS" "port" "RAFT_PORT" "replace_after" "RAFT_REPLACE_AFTER" }}

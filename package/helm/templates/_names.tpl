@@ -2,6 +2,10 @@
 {{ .Release.Name }}{{ if not (contains "millrace" .Release.Name) }}-millrace{{ end }}
 {{- end }}
 
+{{- define "millrace.generatedSecret" -}}
+{{ include "millrace.name" . }}-token
+{{- end }}
+
 {{- define "millrace.selector" -}}
 app.kubernetes.io/name: millrace
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

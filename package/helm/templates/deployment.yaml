@@ -1,6 +1,7 @@
 {{- $name := include "millrace.name" . }}
 {{- $settings := include "millrace.settings" . | fromYaml }}
 {{- $scheme := empty $settings.http.tls | ternary "HTTP" "HTTPS" }}
+{{- $token := include "millrace.tokenSecret" . | fromYaml }}
 {{- $isCluster := gt (int .Values.instances) 1 }}
 # Instances need no lasting names, and a StatefulSet would not replace the pod of a lost node.
 apiVersion: apps/v1
@@ -98,7 +99,9 @@ spec:
           volumeMounts:
             - {name: data, mountPath: /var/lib/millrace}
             - {name: tmp, mountPath: /tmp}
+            {{- if $token }}
             - {name: token, mountPath: /run/millrace, readOnly: true}
+            {{- end }}
             {{- if .Values.config }}
             - {name: config, mountPath: /etc/millrace, readOnly: true}
             {{- end }}
@@ -115,7 +118,11 @@ spec:
         - {name: data, emptyDir: {}}
         {{- end }}
         - {name: tmp, emptyDir: {}}
-        - {name: token, secret: {secretName: {{ $name }}-token}}
+        {{- if $token.isGenerated }}
+        - {name: token, secret: {secretName: {{ $token.name }}}}
+        {{- else if $token }}
+        - {name: token, secret: {secretName: {{ quote $token.name }}, items: [{key: {{ quote $token.key }}, path: token}]}}
+        {{- end }}
         {{- if .Values.config }}
         - {name: config, configMap: {name: {{ $name }}}}
         {{- end }}
