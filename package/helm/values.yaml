@@ -6,7 +6,7 @@ image:
   pullPolicy: IfNotPresent
 imagePullSecrets: []
 
-# 1, or 3 for failover.
+# 1, or 3 for failover. 0 stops all pipelines, and keeps the volume and the token.
 instances: 1
 
 # The text of millrace.yaml: --set-file config=millrace.yaml. The chart completes `http` and `cluster`.

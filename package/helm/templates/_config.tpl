@@ -15,11 +15,12 @@
 {{- if has $http.host (list "127.0.0.1" "localhost" "::1") }}
   {{- fail (printf "Kubernetes cannot reach http.host %s: remove this key from config" $http.host) }}
 {{- end }}
-{{- $cluster := merge (default dict $file.cluster) (dict "size" .Values.instances) }}
-{{- if ne (int $cluster.size) (int .Values.instances) }}
+{{- $cluster := merge (default dict $file.cluster) (dict "size" (max 1 .Values.instances)) }}
+{{- /* With no instances, the file stays valid and may keep its size for the next start. */}}
+{{- if and .Values.instances (ne (int $cluster.size) (int .Values.instances)) }}
   {{- fail (printf "cluster.size is %v, but instances is %v: remove cluster.size from config, and set instances" $cluster.size .Values.instances) }}
 {{- end }}
-{{- if gt (int .Values.instances) 1 }}
+{{- if gt (int $cluster.size) 1 }}
   {{- /* A deleted pod never returns, so its successor need not wait long for it. */}}
   {{- $name := printf "%s_%s" .Release.Namespace .Release.Name }}
   {{- $cluster = merge $cluster (dict "name" $name "address" "${POD_IP}" "port" 3001 "replace_after" "5s") }}

@@ -10,7 +10,9 @@ spec:
   selector:
     matchLabels:
       {{- include "millrace.selector" . | nindent 6 }}
-{{- if .Values.networkPolicy.enabled }}
+{{- end }}
+{{- /* With no instances, the policy still protects those of a cluster while they stop. */}}
+{{- if and .Values.networkPolicy.enabled (ne (int .Values.instances) 1) }}
 ---
 # Anyone who reaches the port of the elections can vote.
 apiVersion: networking.k8s.io/v1
@@ -32,5 +34,4 @@ spec:
       {{- with .Values.networkPolicy.httpFrom }}
       from: {{ toJson . }}
       {{- end }}
-{{- end }}
 {{- end }}

@@ -2,7 +2,7 @@
 {{- $settings := include "millrace.settings" . | fromYaml }}
 {{- $scheme := empty $settings.http.tls | ternary "HTTP" "HTTPS" }}
 {{- $token := include "millrace.tokenSecret" . | fromYaml }}
-{{- $isCluster := gt (int .Values.instances) 1 }}
+{{- $isCluster := gt (int $settings.cluster.size) 1 }}
 # Instances need no lasting names, and a StatefulSet would not replace the pod of a lost node.
 apiVersion: apps/v1
 kind: Deployment
