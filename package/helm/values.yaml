@@ -3,8 +3,14 @@
 image:
   repository: millrace
   tag: ""                 # default: the version of the chart
+  digest: ""              # sha256:…, in place of the tag
   pullPolicy: IfNotPresent
 imagePullSecrets: []
+
+# The objects are called RELEASE-millrace. These replace the whole name, or its second part.
+# A new name gives an existing release a new token and an EMPTY volume: set persistence.existingClaim to the old claim.
+fullnameOverride: ""
+nameOverride: ""
 
 # 1, or 3 for failover. 0 stops all pipelines, and keeps the volume and the token.
 instances: 1
@@ -27,6 +33,9 @@ token:
 env: []
 envFrom: []
 
+# Further options of `millrace run`. Do not add --overwrite: it would consent to deleting rows at every restart.
+extraArgs: []
+
 # The heap grows to half of the limit. The other half is for the rest of the JVM, and for a command such as `check`.
 resources:
   requests: {cpu: 250m, memory: 1Gi}
@@ -38,6 +47,14 @@ persistence:
   size: 10Gi
   storageClass: ""
   existingClaim: ""
+
+# Anyone who reaches the Service can read the page and the metrics.
+service:
+  type: ""                # default: ClusterIP
+  port: 3000
+  annotations: {}
+  labels: {}
+  # Also, as in a Service: nodePort, clusterIP, externalTrafficPolicy, loadBalancerClass and loadBalancerSourceRanges.
 
 # With three instances: only they reach the port of the elections.
 networkPolicy:
@@ -61,10 +78,13 @@ podSecurityContext:
   fsGroup: 999
 
 serviceAccountName: ""    # without one, pods get no token of Kubernetes
+priorityClassName: ""
 podAnnotations: {}
 podLabels: {}
 nodeSelector: {}
 tolerations: []
 affinity: {}              # default: prefer a different node for each instance
+topologySpreadConstraints: []   # without a labelSelector, a constraint counts the pods of this release
+initContainers: []        # without a securityContext, a container gets that of Millrace, with a read-only root
 extraVolumes: []
 extraVolumeMounts: []

@@ -17,7 +17,7 @@
 {{- end }}
 {{- $cluster := merge (default dict $file.cluster) (dict "size" (max 1 .Values.instances)) }}
 {{- /* With no instances, the file stays valid and may keep its size for the next start. */}}
-{{- if and .Values.instances (ne (int $cluster.size) (int .Values.instances)) }}
+{{- if and (int .Values.instances) (ne (int $cluster.size) (int .Values.instances)) }}
   {{- fail (printf "cluster.size is %v, but instances is %v: remove cluster.size from config, and set instances" $cluster.size .Values.instances) }}
 {{- end }}
 {{- if gt (int $cluster.size) 1 }}

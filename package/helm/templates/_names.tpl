@@ -1,11 +1,17 @@
 {{- define "millrace.name" -}}
-{{ .Release.Name }}{{ if not (contains "millrace" .Release.Name) }}-millrace{{ end }}
+{{- $suffix := .Values.nameOverride | default "millrace" }}
+{{- if .Values.fullnameOverride }}
+  {{- .Values.fullnameOverride }}
+{{- else }}
+  {{- .Release.Name }}{{ if not (contains $suffix .Release.Name) }}-{{ $suffix }}{{ end }}
+{{- end }}
 {{- end }}
 
 {{- define "millrace.generatedSecret" -}}
 {{ include "millrace.name" . }}-token
 {{- end }}
 
+{{/* Ignores nameOverride, because Kubernetes refuses to change the selector of a Deployment. */}}
 {{- define "millrace.selector" -}}
 app.kubernetes.io/name: millrace
 app.kubernetes.io/instance: {{ .Release.Name | quote }}

@@ -11,11 +11,7 @@ After `helm upgrade --reuse-values` from chart 1.2, the value `token` is absent.
 {{- end }}
 {{- with (include "millrace.settings" . | fromYaml).http.token }}
   {{- /* http.token may name the file that the chart mounts, and then needs it. */}}
-  {{- if regexMatch `/run/millrace/` (toJson .) }}
-    {{- $givenBy = "" }}
-  {{- else if not (contains "HTTP_TOKEN_FILE" (toJson .)) }}
-    {{- $givenBy = "http.token in config" }}
-  {{- end }}
+  {{- $givenBy = regexMatch `/run/millrace/|HTTP_TOKEN_FILE` (toJson .) | ternary "" "http.token in config" }}
 {{- end }}
 {{- $token := default dict .Values.token }}
 {{- if and $token.existingSecret $givenBy }}

@@ -3,6 +3,7 @@
 {{- $scheme := empty $settings.http.tls | ternary "HTTP" "HTTPS" }}
 {{- $token := include "millrace.tokenSecret" . | fromYaml }}
 {{- $isCluster := gt (int $settings.cluster.size) 1 }}
+{{- $containerSecurity := dict "allowPrivilegeEscalation" false "readOnlyRootFilesystem" true "capabilities" (dict "drop" (list "ALL")) }}
 # Instances need no lasting names, and a StatefulSet would not replace the pod of a lost node.
 apiVersion: apps/v1
 kind: Deployment
@@ -29,7 +30,7 @@ spec:
       annotations:
         {{- merge (dict "checksum/config" (include "millrace.file" . | sha256sum)) .Values.podAnnotations | toYaml | nindent 8 }}
     spec:
-      {{- range $key := list "serviceAccountName" "imagePullSecrets" "nodeSelector" "tolerations" "affinity" "terminationGracePeriodSeconds" }}
+      {{- range $key := list "serviceAccountName" "priorityClassName" "imagePullSecrets" "nodeSelector" "tolerations" "affinity" "terminationGracePeriodSeconds" }}
       {{- with get $.Values $key }}
       {{ $key }}: {{ toJson . }}
       {{- end }}
@@ -45,6 +46,13 @@ spec:
                   matchLabels:
                     {{- include "millrace.selector" . | nindent 20 }}
       {{- end }}
+      {{- with .Values.topologySpreadConstraints }}
+      topologySpreadConstraints:
+        {{- $ownPods := dict "matchLabels" (include "millrace.selector" $ | fromYaml) }}
+        {{- range . }}
+        - {{ set (deepCopy .) "labelSelector" (dig "labelSelector" $ownPods .) | toJson }}
+        {{- end }}
+      {{- end }}
       {{- if not .Values.serviceAccountName }}
       automountServiceAccountToken: false
       {{- end }}
@@ -53,11 +61,21 @@ spec:
       securityContext:
         {{- $restricted := dict "runAsNonRoot" true "seccompProfile" (dict "type" "RuntimeDefault") "fsGroupChangePolicy" "OnRootMismatch" }}
         {{- mergeOverwrite $restricted (default dict .Values.podSecurityContext) | toYaml | nindent 8 }}
+      {{- with .Values.initContainers }}
+      initContainers:
+        {{- range . }}
+        - {{ set (deepCopy .) "securityContext" (dig "securityContext" $containerSecurity .) | toJson }}
+        {{- end }}
+      {{- end }}
       containers:
         - name: millrace
+          {{- if .Values.image.digest }}
+          image: {{ printf "%s@%s" .Values.image.repository .Values.image.digest | quote }}
+          {{- else }}
           image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          {{- end }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          args: [run{{ if .Values.config }}, /etc/millrace/millrace.yaml{{ end }}]
+          args: [run{{ if .Values.config }}, /etc/millrace/millrace.yaml{{ end }}{{ range .Values.extraArgs }}, {{ toJson . }}{{ end }}]
           env:
             - name: POD_IP
               valueFrom: {fieldRef: {fieldPath: status.podIP}}
@@ -90,10 +108,7 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 5
           resources: {{ toJson .Values.resources }}
-          securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities: {drop: [ALL]}
+          securityContext: {{ toJson $containerSecurity }}
           # `kubectl describe` then shows an error in the configuration.
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:

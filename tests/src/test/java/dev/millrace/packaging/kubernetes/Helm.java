@@ -5,8 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import dev.millrace.lab.Binaries;
 import dev.millrace.lab.DeploymentTool;
 import java.io.IOException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -24,10 +26,37 @@ final class Helm {
       Path.of(System.getProperty("millrace.chart", "../package/helm")).toAbsolutePath().normalize();
 
   private final Path folder;
+  private final Path chart;
 
   /** Helm keeps its files in the folder, and uses the file {@code kubeconfig} there. */
   Helm(Path folder) {
+    this(folder, CHART);
+  }
+
+  private Helm(Path folder, Path chart) {
     this.folder = folder;
+    this.chart = chart;
+  }
+
+  /**
+   * Renders as {@code helm upgrade --reuse-values} does, which replaces the defaults of the chart
+   * with those of the installed release.
+   */
+  Helm withDefaults(Path values) throws Exception {
+    Path copy = folder.resolve("chart");
+    Path sources = Path.of("../package/helm");
+    try (Stream<Path> files = Files.walk(sources, FileVisitOption.FOLLOW_LINKS)) {
+      for (Path file : files.toList()) {
+        Files.copy(file, copy.resolve(sources.relativize(file)));
+      }
+    }
+    Files.copy(values, copy.resolve("values.yaml"), StandardCopyOption.REPLACE_EXISTING);
+    return new Helm(folder, copy);
+  }
+
+  /** What Helm prints after an installation. */
+  String notes(String config, String... settings) throws Exception {
+    return run(List.of("install", "--dry-run=client"), config, settings).split("(?m)^NOTES:$")[1];
   }
 
   /** The rendered objects, each by {@code KIND/NAME}. */
@@ -51,7 +80,7 @@ final class Helm {
     Path file = Files.writeString(folder.resolve("millrace.yaml"), config);
     List<String> command = new ArrayList<>(action);
     command.addFirst(Binaries.system().tool(DeploymentTool.HELM).toString());
-    command.addAll(List.of("millrace", CHART.toString(), "--set-file=config=" + file));
+    command.addAll(List.of("millrace", chart.toString(), "--set-file=config=" + file));
     Stream.of(settings).forEach(setting -> command.add("--set=" + setting));
     Path errors = folder.resolve("helm.log");
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(errors.toFile());
