@@ -136,6 +136,33 @@ class RolloutTest {
   }
 
   @Test
+  void aClusterResumesAfterZeroInstances() throws Exception {
+    for (int instances : List.of(3, 0, 3)) {
+      upgrade(instances, postgres(), "");
+      awaitRollout(instances);
+      if (instances == 0) {
+        node.runUntil("the end of all pods", () -> node.running().isEmpty());
+      } else {
+        node.runUntil("orders", orders.nextOrderArrives());
+      }
+    }
+
+    Set<String> expected = orders.stopWriting();
+    await().untilAsserted(() -> assertThat(orders.rows()).isEqualTo(expected));
+  }
+
+  @Test
+  void theGeneratedSecretStaysIfTheUserNamesItAsTheirOwn() throws Exception {
+    Helm helm = new Helm(controlFolder);
+    helm.upgrade(namespace, "pipelines: []", "instances=0");
+    JsonNode token = kubernetes.get(objects + "/secrets/millrace-token").required("data");
+
+    helm.upgrade(namespace, "pipelines: []", "instances=0", "token.existingSecret=millrace-token");
+
+    assertThat(kubernetes.get(objects + "/secrets/millrace-token").get("data")).isEqualTo(token);
+  }
+
+  @Test
   void aSqliteFileOutlastsItsPod() throws Exception {
     for (String change : List.of("", "log: {level: info}")) {
       upgrade(1, "{type: sqlite, file: shop.db}", change);
