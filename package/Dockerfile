@@ -22,3 +22,12 @@ VOLUME /var/lib/millrace
 EXPOSE 3000
 ENTRYPOINT ["/opt/millrace/millrace"]
 CMD ["run", "/etc/millrace/millrace.yaml"]
+# The release workflow gives these. GitHub's registry links the image to the repository that the source names.
+ARG SOURCE
+ARG VERSION
+ARG REVISION
+LABEL org.opencontainers.image.title="Millrace" \
+      org.opencontainers.image.description="Replicates MongoDB to PostgreSQL, Iceberg, Kafka, NATS and other targets" \
+      org.opencontainers.image.source="$SOURCE" \
+      org.opencontainers.image.version="$VERSION" \
+      org.opencontainers.image.revision="$REVISION"

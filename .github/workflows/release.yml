@@ -1,4 +1,5 @@
 # For a tag: builds and tries the packages and the image, and attaches them to a draft release.
+# It then pushes the image and the chart to the registry of this repository.
 name: Release
 
 on:
@@ -35,7 +36,8 @@ jobs:
       - run: package/build ${{ matrix.options }}
       - name: Build the image
         run: |
-          docker build -f package/Dockerfile -t "millrace:$VERSION" package/target
+          docker build -f package/Dockerfile -t "millrace:$VERSION" --build-arg "VERSION=$VERSION" \
+            --build-arg "REVISION=$GITHUB_SHA" --build-arg "SOURCE=$GITHUB_SERVER_URL/$GITHUB_REPOSITORY" package/target
           docker run --rm --read-only "millrace:$VERSION" --version
           docker save -o "package/target/image-millrace-$VERSION-${{ matrix.arch }}.tar" "millrace:$VERSION"
           gzip package/target/image-*.tar
@@ -88,3 +90,46 @@ jobs:
           rm ./*.sha256
           sha256sum --check SHA256SUMS
           gh release create "$GITHUB_REF_NAME" --draft --verify-tag --notes "See CHANGELOG.md." ./*
+
+  # Pushes the images that the other jobs have tried, and builds none. The draft has checked their checksums.
+  registry:
+    needs: [build, compose, draft]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 30
+    permissions:
+      packages: write
+    steps:
+      - uses: actions/download-artifact@v4
+        with:
+          merge-multiple: true
+      # A registry accepts only lower-case names.
+      - name: Name the image
+        run: |
+          echo "IMAGE=ghcr.io/${GITHUB_REPOSITORY,,}" >>"$GITHUB_ENV"
+          echo "VERSION=${GITHUB_REF_NAME#v}" >>"$GITHUB_ENV"
+      # The attached chart keeps the name of the attached images. Helm turns `sources` into the link to the repository.
+      - name: Make that image the default of the chart
+        run: |
+          tar -xzf "millrace-$VERSION.tgz"
+          sed -i "s|^  repository: millrace$|  repository: $IMAGE|" millrace/values.yaml
+          echo "sources: [\"$GITHUB_SERVER_URL/$GITHUB_REPOSITORY\"]" >>millrace/Chart.yaml
+          helm package millrace --destination chart
+          helm template "chart/millrace-$VERSION.tgz" --set 'env[0].name=MONGO_URI' >rendered.yaml
+          grep -F "image: \"$IMAGE:$VERSION\"" rendered.yaml || { echo "::error::the chart does not use $IMAGE:$VERSION"; exit 1; }
+      - name: Log in
+        env:
+          TOKEN: ${{ github.token }}
+        run: |
+          docker login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+          helm registry login ghcr.io --username "$GITHUB_ACTOR" --password-stdin <<<"$TOKEN"
+      - name: Push the image
+        run: |
+          for arch in amd64 arm64; do
+            docker load --input "image-millrace-$VERSION-$arch.tar.gz"
+            docker tag "millrace:$VERSION" "$IMAGE:$VERSION-$arch"
+            docker push "$IMAGE:$VERSION-$arch"
+          done
+          docker buildx imagetools create --tag "$IMAGE:$VERSION" "$IMAGE:$VERSION-amd64" "$IMAGE:$VERSION-arm64"
+      # The chart comes last, so that it never names a missing image.
+      - name: Push the chart
+        run: helm push "chart/millrace-$VERSION.tgz" "oci://$IMAGE/charts"
