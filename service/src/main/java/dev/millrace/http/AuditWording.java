@@ -31,7 +31,10 @@ record AuditWording(AuditView audit, Instant now) {
       case DECISION, DIFFERENT -> differ(collection.differing()) + checked;
       case FAILED -> "cannot be compared";
       case UNDECIDED -> undecided(collection) + checked;
-      case INCOMPLETE -> "not checked, because its snapshot is not complete";
+      case INCOMPLETE ->
+          collection.suspended()
+              ? "not checked, because its table is suspended"
+              : "not checked, because its snapshot is not complete";
       case UNCHECKED -> "not checked yet" + progress(collection);
       case EQUAL -> equal(collection.missingValueCount()) + checked;
     };
@@ -48,6 +51,10 @@ record AuditWording(AuditView audit, Instant now) {
     }
     if (missing > 0) {
       parts.add("columns lack " + counted(missing, "value"));
+    }
+    long suspended = audit.collections().stream().filter(AuditView.Collection::suspended).count();
+    if (suspended > 0) {
+      parts.add(counted(suspended, "table") + (suspended == 1 ? " is" : " are") + " suspended");
     }
     if (all > 0 && equal == all) {
       Instant oldest =

@@ -68,13 +68,15 @@ public final class RangeComparison implements AutoCloseable {
    * @param suspects the rows that seem to differ, with their {@code _id}s
    * @param next empty after the last range of the collection
    * @param missingValues the values that columns cannot hold, by field
+   * @param lackingValues the keys of the first thousand rows that lack such values
    */
   public record Range(
       int read,
       long unreadable,
       Map<RowId, BsonValue> suspects,
       Optional<Place> next,
-      Map<String, Long> missingValues) {}
+      Map<String, Long> missingValues,
+      List<String> lackingValues) {}
 
   /**
    * Opens a connection to the source.
@@ -237,7 +239,8 @@ public final class RangeComparison implements AutoCloseable {
                     scan.unreadable(),
                     suspects.found(),
                     after(page),
-                    scan.missingValues());
+                    scan.missingValues(),
+                    scan.lackingValues());
               });
       case Place.Rows(String after) -> {
         List<String> keys = findsExtraRows ? tables.keys(name, after, limit) : List.of();
@@ -248,7 +251,7 @@ public final class RangeComparison implements AutoCloseable {
         Optional<Place> next =
             isLast ? Optional.empty() : Optional.of(new Place.Rows(keys.getLast()));
         yield Optional.of(
-            new Range(keys.size(), scan.unreadable(), suspects.found(), next, Map.of()));
+            new Range(keys.size(), scan.unreadable(), suspects.found(), next, Map.of(), List.of()));
       }
     };
   }
@@ -295,6 +298,29 @@ public final class RangeComparison implements AutoCloseable {
                 .at(suspects, collection.listedAt(), false)
                 .keySet());
     return left;
+  }
+
+  /** Compares single rows, whose keys must not be hashes, as one range. */
+  public Range compareAgain(ComparedCollection collection, List<String> keys) {
+    SuspectedDifferences suspects = new SuspectedDifferences();
+    Namespace name = collection.namespace();
+    Scan scan = new Scan(name, collection.listedAt(), new TableViews(tables), lookup, suspects);
+    int read = scan.compareIds(new RowIds(tables).of(name, keys));
+    return new Range(
+        read, 0, suspects.found(), Optional.empty(), scan.missingValues(), scan.lackingValues());
+  }
+
+  /** Returns those of the rows with these keys that have no dead letter, with their ids. */
+  public Map<RowId, BsonValue> withoutDeadLetters(
+      ComparedCollection collection, List<String> keys) {
+    Namespace name = collection.namespace();
+    Map<RowId, BsonValue> rows = new LinkedHashMap<>();
+    if (!keys.isEmpty()) {
+      List<String> left = new ArrayList<>(keys);
+      left.removeAll(tables.deadLetters(name, keys));
+      new RowIds(tables).of(name, left).forEach((key, id) -> rows.put(new RowId(name, key), id));
+    }
+    return rows;
   }
 
   /** Separates real differences from changes that are not delivered yet. */

@@ -25,6 +25,7 @@ import org.bson.BsonValue;
  */
 final class Scan {
   private static final int MAX_PAIRED = 100_000;
+  private static final int MAX_LACKING = 1_000;
 
   private final Namespace namespace;
   private final long since;
@@ -36,6 +37,7 @@ final class Scan {
   private final Set<String> paired = ConcurrentHashMap.newKeySet();
 
   private final MissingValues missing = new MissingValues();
+  private final Set<String> lacking = ConcurrentHashMap.newKeySet();
   private final AtomicLong unreadable = new AtomicLong();
 
   /**
@@ -91,9 +93,11 @@ final class Scan {
           pair(key);
         });
     for (Row row : rows) {
-      documents
-          .missingValues(namespace, row.document())
-          .forEach(field -> missing.add(namespace, field, 1));
+      List<String> fields = documents.missingValues(namespace, row.document());
+      fields.forEach(field -> missing.add(namespace, field, 1));
+      if (!fields.isEmpty() && lacking.size() < MAX_LACKING) {
+        lacking.add(tables.key(row.id()));
+      }
     }
     wanted.forEach((key, row) -> {
       if (!same.getOrDefault(key, false)) {
@@ -157,5 +161,10 @@ final class Scan {
   /** The values of the compared documents that their columns cannot hold, by field. */
   Map<String, Long> missingValues() {
     return missing.of(namespace);
+  }
+
+  /** The keys of the first thousand rows that have {@link #missingValues}, sorted. */
+  List<String> lackingValues() {
+    return lacking.stream().sorted().toList();
   }
 }

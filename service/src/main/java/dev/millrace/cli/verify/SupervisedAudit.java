@@ -102,6 +102,11 @@ public final class SupervisedAudit implements AuditedPipeline {
   }
 
   @Override
+  public Set<Namespace> suspended() {
+    return Set.copyOf(supervisor.copy().suspended());
+  }
+
+  @Override
   public VerificationParts connect() {
     return Comparison.parts(wiring, config.get(), limiter, stored -> runningTerm().isPresent());
   }

@@ -54,6 +54,7 @@ class AuditTest {
   private static final String CRATEDB = "CRATEDB_URL";
   private static final String TOKEN = "hunter2";
   private static final String QUICK = "rate: 100000, interval: 200ms";
+  private static final String RARE = "rate: 100000, interval: 1h";
   private static final int DOCUMENTS = 300;
 
   private final String database = Lab.freshName("audit");
@@ -145,6 +146,75 @@ class AuditTest {
         .untilAsserted(() ->
             assertThat(command("verify").out())
                 .contains("\"different\":0", "\"missing_values\":[]"));
+  }
+
+  @Test
+  void aNoticeEndsWithItsCauseLongBeforeTheNextPass() throws Exception {
+    rejectTwoOrdersAndSpoilAValue();
+    start("", sqlite(""), RARE);
+    awaitSummary("no difference except 2 dead letters; columns lack 1 value of n");
+    opened.removeLast().close();
+    start("", sqlite(""), RARE);
+
+    sql("DROP TRIGGER picky");
+    assertThat(command("deadletters", "replay", "--all").code()).isZero();
+    orders.deleteOne(Filters.eq("_id", 3));
+
+    awaitSummary("equal to the source");
+    assertThat(get("/metrics", "")).doesNotContain("millrace_missing_values{");
+    assertThat(audit().path("documents").asLong()).as("documents read by a further pass").isZero();
+  }
+
+  @Test
+  void aDiscardedDeadLetterBecomesADifference() throws Exception {
+    rejectTwoOrdersAndSpoilAValue();
+    start("", sqlite(""), RARE);
+    awaitSummary("no difference except 2 dead letters");
+
+    assertThat(command("deadletters", "discard", "--id", "1", "--yes").code()).isZero();
+
+    awaitVerdict("orders", "different");
+    assertThat(lines(audit().path("differences"))).singleElement().asString().contains(" 1 ");
+  }
+
+  @Test
+  void moreMissingValuesThanAreNotedEndWithAnEarlyPass() throws Exception {
+    start("", sqlite(""), QUICK);
+    awaitVerdict("orders", "equal");
+    orders.updateMany(Filters.empty(), Updates.set("n", true));
+    opened.removeLast().close();
+    sql("DELETE FROM millrace_audit");
+    start("", sqlite(""), RARE);
+    awaitSummary("columns lack %d values of n, checked".formatted(DOCUMENTS));
+
+    orders.updateMany(Filters.ne("_id", DOCUMENTS - 1), Updates.set("n", 1));
+
+    awaitSummary("columns lack 1 value of n,");
+  }
+
+  /** The numbers of documents and rows stay equal, so that they cause no early pass. */
+  private void rejectTwoOrdersAndSpoilAValue() throws Exception {
+    RunningProgram running = start("", sqlite(""), QUICK);
+    awaitVerdict("orders", "equal");
+    sql(
+        "CREATE TRIGGER picky BEFORE INSERT ON orders WHEN NEW.n = -5 BEGIN SELECT RAISE(ABORT, 'no'); END");
+    orders.updateOne(Filters.eq("_id", 3), Updates.set("n", true));
+    orders.updateMany(Filters.in("_id", 1, 2), Updates.set("n", -5));
+    await().until(() -> running.supervisors().getFirst().deadLetters() == 2);
+    opened.removeLast().close();
+    sql("DELETE FROM millrace_audit");
+  }
+
+  @Test
+  void callsASuspendedTableSuspended() throws Exception {
+    start("", sqlite(""), QUICK);
+    awaitVerdict("orders", "equal");
+
+    sql("CREATE TRIGGER broken BEFORE INSERT ON orders BEGIN INSERT INTO nowhere VALUES (1); END");
+    orders.insertOne(order(DOCUMENTS));
+
+    awaitSummary("not checked, because its table is suspended");
+    assertThat(audit().path("summary").asString()).contains("1 table is suspended");
   }
 
   private Ran retype(String field) {

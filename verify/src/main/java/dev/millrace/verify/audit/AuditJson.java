@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -126,7 +127,29 @@ final class AuditJson {
         .append("dead_letters", new BsonInt64(tally.deadLetters()))
         .append("unlisted_stale", new BsonInt64(tally.unlistedStale()))
         .append("unlisted_extra", new BsonInt64(tally.unlistedExtra()))
-        .append("missing_values", missing);
+        .append("missing_values", missing)
+        .append("noted", document(tally.noted()));
+  }
+
+  private static BsonDocument document(NotedRows noted) {
+    return new BsonDocument("rejected", texts(noted.rejected()))
+        .append("lacking", texts(noted.lacking()))
+        .append("has_all_lacking", BsonBoolean.valueOf(noted.hasAllLacking()));
+  }
+
+  private static NotedRows noted(BsonDocument stored) {
+    return new NotedRows(
+        texts(stored.getArray("rejected")),
+        texts(stored.getArray("lacking")),
+        stored.getBoolean("has_all_lacking").getValue());
+  }
+
+  private static BsonArray texts(List<String> texts) {
+    return new BsonArray(texts.stream().map(BsonString::new).toList());
+  }
+
+  private static List<String> texts(BsonArray stored) {
+    return stored.stream().map(it -> it.asString().getValue()).toList();
   }
 
   private static Tally tally(BsonDocument stored) {
@@ -135,7 +158,7 @@ final class AuditJson {
       BsonDocument one = each.asDocument();
       missing.put(one.getString("field").getValue(), one.getNumber("count").longValue());
     }
-    return new Tally(
+    Tally counts = new Tally(
         stored.getNumber("documents").longValue(),
         stored.getNumber("rows").longValue(),
         stored.getNumber("undecided").longValue(),
@@ -143,6 +166,8 @@ final class AuditJson {
         stored.getNumber("unlisted_stale").longValue(),
         stored.getNumber("unlisted_extra").longValue(),
         missing);
+    // Earlier releases have noted no rows.
+    return part(stored, "noted").map(it -> counts.with(noted(it))).orElse(counts);
   }
 
   private static BsonArray array(List<ConfirmedDifference> differences) {
@@ -152,7 +177,7 @@ final class AuditJson {
           new BsonDocument("key", new BsonString(each.key()))
               .append("id", each.id())
               .append("how", new BsonString(each.how().name()))
-              .append("fields", new BsonArray(each.fields().stream().map(BsonString::new).toList()))
+              .append("fields", texts(each.fields()))
               .append("found", date(each.found()));
       each.obstacle().ifPresent(it -> stored.append("obstacle", new BsonString(it.name())));
       array.add(stored);
@@ -168,7 +193,7 @@ final class AuditJson {
                 it.getString("key").getValue(),
                 Optional.ofNullable(it.get("id")).orElseThrow(),
                 Difference.valueOf(it.getString("how").getValue()),
-                it.getArray("fields").stream().map(name -> name.asString().getValue()).toList(),
+                texts(it.getArray("fields")),
                 instant(it, "found"),
                 Optional.ofNullable(it.get("obstacle"))
                     .map(kind -> RepairObstacle.Kind.valueOf(kind.asString().getValue()))))

@@ -63,6 +63,7 @@ public record AuditView(
    * @param estimated the number of its documents; -1 if unknown
    * @param detail the error, or what a person must decide or do; empty otherwise
    * @param missingValues the values that columns cannot hold, by field; also if the rows are equal
+   * @param suspended whether it is {@link Verdict#INCOMPLETE} because its table rejects writes
    */
   public record Collection(
       Namespace namespace,
@@ -70,7 +71,18 @@ public record AuditView(
       Optional<CollectionAudit> audit,
       long estimated,
       String detail,
-      Map<String, Long> missingValues) {
+      Map<String, Long> missingValues,
+      boolean suspended) {
+    public Collection(
+        Namespace namespace,
+        Verdict verdict,
+        Optional<CollectionAudit> audit,
+        long estimated,
+        String detail,
+        Map<String, Long> missingValues) {
+      this(namespace, verdict, audit, estimated, detail, missingValues, false);
+    }
+
     public Collection(
         Namespace namespace,
         Verdict verdict,

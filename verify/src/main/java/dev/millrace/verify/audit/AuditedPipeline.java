@@ -26,6 +26,11 @@ public interface AuditedPipeline {
   /** The collections that are suspended or wait for a snapshot. The checkpoint shows them later. */
   Set<Namespace> incomplete();
 
+  /** Those of the {@link #incomplete} collections whose tables reject writes. */
+  default Set<Namespace> suspended() {
+    return Set.of();
+  }
+
   default boolean isIncomplete(Namespace collection) {
     return incomplete().contains(collection);
   }

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.ToLongFunction;
+import java.util.function.UnaryOperator;
 
 /**
  * All that the audit knows of one collection. It is stored as one unit, so after a crash no range
@@ -148,12 +149,18 @@ public record CollectionAudit(
   CollectionAudit afterRejection(Set<String> keys) {
     List<ConfirmedDifference> left =
         differences.stream().filter(it -> !keys.contains(it.key())).toList();
+    return new CollectionAudit(identity, urgency, pass, last, left, repaired)
+        .withTallies(it -> it.plusDeadLetters(keys));
+  }
+
+  /** Changes the tallies of the running pass and of the last one. */
+  CollectionAudit withTallies(UnaryOperator<Tally> change) {
     return new CollectionAudit(
         identity,
         urgency,
-        pass.map(it -> it.with(it.tally().plusExplained(0, keys.size()))),
-        last.map(it -> it.with(it.tally().plusExplained(0, keys.size()))),
-        left,
+        pass.map(it -> it.with(change.apply(it.tally()))),
+        last.map(it -> it.with(change.apply(it.tally()))),
+        differences,
         repaired);
   }
 

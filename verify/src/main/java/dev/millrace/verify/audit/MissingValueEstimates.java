@@ -2,6 +2,7 @@ package dev.millrace.verify.audit;
 
 import dev.millrace.model.Namespace;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,6 +21,25 @@ final class MissingValueEstimates {
 
   synchronized void passEnded(Namespace name) {
     beforeLastPass.compute(name, (any, earlier) -> beforePass.remove(name));
+  }
+
+  /**
+   * Records that a review has lowered the counts of a pass. The pass then covers no more than these
+   * of the target's counts, or it would hide the next value that the target counts.
+   */
+  synchronized void recounted(Namespace name, Map<String, Long> before, Map<String, Long> after) {
+    for (Map<Namespace, Map<String, Long>> ofTarget : List.of(beforePass, beforeLastPass)) {
+      ofTarget.computeIfPresent(
+          name,
+          (any, counts) -> {
+            Map<String, Long> covered = new HashMap<>(counts);
+            covered.replaceAll((field, count) -> {
+              long left = after.getOrDefault(field, 0L);
+              return left < before.getOrDefault(field, 0L) ? Math.min(count, left) : count;
+            });
+            return covered;
+          });
+    }
   }
 
   synchronized Map<String, Long> of(

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /** The work of the audit on one set of connections. After any error, a new session continues. */
 final class Session {
@@ -29,6 +30,12 @@ final class Session {
   /** How often collections are listed and counted, and listed differences are checked again. */
   private static final Duration ROUTINE = Duration.ofMinutes(1);
 
+  /** The shortest pause between two {@link NoticeReview}s of a collection. */
+  private static final Duration NOTICES_EVERY = Duration.ofSeconds(10);
+
+  /** Those reviews get at most the audit's budget divided by this number. */
+  private static final int NOTICES_DIVISOR = 10;
+
   /** A view compares only the columns that it has seen first, so it is opened again. */
   private static final Duration LIFETIME = Duration.ofMinutes(10);
 
@@ -41,6 +48,7 @@ final class Session {
   private final RowCountCheck counts;
   private final long opened = System.nanoTime();
   private final Map<Namespace, Long> reviewed = new HashMap<>();
+  private final Map<Namespace, Long> noticesReviewed = new HashMap<>();
   private Optional<Listed> listed = Optional.empty();
   private long lookedAt;
 
@@ -77,8 +85,15 @@ final class Session {
       context.throttle().pause(IDLE);
       return true;
     }
-    Optional<ComparedCollection> toReview = nextReview();
+    Optional<ComparedCollection> toReview =
+        nextReview(
+            it -> !it.differences().isEmpty(), reviewed, context.settings().every(ROUTINE));
     if (toReview.isPresent() && !attempt(toReview.get(), () -> review(toReview.get()))) {
+      return false;
+    }
+    Optional<ComparedCollection> noticed =
+        nextReview(it -> NoticeReview.cost(it) > 0, noticesReviewed, noticesEvery());
+    if (noticed.isPresent() && !attempt(noticed.get(), () -> reviewNotices(noticed.get()))) {
       return false;
     }
     Optional<ComparedCollection> next = schedule.next(results, Instant.now());
@@ -113,6 +128,7 @@ final class Session {
     results.listed(context.comparison().list(snapshots), context.comparison().findsExtraRows());
     listed = Optional.of(new Listed(outline, System.nanoTime()));
     reviewed.keySet().retainAll(results.collections().keySet());
+    noticesReviewed.keySet().retainAll(results.collections().keySet());
     boolean isIntact = count(age);
     context.save();
     return isIntact;
@@ -150,14 +166,22 @@ final class Session {
     return context.comparison().findsExtraRows() ? rows : Math.min(rows, collection.documents());
   }
 
-  private Optional<ComparedCollection> nextReview() {
-    Duration every = context.settings().every(ROUTINE);
+  private Duration noticesEvery() {
+    long cost = results.all().values().stream().mapToLong(NoticeReview::cost).sum();
+    return NOTICES_EVERY.plusSeconds(cost * NOTICES_DIVISOR / context.settings().rate());
+  }
+
+  /**
+   * @param times when each collection was last reviewed, as {@link System#nanoTime}
+   */
+  private Optional<ComparedCollection> nextReview(
+      Predicate<CollectionAudit> needsOne, Map<Namespace, Long> times, Duration every) {
     Instant now = Instant.now();
     return results.collections().values().stream()
-        .filter(it -> !results.of(it.namespace()).differences().isEmpty())
+        .filter(it -> needsOne.test(results.of(it.namespace())))
         .filter(it -> !schedule.isPausing(it.namespace(), now))
         .filter(it -> {
-          Long last = reviewed.get(it.namespace());
+          Long last = times.get(it.namespace());
           return last == null || since(last).compareTo(every) >= 0;
         })
         .findFirst();
@@ -168,12 +192,25 @@ final class Session {
       return false;
     }
     new Repair(context, collection).review();
-    reviewed.put(collection.namespace(), System.nanoTime());
+    afterReview(collection, reviewed);
+    return true;
+  }
+
+  private boolean reviewNotices(ComparedCollection collection) throws InterruptedException {
+    if (context.pipeline().isIncomplete(collection.namespace())) {
+      return false;
+    }
+    new NoticeReview(context, collection).run();
+    afterReview(collection, noticesReviewed);
+    return true;
+  }
+
+  private void afterReview(ComparedCollection collection, Map<Namespace, Long> times) {
+    times.put(collection.namespace(), System.nanoTime());
     // A review reads only a few rows, so its success does not clear the error of a turn.
     if (!schedule.isDue(results.of(collection.namespace()), Instant.now())) {
       succeeded(collection.namespace());
     }
-    return true;
   }
 
   private boolean turn(ComparedCollection collection) throws InterruptedException {

@@ -2,7 +2,10 @@ package dev.millrace.verify.audit;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
+import java.util.Collection;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /**
  * What one pass over a collection has counted.
@@ -22,8 +25,29 @@ public record Tally(
     long deadLetters,
     long unlistedStale,
     long unlistedExtra,
-    Map<String, Long> missingValues) {
+    Map<String, Long> missingValues,
+    NotedRows noted) {
   static final Tally NONE = new Tally(0, 0, 0, 0, 0, 0, Map.of());
+
+  /** Creates a tally that has noted no rows. */
+  public Tally(
+      long documents,
+      long rows,
+      long undecided,
+      long deadLetters,
+      long unlistedStale,
+      long unlistedExtra,
+      Map<String, Long> missingValues) {
+    this(
+        documents,
+        rows,
+        undecided,
+        deadLetters,
+        unlistedStale,
+        unlistedExtra,
+        missingValues,
+        new NotedRows(List.of(), List.of(), missingValues.isEmpty()));
+  }
 
   Tally plusRead(long moreDocuments, long moreRows) {
     return new Tally(
@@ -33,18 +57,28 @@ public record Tally(
         deadLetters,
         unlistedStale,
         unlistedExtra,
-        missingValues);
+        missingValues,
+        noted);
   }
 
-  Tally plusExplained(long moreUndecided, long moreDeadLetters) {
+  Tally plusUndecided(long more) {
     return new Tally(
         documents,
         rows,
-        undecided + moreUndecided,
-        deadLetters + moreDeadLetters,
+        undecided + more,
+        deadLetters,
         unlistedStale,
         unlistedExtra,
-        missingValues);
+        missingValues,
+        noted);
+  }
+
+  Tally plusDeadLetters(Collection<String> keys) {
+    return with(deadLetters + keys.size(), missingValues, noted.plusRejected(keys));
+  }
+
+  Tally minusDeadLetters(Set<String> keys) {
+    return with(deadLetters - keys.size(), missingValues, noted.minusRejected(keys));
   }
 
   Tally plusUnlisted(long stale, long extra) {
@@ -55,20 +89,30 @@ public record Tally(
         deadLetters,
         unlistedStale + stale,
         unlistedExtra + extra,
-        missingValues);
+        missingValues,
+        noted);
   }
 
-  Tally plusMissing(Map<String, Long> more) {
+  /**
+   * @param keys the rows that lack these values
+   */
+  Tally plusMissing(Map<String, Long> more, Collection<String> keys) {
     MissingValues sum = new MissingValues();
     sum.addAll(Namespace.NONE, missingValues);
     sum.addAll(Namespace.NONE, more);
+    return with(deadLetters, sum.of(Namespace.NONE), noted.plusLacking(keys));
+  }
+
+  Tally withoutMissing() {
+    return with(deadLetters, Map.of(), noted.withoutLacking());
+  }
+
+  Tally with(NotedRows next) {
+    return with(deadLetters, missingValues, next);
+  }
+
+  private Tally with(long rejected, Map<String, Long> missing, NotedRows keys) {
     return new Tally(
-        documents,
-        rows,
-        undecided,
-        deadLetters,
-        unlistedStale,
-        unlistedExtra,
-        sum.of(Namespace.NONE));
+        documents, rows, undecided, rejected, unlistedStale, unlistedExtra, missing, keys);
   }
 }

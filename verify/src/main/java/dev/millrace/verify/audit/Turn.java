@@ -106,8 +106,8 @@ final class Turn {
       boolean ofDocuments = place instanceof Place.Documents;
       tally =
           (ofDocuments ? tally.plusRead(range.read(), 0) : tally.plusRead(0, range.read()))
-              .plusExplained(range.unreadable(), 0)
-              .plusMissing(range.missingValues());
+              .plusUndecided(range.unreadable())
+              .plusMissing(range.missingValues(), range.lackingValues());
       context.throttle().spent(Math.max(Math.min(size, LEAST_COST), range.read()));
       if (range.unreadable() > 0) {
         proof = proof.map(Proof::incomplete);
@@ -167,9 +167,9 @@ final class Turn {
     context.throttle().spent(rows.size());
     RecheckResult result = comparison.settle(collection, rows);
     tally =
-        tally.plusExplained(
-            (long) result.unsettled().size() + result.undelivered().size(),
-            result.deadLetters().size());
+        tally
+            .plusUndecided((long) result.unsettled().size() + result.undelivered().size())
+            .plusDeadLetters(result.deadLetters().stream().map(RowId::key).toList());
     return result;
   }
 

@@ -36,9 +36,12 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, AuditResults r
     // The pipeline knows of a snapshot before the audit does, and of its end too.
     Set<Namespace> incomplete = pipeline.incomplete();
     for (Namespace name : results.incomplete()) {
-      all.putIfAbsent(name, without(name, Verdict.UNCHECKED));
+      all.putIfAbsent(name, without(name, Verdict.UNCHECKED, false));
     }
-    incomplete.forEach(name -> all.put(name, without(name, Verdict.INCOMPLETE)));
+    Set<Namespace> suspended = pipeline.suspended();
+    for (Namespace name : incomplete) {
+      all.put(name, without(name, Verdict.INCOMPLETE, suspended.contains(name)));
+    }
     return List.copyOf(all.values());
   }
 
@@ -47,8 +50,8 @@ record Verdicts(AuditedPipeline pipeline, AuditSettings settings, AuditResults r
         || (judged.verdict() != Verdict.EQUAL && judged.verdict() != Verdict.UNCHECKED);
   }
 
-  private static Collection without(Namespace name, Verdict verdict) {
-    return new Collection(name, verdict, Optional.empty(), -1, "");
+  private static Collection without(Namespace name, Verdict verdict, boolean suspended) {
+    return new Collection(name, verdict, Optional.empty(), -1, "", Map.of(), suspended);
   }
 
   private Collection judge(
