@@ -35,6 +35,9 @@ final class DifferingFields {
   /** The field under which a {@link TableView} shows the order of fields, if that matters. */
   private static final String ORDER = "$order";
 
+  /** The only field of a row, if a {@link TableView} shows a hash in place of its content. */
+  private static final String HASH = "$hash";
+
   private final TableView tables;
   private final Lookup lookup;
   private final DocumentComparer documents;
@@ -87,6 +90,7 @@ final class DifferingFields {
     TreeSet<String> all = new TreeSet<>(document.keySet());
     all.addAll(row.keySet());
     all.removeIf(name -> Objects.equals(document.get(name), row.get(name)));
+    all.remove(HASH);
     // A missing or extra field changes the order too, so name the order only if it alone differs.
     if (all.remove(ORDER) && all.isEmpty()) {
       return List.of("the order of fields");

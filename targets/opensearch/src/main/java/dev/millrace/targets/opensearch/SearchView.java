@@ -87,9 +87,7 @@ final class SearchView extends StorageView implements TableRemarks {
   }
 
   private static byte[] hashed(String hash) {
-    return Json.of("{%s: %s}", StoredDocument.path(StoredDocument.HASH), hash)
-        .toString()
-        .getBytes(UTF_8);
+    return Json.of("{%s: %s}", "$hash", hash).toString().getBytes(UTF_8);
   }
 
   @Override

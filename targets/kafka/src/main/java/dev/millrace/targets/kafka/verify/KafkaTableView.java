@@ -81,7 +81,7 @@ public final class KafkaTableView implements TableView {
   }
 
   private static byte[] asJson(String hash) {
-    return RecordMaker.utf8("{\"value\":\"" + hash + "\"}");
+    return RecordMaker.utf8("{\"$hash\":\"" + hash + "\"}");
   }
 
   @Override
