@@ -38,6 +38,7 @@ import dev.millrace.source.FullDocument;
 import dev.millrace.source.LastStates;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.SourceOpener;
+import dev.millrace.source.Subset;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.source.internal.fields.NamedField;
 import dev.millrace.source.mongo.EventRules;
@@ -64,6 +65,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -302,6 +304,35 @@ public final class Wiring {
             .with(options.secondaries().withStream()));
   }
 
+  /** Opens a reader that finds the pipeline's documents without its filters and views. */
+  public CopySource unfiltered(PipelineConfig pipeline) {
+    MongoSourceOptions usual = sourceOptions(pipeline);
+    MongoSourceOptions options =
+        new MongoSourceOptions(
+            usual.uri(),
+            new Scope(usual.scope().database(), List.of(), config.own()),
+            Subset.ALL,
+            usual.operations(),
+            FullDocument.DELTA,
+            PreImage.OFF,
+            usual.batchSize(),
+            usual.privateFields());
+    return opener(pipeline, options.with(usual.secondaries())).copying(CopyState.Edits.NONE);
+  }
+
+  /**
+   * Returns the collection of which a filter or a view selects some documents under their own ids,
+   * for each name that has one.
+   */
+  public Function<Namespace, Optional<Namespace>> filteredInputs(
+      PipelineConfig pipeline, CopyState.Edits edits) {
+    if (hasViews(pipeline)) {
+      Map<Namespace, Namespace> roots = views(pipeline, true).rootsWithSameIds(edits);
+      return view -> Optional.ofNullable(roots.get(view));
+    }
+    return name -> Optional.of(name).filter(it -> pipeline.source().subset().of(it).isFiltering());
+  }
+
   /** Opens the store that a pipeline keeps its position in. */
   public CheckpointStore store(PipelineConfig pipeline) {
     return MongoFailures.opened(
@@ -351,9 +382,14 @@ public final class Wiring {
    * @throws MillraceException {@code MR-LETTERS-NONE} if the target stores no dead letters
    */
   public DeadLetterStore letters(PipelineConfig pipeline) {
-    return MongoFailures.opened(
-            "the dead letters", () -> pipeline.target().deadLetters(pipeline.name()))
+    return lettersIfAny(pipeline)
         .orElseThrow(() -> DeadLetterStore.none(pipeline.name(), pipeline.target().type()));
+  }
+
+  /** Opens the pipeline's dead letter store; empty if the target stores no dead letters. */
+  public Optional<DeadLetterStore> lettersIfAny(PipelineConfig pipeline) {
+    return MongoFailures.opened(
+        "the dead letters", () -> pipeline.target().deadLetters(pipeline.name()));
   }
 
   /** Opens the target's tables for reading, to compare them with the source. */

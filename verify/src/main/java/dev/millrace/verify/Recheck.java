@@ -116,7 +116,8 @@ final class Recheck {
         backoff.pause();
       }
     }
-    return new RecheckResult(differing, unsettled, undelivered, deadLetters, outdated);
+    return new RecheckResult(
+        differing, unsettled, undelivered, deadLetters, outdated, remaining.keySet());
   }
 
   /** Returns the suspects that need another round. */

@@ -11,13 +11,15 @@ import java.util.Set;
  * @param undelivered they changed after the position of a pipeline that is not running
  * @param deadLetters the target rejected their documents
  * @param outdated they count as equal, because they have a recent version of their document
+ * @param awaited the unsettled rows for which the pipeline still has a change or a snapshot
  */
 public record RecheckResult(
     Map<RowId, Differing> differing,
     Set<RowId> unsettled,
     Set<RowId> undelivered,
     Set<RowId> deadLetters,
-    Set<RowId> outdated) {
+    Set<RowId> outdated,
+    Set<RowId> awaited) {
   /** Whether the row was found to have its document's newest version, if it was checked. */
   public boolean isCurrent(RowId row) {
     return isEqual(row) && !outdated.contains(row);

@@ -27,8 +27,13 @@ import java.util.TreeSet;
  * @param followed replicated collections that exist in the source
  * @param gone collections that no longer exist, and should have no rows in the target
  * @param leftOut the number of collections that cannot be compared at present
+ * @param ofOthers describes each table that belongs to another pipeline
  */
-record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, int leftOut) {
+record Selection(
+    Map<Namespace, Entry.Copyable> followed,
+    Set<Namespace> gone,
+    int leftOut,
+    Map<Namespace, String> ofOthers) {
 
   static Selection of(
       Listing listing,
@@ -37,6 +42,20 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
       TableView tables,
       boolean drops,
       Progress progress) {
+    return of(listing, copy, source, tables, drops, progress, CollectionChoice.ALL);
+  }
+
+  /**
+   * @throws dev.millrace.model.MillraceException if a chosen name has nothing to compare
+   */
+  static Selection of(
+      Listing listing,
+      CopyState copy,
+      CopySource source,
+      TableView tables,
+      boolean drops,
+      Progress progress,
+      CollectionChoice choice) {
     Map<Namespace, Entry.Copyable> followed = new TreeMap<>();
     Set<Namespace> gone = new TreeSet<>();
     Set<Namespace> views = new TreeSet<>();
@@ -46,6 +65,9 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
     listing
         .collections()
         .forEach((namespace, entry) -> {
+          if (!choice.includes(namespace)) {
+            return;
+          }
           if (entry instanceof Entry.Copyable copyable) {
             List<Writer> others = owners.map(it -> it.othersOf(namespace)).orElse(List.of());
             if (!others.isEmpty()) {
@@ -65,8 +87,11 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
     int leftOut = pending.size() + ofOthers.size();
     List<String> notIncluded = new ArrayList<>();
     List<String> kept = new ArrayList<>();
-    for (Namespace namespace : new TreeSet<>(tables.collections())) {
-      if (listing.collections().get(namespace) instanceof Entry.Copyable) {
+    Set<Namespace> comparable = new TreeSet<>(listing.copyable().keySet());
+    // Some targets must read all their documents to list their collections.
+    Set<Namespace> inTarget = choice.isWithin(comparable) ? Set.of() : tables.collections();
+    for (Namespace namespace : new TreeSet<>(inTarget)) {
+      if (comparable.contains(namespace) || !choice.includes(namespace)) {
         continue;
       }
       List<Writer> others = owners.map(it -> it.othersOf(namespace)).orElse(List.of());
@@ -86,6 +111,8 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
         kept.add(namespace.toString());
       }
     }
+    comparable.addAll(gone);
+    choice.requireEachAmong(comparable, listing, source);
     if (!views.isEmpty()) {
       progress.say(SkippedViews.summary(views));
     }
@@ -93,7 +120,7 @@ record Selection(Map<Namespace, Entry.Copyable> followed, Set<Namespace> gone, i
     say(progress, "not compared, because this pipeline does not include them: ", notIncluded);
     say(progress, "not compared, because they were dropped and their rows are kept: ", kept);
     OwnerMessages.grouped(ofOthers).forEach(it -> progress.say("not compared: " + it));
-    return new Selection(followed, gone, leftOut);
+    return new Selection(followed, gone, leftOut, ofOthers);
   }
 
   /**

@@ -77,11 +77,29 @@ public final class Verification implements AutoCloseable {
         "the pipeline never ran, so there is nothing to compare with the source");
   }
 
+  /** Returns a comparison of single documents, which is usable until this is closed. */
+  public DocumentVerification ofDocuments(SearchParts search, CollectionChoice choice) {
+    return new DocumentVerification(parts, source, search, choice, wait, progress);
+  }
+
   public Findings run() {
+    return run(CollectionChoice.ALL);
+  }
+
+  /** Refuses a choice with a name that the pipeline does not replicate. Reads no documents. */
+  public void requireReplicated(CollectionChoice choice) {
+    if (!choice.names().isEmpty()) {
+      Listing listing = source.list(source.now());
+      Selection.of(listing, checkpoint.copy(), source, parts.tables(), true, Progress.NONE, choice);
+    }
+  }
+
+  /** Compares the chosen collections, and reads no other. */
+  public Findings run(CollectionChoice choice) {
     long time = source.now();
     Listing listing = source.list(time);
     Selection selection =
-        Selection.of(listing, checkpoint.copy(), source, parts.tables(), extras, progress);
+        Selection.of(listing, checkpoint.copy(), source, parts.tables(), extras, progress, choice);
     if (!extras) {
       progress.say(
           "rows without a document are not reported, because the settings keep such rows (%s)"

@@ -45,7 +45,7 @@ public final class VerifyCodes implements CodeSection {
         new Code(
             "MR-VERIFY-NOTHING",
             Reaction.REFUSES,
-            "The pipeline never ran, has no collection, or its target does not exist.",
-            "Start the pipeline once, or pass the right configuration file."));
+            "The pipeline never ran, has no collection, or its target does not exist. Or `--collections` names a collection that the pipeline does not replicate.",
+            "Start the pipeline once, pass the right configuration file, or correct the name."));
   }
 }

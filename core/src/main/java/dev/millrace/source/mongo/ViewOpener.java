@@ -223,6 +223,20 @@ public final class ViewOpener implements SourceOpener, Origin.Known {
     return asking(client -> validated(client, edits).scope());
   }
 
+  /** Returns the root collection of each view whose rows have the ids of their root documents. */
+  @Internal
+  public Map<Namespace, Namespace> rootsWithSameIds(CopyState.Edits edits) {
+    Map<Namespace, Namespace> roots = new HashMap<>();
+    asking(client -> new ResolvedViews(client, request(client, edits)))
+        .usable()
+        .forEach((name, view) -> {
+          if (view.hasIdsOfRoot()) {
+            roots.put(name, view.root());
+          }
+        });
+    return roots;
+  }
+
   /**
    * @param ofCollections the options for a {@link Preflight} of the collections that the views read
    */

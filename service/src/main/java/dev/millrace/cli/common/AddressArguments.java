@@ -2,6 +2,7 @@ package dev.millrace.cli.common;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Stack;
 import java.util.regex.Pattern;
@@ -106,6 +107,9 @@ public final class AddressArguments {
   Optional<PipelineArguments> given() {
     if (isGiven) {
       arguments.setName(command.findOption("--pipeline").getValue());
+      // A command can have this option itself, so that it also works with a file.
+      List<String> collections = command.findOption("--collections").getValue();
+      arguments.setCollections(Objects.requireNonNullElse(collections, List.of()));
       return Optional.of(arguments);
     }
     for (OptionSpec option : added) {

@@ -126,6 +126,10 @@ public final class PipelineArguments {
     this.target = target;
   }
 
+  void setCollections(List<String> names) {
+    collections = names;
+  }
+
   void setName(@Nullable String name) {
     this.name = name;
   }

@@ -11,7 +11,6 @@ import dev.millrace.client.TokenProof;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.model.Namespace;
 import dev.millrace.settings.Secret;
-import dev.millrace.verify.Differing;
 import dev.millrace.verify.RowId;
 import java.util.ArrayList;
 import java.util.List;
@@ -80,7 +79,7 @@ final class RepairRequest {
    * @return false if the instance is still working on it
    * @throws CommandFailure if the instance refuses, or none answers
    */
-  boolean ask(Map<RowId, Differing> rows) {
+  boolean ask(Map<RowId, BsonValue> rows) {
     boolean done = true;
     for (Batch batch : batches(rows)) {
       List<String> ids = batch.ids().stream().map(RepairRequest::text).toList();
@@ -98,12 +97,12 @@ final class RepairRequest {
     return new BsonDocument("_id", id).toJson(CANONICAL);
   }
 
-  static List<Batch> batches(Map<RowId, Differing> rows) {
+  static List<Batch> batches(Map<RowId, BsonValue> rows) {
     List<Batch> batches = new ArrayList<>();
     int characters = 0;
-    for (Map.Entry<RowId, Differing> row : rows.entrySet()) {
+    for (Map.Entry<RowId, BsonValue> row : rows.entrySet()) {
       Namespace namespace = row.getKey().namespace();
-      String id = text(row.getValue().id());
+      String id = text(row.getValue());
       if (batches.isEmpty()
           || !batches.getLast().namespace().equals(namespace)
           || batches.getLast().ids().size() >= MAX_IDS
@@ -111,7 +110,7 @@ final class RepairRequest {
         batches.add(new Batch(namespace, new ArrayList<>()));
         characters = 0;
       }
-      batches.getLast().ids().add(row.getValue().id());
+      batches.getLast().ids().add(row.getValue());
       characters += id.length();
     }
     return batches;

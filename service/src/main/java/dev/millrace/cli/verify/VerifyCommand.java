@@ -15,15 +15,16 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.internal.log.LogContext;
-import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.progress.Terminal;
 import dev.millrace.settings.Values;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.source.internal.ScanLimiter;
-import dev.millrace.verify.Differing;
+import dev.millrace.verify.CollectionChoice;
+import dev.millrace.verify.DocumentFindings;
+import dev.millrace.verify.DocumentState;
 import dev.millrace.verify.Findings;
+import dev.millrace.verify.PastedId;
 import dev.millrace.verify.RowId;
 import dev.millrace.verify.Verification;
 import dev.millrace.wiring.Wiring;
@@ -38,6 +39,7 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.bson.BsonValue;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -47,13 +49,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "verify",
     description = {
-      "Compares every document in the source with its row in the target.",
-      "Works while both sides change. Only reads, unless you add --repair. Prints a pipeline's result as one line of JSON on stdout, and as a sentence on stderr, after examples of differences."
+      "Compares the documents in the source with their rows in the target.",
+      "Works while both sides change. Only reads, unless you add --repair. Prints a pipeline's result as one line of JSON on stdout, and as a sentence on stderr, after examples of differences. With --id, prints a line for each document instead: whether it is equal, differs, is on its way, is a dead letter, is excluded, or does not exist."
     },
     exitCodeList = {
       "0:no difference beside dead letters, undelivered changes and values that columns cannot hold; with --repair, all differences are repaired",
-      "1:there are differences, or the running instance refused to repair them",
-      "2:wrong arguments, configuration or token; or this target cannot be compared",
+      "1:there are differences, or the running instance refused to repair them; with --id and --repair, also if a dead letter remains",
+      "2:wrong arguments, configuration or token; or this target cannot be compared; or the pipeline does not replicate a named collection",
       "3:with --repair, an instance that does not answer here runs the pipeline (MR-RUNNING), or out of memory (MR-OUT-OF-MEMORY)",
       "4:a server or the running instance does not answer, or some rows could not be compared",
       ExitCode.HELP_SIGNAL
@@ -64,6 +66,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Examples:",
       "  ./millrace verify -f millrace.yaml",
+      "  ./millrace verify -f millrace.yaml --collections orders --id 42",
       "  ./millrace verify \"$MONGO_URI\" shop.db --repair"
     })
 public final class VerifyCommand implements Callable<Integer> {
@@ -73,8 +76,12 @@ public final class VerifyCommand implements Callable<Integer> {
   /** What each of the compared pipelines includes, by its name. */
   private final Map<String, Predicate<Namespace>> scopes = new HashMap<>();
 
+  /** Empty unless single documents are compared. */
+  private List<PastedId> ids = List.of();
+
   @Mixin private ConfigFileOptions options = new ConfigFileOptions();
   @Mixin private PipelineOption pipelineOption = new PipelineOption.One();
+  @Mixin private VerifySelection selection = new VerifySelection();
 
   @Parameters(
       paramLabel = "PIPELINE",
@@ -107,6 +114,7 @@ public final class VerifyCommand implements Callable<Integer> {
             .orElseThrow(() ->
                 CommandFailure.usage(
                     "--wait: found %2$s; expected %1$s".formatted(Values.DURATION, wait)));
+    ids = selection.ids();
     String name = pipelineName();
     options.acceptTwoPipelines();
     MillraceConfig config = options.load(console, LogConfig.Level.ERROR);
@@ -131,20 +139,53 @@ public final class VerifyCommand implements Callable<Integer> {
   }
 
   private int verify(MillraceConfig config, PipelineConfig one, Duration recheckTime) {
-    Comparison.obstacle(one)
-        .ifPresent(why -> {
-          throw CommandFailure.usage(why);
-        });
+    Optional<String> obstacle = Comparison.obstacle(one);
+    if (!repair && !ids.isEmpty()) {
+      return inquire(config, one, recheckTime, obstacle).print(console);
+    }
+    obstacle.ifPresent(why -> {
+      throw CommandFailure.usage(why);
+    });
     if (!repair) {
-      return print(compare(config, one, recheckTime, rows -> true));
+      return compare(config, one, recheckTime, rows -> true).print(console);
     }
     Optional<RunningInstance> instance = instanceOf(config, one);
     if (instance.isEmpty()) {
-      return print(repairHere(config, one, recheckTime));
+      // The result comes last, after all that a stopping pipeline logs.
+      return repairHere(config, one, recheckTime).print(console);
     }
     RepairRequest request = new RepairRequest(instance.get(), config.http().token(), one.name());
     request.requirePossible();
-    return print(compare(config, one, recheckTime, request::ask));
+    return compare(config, one, recheckTime, request::ask).print(console);
+  }
+
+  /** Compares single documents; or, if the target does not allow that, reports what is known. */
+  private Report inquire(
+      MillraceConfig config, PipelineConfig one, Duration recheckTime, Optional<String> obstacle) {
+    if (obstacle.isPresent()) {
+      return withoutRows(config, one, obstacle.get());
+    }
+    try {
+      return compare(config, one, recheckTime, rows -> true);
+    } catch (MillraceException e) {
+      if (!e.failure().code().equals("MR-VERIFY-LOG")) {
+        throw e;
+      }
+      return withoutRows(config, one, e.failure().message());
+    }
+  }
+
+  private Report withoutRows(MillraceConfig config, PipelineConfig one, String obstacle) {
+    long begun = System.nanoTime();
+    try (DocumentInquiry inquiry = new DocumentInquiry(new Wiring(config), one)) {
+      DocumentFindings found = inquiry.withoutRows(choice(one), ids, obstacle);
+      return new DocumentReport(one.name(), one.source().noun(), found, begun);
+    }
+  }
+
+  /** With {@code SOURCE TARGET}, the option has already defined the pipeline's collections. */
+  private CollectionChoice choice(PipelineConfig one) {
+    return options.hasAddresses() ? CollectionChoice.ALL : selection.collectionsOf(one);
   }
 
   private Optional<RunningInstance> instanceOf(MillraceConfig config, PipelineConfig one) {
@@ -160,11 +201,14 @@ public final class VerifyCommand implements Callable<Integer> {
     return Instances.owner(config, one).map(it -> search.at(it).require(List.of(one.name())));
   }
 
-  private VerifyReport repairHere(MillraceConfig config, PipelineConfig one, Duration recheckTime) {
+  private Report repairHere(MillraceConfig config, PipelineConfig one, Duration recheckTime) {
     Wiring wiring = new Wiring(config);
-    // Start nothing if the target cannot be compared, or belongs to another configuration.
-    try (VerifyProgress progress = new VerifyProgress(one.name(), console.err())) {
-      Comparison.open(wiring, one, recheckTime, new ScanLimiter(ScanLimit.NONE), progress).close();
+    // Start nothing if the target cannot be compared or belongs to another configuration, or if a
+    // collection's name is wrong.
+    try (VerifyProgress progress = new VerifyProgress(one.name(), console.err());
+        Comparison comparison =
+            Comparison.open(wiring, one, recheckTime, new ScanLimiter(ScanLimit.NONE), progress)) {
+      comparison.verification().requireReplicated(choice(one));
     }
     Supplier<LocalPipeline> start =
         () -> starter.start(config.with(List.of(one)), options.hasAddresses(), console);
@@ -206,26 +250,14 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  /** The result comes last, after all that a stopping pipeline logs. */
-  private int print(VerifyReport report) {
-    if (report.exitCode() == ExitCode.OK && report.found().collections() == 0) {
-      console.printJson(report.json());
-      throw Failure.fatal(
-          "MR-VERIFY-NOTHING",
-          "MongoDB has no collection of this pipeline to compare: check the names with `millrace check`");
-    }
-    report.printResult(console, Terminal.isStderr());
-    return report.exitCode();
-  }
-
   /**
    * @param refresh repairs rows; returns false if that is not complete yet
    */
-  private VerifyReport compare(
+  private Report compare(
       MillraceConfig config,
       PipelineConfig one,
       Duration recheckTime,
-      Predicate<Map<RowId, Differing>> refresh) {
+      Predicate<Map<RowId, BsonValue>> refresh) {
     long begun = System.nanoTime();
     try (VerifyProgress progress = new VerifyProgress(one.name(), console.err())) {
       progress.reportSeparately(name -> isOfAnother(one, name));
@@ -238,7 +270,10 @@ public final class VerifyCommand implements Callable<Integer> {
           Comparison comparison =
               Comparison.open(new Wiring(config), one, recheckTime, limit.start(), progress)) {
         Verification verification = comparison.verification();
-        Findings found = verification.run();
+        if (!ids.isEmpty()) {
+          return compareDocuments(config, one, verification, refresh, begun);
+        }
+        Findings found = verification.run(choice(one));
         progress.end();
         if (found.undelivered() > 0) {
           // Changes of another server would count as undelivered, although none will ever arrive.
@@ -247,7 +282,8 @@ public final class VerifyCommand implements Callable<Integer> {
         VerifyReport report = new VerifyReport(one.name(), one.source().noun(), found, begun);
         report.examples(console.err());
         if (repair) {
-          requestRepair(verification, report, refresh);
+          requestRepair(report, refresh);
+          report.repaired(verification.countRepaired(found.differing()));
         } else if (options.hasAddresses() && found.repairable() > 0) {
           console
               .err()
@@ -258,6 +294,26 @@ public final class VerifyCommand implements Callable<Integer> {
         }
         return report;
       }
+    }
+  }
+
+  private Report compareDocuments(
+      MillraceConfig config,
+      PipelineConfig one,
+      Verification verification,
+      Predicate<Map<RowId, BsonValue>> refresh,
+      long begun) {
+    try (DocumentInquiry inquiry = new DocumentInquiry(new Wiring(config), one)) {
+      DocumentFindings found = verification.ofDocuments(inquiry.parts(), choice(one)).run(ids);
+      if (found.count(DocumentState.UNDELIVERED) > 0) {
+        Instances.requireSameSource(config, one);
+      }
+      DocumentReport report = new DocumentReport(one.name(), one.source().noun(), found, begun);
+      if (repair && !report.toRepair().isEmpty()) {
+        requestRepair(report, refresh);
+        report.repaired(verification.ofDocuments(inquiry.parts(), choice(one))::again);
+      }
+      return report;
     }
   }
 
@@ -274,10 +330,9 @@ public final class VerifyCommand implements Callable<Integer> {
     return pipeline;
   }
 
-  private void requestRepair(
-      Verification verification, VerifyReport report, Predicate<Map<RowId, Differing>> refresh) {
+  private void requestRepair(Report report, Predicate<Map<RowId, BsonValue>> refresh) {
     try {
-      if (!refresh.test(report.found().differing())) {
+      if (!refresh.test(report.toRepair())) {
         console
             .err()
             .println("the instance is still repairing rows: run `millrace verify` again later");
@@ -287,6 +342,5 @@ public final class VerifyCommand implements Callable<Integer> {
       console.printJson(report.json());
       throw refusal;
     }
-    report.repaired(verification.countRepaired(report.found().differing()));
   }
 }

@@ -7,10 +7,13 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.NoticePrinter;
 import dev.millrace.internal.log.Remark;
 import dev.millrace.model.ClusterTime;
+import dev.millrace.model.Failure;
+import dev.millrace.progress.Terminal;
 import dev.millrace.verify.Difference;
 import dev.millrace.verify.Differing;
 import dev.millrace.verify.Findings;
 import dev.millrace.verify.MissingValueReport;
+import dev.millrace.verify.RowId;
 import java.io.PrintStream;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -18,10 +21,11 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.bson.BsonValue;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Presents the findings of a verification as text, JSON and exit code. */
-public final class VerifyReport {
+public final class VerifyReport implements Report {
   private static final int MAX_EXAMPLES = 10;
   private static final int MAX_KEY_LENGTH = 100;
 
@@ -44,6 +48,13 @@ public final class VerifyReport {
 
   Findings found() {
     return found;
+  }
+
+  @Override
+  public Map<RowId, BsonValue> toRepair() {
+    Map<RowId, BsonValue> rows = new LinkedHashMap<>();
+    found.differing().forEach((row, it) -> rows.put(row, it.id()));
+    return rows;
   }
 
   void repaired(long rows) {
@@ -99,6 +110,18 @@ public final class VerifyReport {
 
   private static String abbreviated(String key) {
     return key.length() <= MAX_KEY_LENGTH ? key : key.substring(0, MAX_KEY_LENGTH) + "…";
+  }
+
+  @Override
+  public int print(Console console) {
+    if (exitCode() == ExitCode.OK && found.collections() == 0) {
+      console.printJson(json());
+      throw Failure.fatal(
+          "MR-VERIFY-NOTHING",
+          "MongoDB has no collection of this pipeline to compare: check the names with `millrace check`");
+    }
+    printResult(console, Terminal.isStderr());
+    return exitCode();
   }
 
   /**
@@ -160,8 +183,8 @@ public final class VerifyReport {
     return counted(count, "row") + " " + (count == 1 ? singular : plural);
   }
 
-  /** Returns the findings as one line of JSON. */
-  String json() {
+  @Override
+  public String json() {
     Map<String, Object> line = new LinkedHashMap<>();
     line.put("pipeline", pipeline);
     line.put("collections", found.collections());
@@ -175,9 +198,13 @@ public final class VerifyReport {
     line.put("unsettled", found.unsettled());
     line.put("repaired", repaired);
     line.put("missing_values", new MissingValueReport(found.missingValues()).entries());
-    line.put("seconds", Math.round((System.nanoTime() - begunNanos) / 1e8) / 10.0);
+    line.put("seconds", secondsSince(begunNanos));
     line.put("cluster_time", ClusterTime.text(found.time()));
     return JsonMapper.shared().writeValueAsString(line);
+  }
+
+  static double secondsSince(long begunNanos) {
+    return Math.round((System.nanoTime() - begunNanos) / 1e8) / 10.0;
   }
 
   int exitCode() {

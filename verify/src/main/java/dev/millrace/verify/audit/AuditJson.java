@@ -158,14 +158,15 @@ final class AuditJson {
       BsonDocument one = each.asDocument();
       missing.put(one.getString("field").getValue(), one.getNumber("count").longValue());
     }
-    Tally counts = new Tally(
-        stored.getNumber("documents").longValue(),
-        stored.getNumber("rows").longValue(),
-        stored.getNumber("undecided").longValue(),
-        stored.getNumber("dead_letters").longValue(),
-        stored.getNumber("unlisted_stale").longValue(),
-        stored.getNumber("unlisted_extra").longValue(),
-        missing);
+    Tally counts =
+        new Tally(
+            stored.getNumber("documents").longValue(),
+            stored.getNumber("rows").longValue(),
+            stored.getNumber("undecided").longValue(),
+            stored.getNumber("dead_letters").longValue(),
+            stored.getNumber("unlisted_stale").longValue(),
+            stored.getNumber("unlisted_extra").longValue(),
+            missing);
     // Earlier releases have noted no rows.
     return part(stored, "noted").map(it -> counts.with(noted(it))).orElse(counts);
   }

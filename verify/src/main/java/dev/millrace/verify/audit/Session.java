@@ -86,8 +86,7 @@ final class Session {
       return true;
     }
     Optional<ComparedCollection> toReview =
-        nextReview(
-            it -> !it.differences().isEmpty(), reviewed, context.settings().every(ROUTINE));
+        nextReview(it -> !it.differences().isEmpty(), reviewed, context.settings().every(ROUTINE));
     if (toReview.isPresent() && !attempt(toReview.get(), () -> review(toReview.get()))) {
       return false;
     }
