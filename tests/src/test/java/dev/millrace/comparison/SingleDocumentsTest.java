@@ -29,6 +29,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -177,18 +178,20 @@ class SingleDocumentsTest {
 
   @Test
   void comparesOnlyTheNamedCollectionsAndRefusesOthers() throws Exception {
+    users.insertMany(IntStream.range(100, 200).mapToObj(id -> user("" + id)).toList());
     start(sink(Target.SQLITE), SELECTING);
     damage(Target.SQLITE);
 
     source.runCommand(BsonDocument.parse("{profile: 2}"));
     assertThat(verify(0, "--collections", "orders").json().path("documents").asInt()).isOne();
-    assertThat(documentsExaminedInUsers()).isEmpty();
     ask(0, "1");
-    assertThat(documentsExaminedInUsers()).isNotEmpty().allMatch(it -> it <= 1);
+    // Each listing inspects up to 20 documents, to recognize a collection of resume positions.
+    assertThat(documentsExaminedInUsers()).allMatch(it -> it <= 20);
+    assertThat(verify(1, "--collections", database + ".us*").json().path("documents").asInt())
+        .isEqualTo(105);
+    assertThat(documentsExaminedInUsers()).anyMatch(it -> it > 20);
     source.runCommand(BsonDocument.parse("{profile: 0}"));
 
-    assertThat(verify(1, "--collections", database + ".us*").json().path("documents").asInt())
-        .isEqualTo(5);
     assertThat(verify(0, "--collections", "orders", "--id", "2").states())
         .containsExactly("absent");
     assertThat(verify(2, "--collections", "orders,logs").text())
@@ -207,7 +210,7 @@ class SingleDocumentsTest {
   /** For each query since the profiler was turned on. */
   private List<Integer> documentsExaminedInUsers() {
     return collection("system.profile")
-        .find(Filters.eq("command.find", "users"))
+        .find(Filters.and(Filters.eq("ns", database + ".users"), Filters.exists("docsExamined")))
         .map(it -> it.getNumber("docsExamined").intValue())
         .into(new ArrayList<>());
   }

@@ -94,7 +94,7 @@ public final class Verification implements AutoCloseable {
     }
   }
 
-  /** Compares the chosen collections, and reads no other. */
+  /** Compares the chosen collections, and scans no other. */
   public Findings run(CollectionChoice choice) {
     long time = source.now();
     Listing listing = source.list(time);
