@@ -1,5 +1,6 @@
 package dev.millrace.checkpoint;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
@@ -75,6 +76,15 @@ public interface CheckpointStore extends AutoCloseable {
    * @throws MillraceException if not
    */
   default void rehearse() {}
+
+  /**
+   * Deletes the checkpoint, and keeps the term and its owner. A store whose state the sink writes
+   * too may leave that to the removal of the target's records, as the default does.
+   *
+   * @throws MillraceException {@code Fenced} if a newer term exists
+   */
+  @Internal
+  default void deleteCheckpoint(Term term) {}
 
   /** Records that the owner of this term has shut down. Does nothing if a newer term exists. */
   void release(Term term);

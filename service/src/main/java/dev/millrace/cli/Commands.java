@@ -20,6 +20,7 @@ import dev.millrace.cli.lab.ConformanceCommand;
 import dev.millrace.cli.lab.DbWorkloadCommand;
 import dev.millrace.cli.lab.DemoCommand;
 import dev.millrace.cli.position.PositionCommand;
+import dev.millrace.cli.remove.RemoveCommand;
 import dev.millrace.cli.run.CheckCommand;
 import dev.millrace.cli.run.RunCommand;
 import dev.millrace.cli.run.TargetCommand;
@@ -78,6 +79,7 @@ final class Commands {
           new Entry(Subject.MAINTAIN, "position", PositionCommand::with),
           new Entry(Subject.MAINTAIN, "deadletters", DeadLettersCommand::with),
           new Entry(Subject.MAINTAIN, "tables", TablesCommand::with),
+          new Entry(Subject.MAINTAIN, "remove", RemoveCommand::new),
           new Entry(Subject.MAINTAIN, "cluster", ClusterCommand::with),
           new Entry(Subject.HELP, "help", HelpCommand::new),
           new Entry(Subject.HELP, "completion", CompletionCommand::new),

@@ -82,6 +82,12 @@ public record MovedStore(AdoptingStore target, CheckpointStore file)
   }
 
   @Override
+  public void deleteCheckpoint(Term term) {
+    file.deleteCheckpoint(term);
+    target.deleteCheckpoint(term);
+  }
+
+  @Override
   public void release(Term term) {
     file.release(term);
     target.release(term);

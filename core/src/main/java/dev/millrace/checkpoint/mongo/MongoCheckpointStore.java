@@ -455,6 +455,20 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
         });
   }
 
+  @Internal
+  @Override
+  public void deleteCheckpoint(Term term) {
+    BsonDocument update =
+        new BsonDocument("$unset", new BsonDocument("checkpoint", BsonBoolean.TRUE))
+            .append("$set", new BsonDocument("write", new BsonObjectId()));
+    UpdateResult result =
+        translatingErrors("deleting the resume position", () -> collection.updateOne(filterOfTerm(term), update));
+    if (result.getMatchedCount() == 0) {
+      throw takenOverError(term);
+    }
+    knownState = null;
+  }
+
   @Override
   public void release(Term term) {
     translatingErrors(

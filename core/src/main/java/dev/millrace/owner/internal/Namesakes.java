@@ -1,7 +1,9 @@
 package dev.millrace.owner.internal;
 
 import dev.millrace.model.Failure;
+import dev.millrace.model.Namespace;
 import dev.millrace.model.internal.DeploymentId;
+import java.util.function.Predicate;
 
 /**
  * Pipelines with one name would share all their state, so suspending collections cannot keep them
@@ -25,11 +27,41 @@ public final class Namesakes {
   /**
    * The ids of a replica set and of a standalone server cannot be compared, so the hosts decide.
    */
-  static boolean hasOtherSource(Writer known, String deployment, String hosts) {
+  public static boolean hasOtherSource(Writer known, String deployment, String hosts) {
     return switch (DeploymentId.compare(known.deployment(), deployment)) {
       case SAME -> false;
       case OTHER -> true;
       case UNKNOWN -> !known.hosts().isEmpty() && !hosts.isEmpty() && !known.hosts().equals(hosts);
     };
+  }
+
+  /**
+   * Stops a pipeline that has the name of a removed one, unless it could also take over that one's
+   * tables under another name. It counts as their owner, so {@link Succession} is never asked.
+   *
+   * @param self the pipeline as of this start, which has not registered yet
+   */
+  public static void refuseLooserRules(
+      OwnerStore store, Owners owners, Writer self, Predicate<Namespace> follows) {
+    Writer removed = owners.self();
+    if (!removed.details().isRemoved()) {
+      return;
+    }
+    // The registration replaces keepsRows for all tables, but still hides the private fields of
+    // those that the pipeline does not follow.
+    boolean losesRows = removed.keepsRows() && !self.keepsRows();
+    for (Claim each : owners.own().values()) {
+      Namespace name = each.collection();
+      boolean exposes = follows.test(name) && self.rules().mayExpose(removed.rules(), name);
+      if ((losesRows || exposes) && store.hasTable(name)) {
+        throw Failure.fatal(
+            OwnerMessages.FOREIGN,
+            "the table of %s belongs to a removed pipeline of the same name, which %s. Give this pipeline the same settings, or drop the table. To %s, add --overwrite to `run` or `copy` once"
+                .formatted(
+                    name,
+                    losesRows ? "kept rows of deleted documents" : "hid private fields",
+                    losesRows ? "DELETE those rows" : "show those fields"));
+      }
+    }
   }
 }

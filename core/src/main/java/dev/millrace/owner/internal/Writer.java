@@ -109,6 +109,10 @@ public record Writer(
     return new Writer(pipeline, deployment, hosts, rules, keepsRows, run, next);
   }
 
+  Writer removed() {
+    return stopped().with(details.removed());
+  }
+
   /** Whether this pipeline filters the collection, and the other is not known to do so alike. */
   boolean filtersUnlike(Writer other, Namespace collection) {
     String filter = details.filterOf(collection);

@@ -27,9 +27,10 @@ import java.util.stream.Stream;
  * @param filters the fingerprints of its filters without their projections, as the text of {@link
  *     DocumentFingerprints}; empty if it has no filter
  * @param refused the collections whose tables it was refused; empty if it has no filter
+ * @param isRemoved whether {@code millrace remove} has left this record to protect the tables
  */
 public record WriterDetails(
-    String collections, String naming, String filters, Set<Namespace> refused) {
+    String collections, String naming, String filters, Set<Namespace> refused, boolean isRemoved) {
   static final WriterDetails NONE = new WriterDetails("", "", "", Set.of());
 
   /** No word of the rules begins like this, because their patterns are URL-encoded. */
@@ -37,6 +38,11 @@ public record WriterDetails(
 
   public WriterDetails {
     refused = Set.copyOf(refused);
+  }
+
+  /** Creates the details of a pipeline that was not removed. */
+  public WriterDetails(String collections, String naming, String filters, Set<Namespace> refused) {
+    this(collections, naming, filters, refused, false);
   }
 
   boolean hasFilters() {
@@ -49,7 +55,11 @@ public record WriterDetails(
   }
 
   WriterDetails withRefused(Set<Namespace> next) {
-    return new WriterDetails(collections, naming, filters, next);
+    return new WriterDetails(collections, naming, filters, next, isRemoved);
+  }
+
+  WriterDetails removed() {
+    return new WriterDetails(collections, naming, filters, refused, true);
   }
 
   /** The words to append to the text of the rules. */
@@ -57,7 +67,8 @@ public record WriterDetails(
     return word("collections", Stream.of(collections))
         + word("naming", Stream.of(naming))
         + word("filters", Stream.of(filters))
-        + word("refused", refused.stream().sorted().map(Namespace::toString));
+        + word("refused", refused.stream().sorted().map(Namespace::toString))
+ + word("removed", Stream.of(isRemoved ? "true" : ""));
   }
 
   private static String word(String key, Stream<String> values) {
@@ -84,6 +95,7 @@ public record WriterDetails(
         values.getOrDefault("filters", List.of("")).getFirst(),
         values.getOrDefault("refused", List.of()).stream()
             .map(Namespace::parse)
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+ values.containsKey("removed"));
   }
 }

@@ -1,18 +1,29 @@
 package dev.millrace.cli.common;
 
+import java.util.Optional;
+
 /** Asks the user to confirm before data is deleted. Without a terminal, it does not ask. */
 public final class Confirmation {
   private Confirmation() {}
 
   /** Prompts the user, and returns whether the answer is anything but "yes". */
-  @SuppressWarnings("SystemConsoleNull") // In Java 21, System.console() can be null.
   public static boolean isRefused() {
+    return !ask().orElse(true);
+  }
+
+  /** Prompts the user, and returns whether the answer is "yes". Without a terminal, it is not. */
+  public static boolean isGiven() {
+    return ask().orElse(false);
+  }
+
+  @SuppressWarnings("SystemConsoleNull") // In Java 21, System.console() can be null.
+  private static Optional<Boolean> ask() {
     // The default console of Java 22 to 24 is JLine, which removes the JVM's handler of SIGINT.
     System.setProperty("jdk.console", "java.base");
     java.io.Console terminal = System.console();
-    return terminal != null
-        && isTerminal(terminal)
-        && !"yes".equalsIgnoreCase(terminal.readLine("Type yes to continue: "));
+    return terminal != null && isTerminal(terminal)
+        ? Optional.of("yes".equalsIgnoreCase(terminal.readLine("Type yes to continue: ")))
+        : Optional.empty();
   }
 
   /**

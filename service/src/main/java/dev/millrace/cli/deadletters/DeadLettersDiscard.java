@@ -9,14 +9,11 @@ import dev.millrace.cli.common.PipelineOption;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
-import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterFilter;
-import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
+import dev.millrace.deadletters.internal.DeadLetterPages;
 import dev.millrace.progress.Wording;
 import dev.millrace.wiring.Wiring;
-import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -81,21 +78,8 @@ final class DeadLettersDiscard implements Callable<Integer> {
             "this permanently deletes %s: add --yes to confirm"
                 .formatted(Wording.counted(count, "dead letter")));
       }
-      console.out().println("%,d discarded".formatted(discard(store, filter)));
+      console.out().println("%,d discarded".formatted(DeadLetterPages.discard(store, filter)));
     }
     return ExitCode.OK;
-  }
-
-  private static long discard(DeadLetterStore store, DeadLetterFilter filter) {
-    Optional<DeadLetterId> cursor = Optional.empty();
-    long removed = 0;
-    while (true) {
-      List<DeadLetter> page = store.page(filter, cursor, DeadLetterStore.PAGE);
-      removed += store.discard(page);
-      if (page.size() < DeadLetterStore.PAGE) {
-        return removed;
-      }
-      cursor = Optional.of(page.getLast().address());
-    }
   }
 }

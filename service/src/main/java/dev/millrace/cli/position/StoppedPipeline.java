@@ -89,6 +89,11 @@ public final class StoppedPipeline implements AutoCloseable {
     }
   }
 
+  /** The pipeline's checkpoint store, which {@link #close} closes. */
+  public CheckpointStore store() {
+    return store;
+  }
+
   /** Records the configured names and columns, because a command has applied them to the tables. */
   public void recordTargetSettings(Begun begun) {
     Optional<Checkpoint> last = store.read().flatMap(Stored::checkpoint);

@@ -243,6 +243,16 @@ public final class SqlCheckpointStore implements StoredStop.Keeper, AuditStore {
   }
 
   @Override
+  public void deleteCheckpoint(Term term) {
+    write(
+        "deleting the resume position from",
+        connection -> {
+          state.deleteCheckpoint(connection, term);
+          return true;
+        });
+  }
+
+  @Override
   public void release(Term term) {
     if (!place.exists()) {
       // Opening would create an empty file in place of a deleted one.

@@ -159,6 +159,9 @@ final class StartOwners {
       // With a checkpoint, the source has already been compared with the stored one.
       Namesakes.refuse(store, ownership.owners(), source.stream().deployment(), origin.hosts());
     }
+    if (!overwrites()) {
+      Namesakes.refuseLooserRules(store, ownership.owners(), self, origin.follows());
+    }
     ownership.register();
     return ownership;
   }

@@ -5,6 +5,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.DatabaseLogin;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
@@ -15,6 +16,7 @@ import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.SqlTableUpgrade;
 import dev.millrace.sql.SqlTableView;
 import dev.millrace.sql.SqlTarget;
+import dev.millrace.sql.state.SqlRecords;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
@@ -117,5 +119,10 @@ public record PostgresTarget(
     return Optional.of(
         new SqlTableUpgrade(
             PostgresDatabase.open(this, pipeline), tables.withTypes(types), pipeline));
+  }
+
+  @Override
+  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return Optional.of(new SqlRecords(PostgresDatabase.open(this, pipeline), tables.name(), pipeline));
   }
 }

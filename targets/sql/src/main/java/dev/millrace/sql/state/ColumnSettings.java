@@ -20,7 +20,7 @@ import org.bson.BsonDocument;
  * next start compares them, because changed settings can add columns that existing rows must fill.
  */
 public final class ColumnSettings {
-  private static final String NAME = "millrace_column_settings";
+  static final String NAME = "millrace_column_settings";
 
   private final Dialect dialect;
   private final String pipeline;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * transaction sees the state that it describes. There is no row before the first commit point.
  */
 public final class CommitTable extends CommitPoints<Connection, SQLException> {
-  private static final String NAME = "millrace_commits";
+  static final String NAME = "millrace_commits";
   private static final String EXACT = "exact BOOLEAN NOT NULL DEFAULT FALSE";
 
   private final Dialect dialect;

@@ -4,6 +4,10 @@ import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Dialect;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -13,7 +17,7 @@ import java.util.Optional;
  * <p>Every method works inside the open transaction.
  */
 public final class FormerTables {
-  private static final String NAME = "millrace_former_tables";
+  static final String NAME = "millrace_former_tables";
 
   private final Dialect dialect;
   private final OwnTable own;
@@ -62,6 +66,16 @@ public final class FormerTables {
             namespace, configured)
         .stream()
         .findFirst();
+  }
+
+  /** Returns the former tables of each collection. */
+  Map<Namespace, List<String>> all() throws SQLException {
+    Map<Namespace, List<String>> all = new HashMap<>();
+    if (exists()) {
+      own.rows("SELECT database_name, collection_name, table_name FROM %s ORDER BY 3", it -> it)
+          .forEach(row -> all.computeIfAbsent(own.collection(row), any -> new ArrayList<>()).add(row.get(2)));
+    }
+    return all;
   }
 
   public Optional<Namespace> ownerOf(String name) throws SQLException {

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
  * a time of its own, which does not advance with that position.
  */
 public final class FreshnessTable {
-  private static final String NAME = "millrace_freshness";
+  static final String NAME = "millrace_freshness";
   private static final String SAVEPOINT = "SAVEPOINT millrace_freshness";
   private static final String DELETE_ROW =
       "DELETE FROM %s WHERE pipeline = ? AND database_name = ? AND collection_name = ?";

@@ -152,6 +152,10 @@ public final class OwnerTables {
     }
   }
 
+  void unregister(String pipeline) throws SQLException {
+    writers.update("DELETE FROM %s WHERE pipeline = ?", pipeline);
+  }
+
   public void countLoss(String pipeline) throws SQLException {
     writers.enqueue("UPDATE %s SET losses = losses + 1 WHERE pipeline = ?", pipeline);
   }

@@ -22,7 +22,7 @@ import java.util.TreeMap;
  * <p>Every method works inside the transaction that is open.
  */
 public final class PostponedChanges {
-  private static final String NAME = "millrace_postponed";
+  static final String NAME = "millrace_postponed";
   private static final String ADD = "add column";
   private static final String DROP = "drop table";
 

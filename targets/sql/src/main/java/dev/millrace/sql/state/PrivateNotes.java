@@ -13,7 +13,7 @@ import java.util.Optional;
  * <p>Every method works inside the transaction that is open.
  */
 public final class PrivateNotes {
-  private static final String NAME = "millrace_private_fields";
+  static final String NAME = "millrace_private_fields";
 
   private final Dialect dialect;
   private final OwnTable own;

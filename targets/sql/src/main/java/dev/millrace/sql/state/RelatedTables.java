@@ -14,7 +14,7 @@ import java.util.Optional;
  * <p>Every method works inside the transaction that is open.
  */
 public final class RelatedTables {
-  private static final String NAME = "millrace_related_tables";
+  static final String NAME = "millrace_related_tables";
 
   /** The path that marks a history. The path of a child table is never empty. */
   public static final String HISTORY = "";

@@ -307,6 +307,22 @@ public final class StateTable {
     parts.write(connection, link.base(), checkpoint);
   }
 
+  /**
+   * Deletes the checkpoint, and locks the row until this transaction ends.
+   *
+   * @throws MillraceException {@code Fenced} if the stored term differs
+   */
+  public void deleteCheckpoint(Connection connection, Term term) throws SQLException {
+    if (readHead(connection, true).filter(it -> it.term().equals(term)).isEmpty()) {
+      throw fencingError(term);
+    }
+    tableIn(connection).update("UPDATE %s SET checkpoint = NULL WHERE pipeline = ?", pipeline);
+    OwnTable ofParts = new OwnTable(dialect, connection, StateParts.NAME);
+    if (ofParts.exists()) {
+      ofParts.update("DELETE FROM %s WHERE pipeline = ?", pipeline);
+    }
+  }
+
   /** Returns the fencing error: a newer leader has taken over the pipeline. */
   public MillraceException fencingError(Term term) {
     return fencingError(term, Term.NONE);

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 /** Stores a pipeline's suspensions in {@code millrace_suspended}. */
 public final class SuspendedTables extends StoredSuspensions<Connection, SQLException> {
   private static final Logger LOG = LoggerFactory.getLogger(SuspendedTables.class);
-  private static final String NAME = "millrace_suspended";
+  static final String NAME = "millrace_suspended";
 
   private final Dialect dialect;
   private final String pipeline;

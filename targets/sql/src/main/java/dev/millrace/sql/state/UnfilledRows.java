@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * <p>Every method works inside the transaction that is open.
  */
 public final class UnfilledRows {
-  private static final String NAME = "millrace_unfilled";
+  static final String NAME = "millrace_unfilled";
 
   /** Ids in one statement. */
   public static final int PAGE = 500;

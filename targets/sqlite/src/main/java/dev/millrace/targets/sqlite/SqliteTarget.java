@@ -7,6 +7,7 @@ import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.ExistingRows;
 import dev.millrace.sql.SqlDeadLetterStore;
@@ -14,6 +15,7 @@ import dev.millrace.sql.SqlSink;
 import dev.millrace.sql.SqlTableUpgrade;
 import dev.millrace.sql.SqlTableView;
 import dev.millrace.sql.SqlTarget;
+import dev.millrace.sql.state.SqlRecords;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.TableOptions;
@@ -136,5 +138,11 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
   @Override
   public Optional<Obstacle> againstSeveralInstances() {
     return Optional.of(Obstacle.LOCAL_FILE);
+  }
+
+  @Override
+  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return Optional.of(
+        Files.exists(file) ? new SqlRecords(SqliteFile.open(file), tables.name(), pipeline) : TargetRecords.NONE);
   }
 }

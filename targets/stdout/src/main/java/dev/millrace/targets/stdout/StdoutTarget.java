@@ -2,13 +2,16 @@ package dev.millrace.targets.stdout;
 
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Finding;
+import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.Target;
 import dev.millrace.targets.Trial;
 import java.util.List;
+import java.util.Optional;
 
 /** Standard output, with one JSON event a line. */
-public record StdoutTarget(JsonMode json) implements Target {
+public record StdoutTarget(JsonMode json) implements Target, RemovableTarget {
   @Override
   public String type() {
     return StdoutType.NAME;
@@ -32,5 +35,10 @@ public record StdoutTarget(JsonMode json) implements Target {
   @Override
   public boolean endsWithItsReader() {
     return true;
+  }
+
+  @Override
+  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return Optional.of(TargetRecords.NONE);
   }
 }

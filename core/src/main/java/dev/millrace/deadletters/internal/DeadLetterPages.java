@@ -1,0 +1,27 @@
+package dev.millrace.deadletters.internal;
+
+import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.deadletters.DeadLetterFilter;
+import dev.millrace.deadletters.DeadLetterId;
+import dev.millrace.deadletters.DeadLetterStore;
+import java.util.List;
+import java.util.Optional;
+
+/** Works through a {@link DeadLetterStore} page by page. */
+public final class DeadLetterPages {
+  private DeadLetterPages() {}
+
+  /** Deletes all matching dead letters, and returns their number. */
+  public static long discard(DeadLetterStore store, DeadLetterFilter filter) {
+    Optional<DeadLetterId> cursor = Optional.empty();
+    long removed = 0;
+    while (true) {
+      List<DeadLetter> page = store.page(filter, cursor, DeadLetterStore.PAGE);
+      removed += store.discard(page);
+      if (page.size() < DeadLetterStore.PAGE) {
+        return removed;
+      }
+      cursor = Optional.of(page.getLast().address());
+    }
+  }
+}

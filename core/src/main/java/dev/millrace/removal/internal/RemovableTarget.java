@@ -1,0 +1,17 @@
+package dev.millrace.removal.internal;
+
+import java.util.Optional;
+
+/** A target that can find and delete a pipeline's records. Others get {@link UnknownRecords}. */
+public interface RemovableTarget {
+  /** Creates nothing in the target. Empty if this target cannot list its records after all. */
+  Optional<TargetRecords> recordsToRemove(String pipeline);
+
+  /**
+   * Whether the pipeline's name alone selects its records. Only then can the settings of another
+   * pipeline lead to them, without leading to that pipeline's own.
+   */
+  default boolean keysRecordsByName() {
+    return true;
+  }
+}

@@ -1,0 +1,71 @@
+package dev.millrace.cli.remove;
+
+import dev.millrace.cli.common.Console;
+import dev.millrace.progress.TerminalText;
+import dev.millrace.progress.Wording;
+import dev.millrace.removal.internal.Inventory;
+import dev.millrace.removal.internal.TargetRecords;
+import java.util.ArrayList;
+import java.util.List;
+
+/** Prints what a removal deletes, what stays, and how the user deletes that. */
+record RemovalReport(Console console, RemovedPipeline removed, String target) {
+  void printNoRecords() {
+    line("Millrace has no records of pipeline %s.".formatted(removed.name()));
+  }
+
+  void printPlan(Inventory plan, boolean isDryRun) {
+    if (plan.deletable().isEmpty()) {
+      line("Pipeline %s has no records that Millrace can delete now.".formatted(removed.name()));
+      return;
+    }
+    list(
+        "Millrace %s delete these records of pipeline %s:".formatted(isDryRun ? "would" : "will", removed.name()),
+        plan.deletable());
+    if (plan.deadLetters() > 0) {
+      console
+          .err()
+          .println(
+              "A dead letter can be the last copy of a document that MongoDB no longer has. This DELETES %s."
+                  .formatted(Wording.counted(plan.deadLetters(), "dead letter")));
+    }
+  }
+
+  void printResult(Inventory before, Inventory after) {
+    if (!after.deletable().isEmpty()) {
+      list("These records still exist. Run this command again:", after.deletable());
+    } else if (!before.deletable().isEmpty()) {
+      line("Deleted.");
+    }
+    printRest(after);
+  }
+
+  void printRest(Inventory rest) {
+    list("This data stays in %s:".formatted(target), rest.tables().stream().map(TargetRecords.Table::label).toList());
+    List<String> staying = new ArrayList<>(rest.staying());
+    if (!removed.hasTarget()) {
+      staying.add(
+          "all records in the pipeline's target, which is not among those of this file. To delete them, give a file that still has the pipeline");
+    }
+    staying.add("the term, a number that locks out an instance that was only frozen");
+    list("These records stay:", staying);
+    list(
+        "To DELETE the data too, run the following in %s. Then run this command again, which deletes the rest:".formatted(target),
+        rest.tables().stream().flatMap(it -> it.dropCommands().stream()).toList());
+    if (removed.isConfigured()) {
+      line("");
+      line("The configuration still has pipeline %s. If it starts, it replicates again.".formatted(removed.name()));
+    }
+  }
+
+  private void list(String heading, List<String> items) {
+    if (!items.isEmpty()) {
+      line(heading);
+      items.forEach(it -> line("  " + it));
+    }
+  }
+
+  private void line(String text) {
+    console.out().println(TerminalText.printable(text));
+  }
+}
