@@ -1,6 +1,5 @@
 package dev.millrace.checkpoint;
 
-import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.MillraceException;
@@ -83,7 +82,6 @@ public interface CheckpointStore extends AutoCloseable {
    *
    * @throws MillraceException {@code Fenced} if a newer term exists
    */
-  @Internal
   default void deleteCheckpoint(Term term) {}
 
   /** Records that the owner of this term has shut down. Does nothing if a newer term exists. */

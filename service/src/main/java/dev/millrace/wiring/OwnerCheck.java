@@ -126,7 +126,8 @@ public record OwnerCheck(Wiring wiring, PipelineConfig pipeline) {
     return handovers;
   }
 
-  private void refuseOtherPipeline() {
+  /** Throws if an {@link ExclusiveTarget} is another pipeline's. */
+  public void refuseOtherPipeline() {
     try (Sink sink = wiring.sink(pipeline);
         CheckpointStore store = wiring.store(pipeline)) {
       ExclusiveSink exclusive = (ExclusiveSink) sink;

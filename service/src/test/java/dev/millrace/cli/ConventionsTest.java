@@ -54,6 +54,15 @@ class ConventionsTest {
     return configured().filter(command -> !command.parent().name().equals("cluster"));
   }
 
+  /** The command {@code remove} asks the servers for a pipeline that the file lacks. */
+  static Stream<CommandSpec> ofConfiguredPipelines() {
+    return ofPipelines().filter(command -> !removesPipeline(command));
+  }
+
+  private static boolean removesPipeline(CommandSpec command) {
+    return words(command).equals(List.of("remove"));
+  }
+
   private static List<String> words(CommandSpec command) {
     return Stream.of(command.qualifiedName().split(" "))
         .skip(1)
@@ -65,7 +74,9 @@ class ConventionsTest {
     if (line.equals(List.of("deadletters", "show"))) {
       line.add("1");
     }
-    line.addAll(REQUIRED.getOrDefault(command.name(), List.of()));
+    if (!removesPipeline(command)) {
+      line.addAll(REQUIRED.getOrDefault(command.name(), List.of()));
+    }
     line.addAll(List.of(options));
     return Ran.of(line);
   }
@@ -108,7 +119,7 @@ class ConventionsTest {
   }
 
   @ParameterizedTest
-  @MethodSource("ofPipelines")
+  @MethodSource("ofConfiguredPipelines")
   void looksForTheNamedPipeline(CommandSpec command) throws IOException {
     Path file =
         Files.writeString(

@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 /** One of several pipelines that write to the same target. */
 final class Neighbour implements AutoCloseable {
   private final Path file;
+  private final MillraceConfig all;
   private final Wiring wiring;
   private final PipelineConfig config;
   private Supervisor supervisor;
@@ -46,7 +47,7 @@ final class Neighbour implements AutoCloseable {
             "{http: {port: 0}, pipelines: [%s]}".formatted(patient));
     ConfigResult read = new ConfigReader(Map.of()).file(file);
     assertThat(read).isInstanceOf(ConfigResult.Valid.class);
-    MillraceConfig all = ((ConfigResult.Valid) read).config();
+    all = ((ConfigResult.Valid) read).config();
     wiring = new Wiring(all);
     config = all.pipelines().getFirst();
   }
@@ -71,6 +72,14 @@ final class Neighbour implements AutoCloseable {
             supervisor::state,
             it -> it instanceof PipelineState.Running || it instanceof PipelineState.Stopped);
     return this;
+  }
+
+  MillraceConfig configuration() {
+    return all;
+  }
+
+  CheckpointStore store() {
+    return wiring.store(config);
   }
 
   Ran command(String... words) {

@@ -462,7 +462,8 @@ public final class MongoCheckpointStore implements CheckpointStore, AuditStore, 
         new BsonDocument("$unset", new BsonDocument("checkpoint", BsonBoolean.TRUE))
             .append("$set", new BsonDocument("write", new BsonObjectId()));
     UpdateResult result =
-        translatingErrors("deleting the resume position", () -> collection.updateOne(filterOfTerm(term), update));
+        translatingErrors(
+            "deleting the resume position", () -> collection.updateOne(filterOfTerm(term), update));
     if (result.getMatchedCount() == 0) {
       throw takenOverError(term);
     }

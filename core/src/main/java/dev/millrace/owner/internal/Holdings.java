@@ -24,13 +24,15 @@ public final class Holdings {
   public Holdings(OwnerStore store, Optional<Checkpoint> own) {
     OwnerStore.Records records = store.read();
     this.store = store;
-    this.registered = records.writers().stream().filter(it -> it.pipeline().equals(store.pipeline())).findAny();
+    this.registered =
+        records.writers().stream().filter(it -> it.pipeline().equals(store.pipeline())).findAny();
     // The target's own account is better: the store may have the naming of another pipeline.
     this.checkpoint =
         own.filter(any ->
             records.earlier().stream()
                 .map(EarlierPipeline::writer)
-                .noneMatch(it -> it.pipeline().equals(store.pipeline()) && !it.deployment().isEmpty()));
+                .noneMatch(
+                    it -> it.pipeline().equals(store.pipeline()) && !it.deployment().isEmpty()));
     this.owners = Owners.read(store, checkpoint);
     this.claims = owners.own();
   }

@@ -68,7 +68,7 @@ public record WriterDetails(
         + word("naming", Stream.of(naming))
         + word("filters", Stream.of(filters))
         + word("refused", refused.stream().sorted().map(Namespace::toString))
- + word("removed", Stream.of(isRemoved ? "true" : ""));
+        + word("removed", Stream.of(isRemoved ? "true" : ""));
   }
 
   private static String word(String key, Stream<String> values) {
@@ -96,6 +96,6 @@ public record WriterDetails(
         values.getOrDefault("refused", List.of()).stream()
             .map(Namespace::parse)
             .collect(Collectors.toSet()),
- values.containsKey("removed"));
+        values.containsKey("removed"));
   }
 }

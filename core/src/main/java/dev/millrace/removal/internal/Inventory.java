@@ -11,4 +11,7 @@ import java.util.List;
  * @param staying the records that stay, in words, apart from the term
  */
 public record Inventory(
-    List<String> deletable, long deadLetters, List<TargetRecords.Table> tables, List<String> staying) {}
+    List<String> deletable,
+    long deadLetters,
+    List<TargetRecords.Table> tables,
+    List<String> staying) {}

@@ -7,7 +7,9 @@ import dev.millrace.deadletters.DeadLetterFilter;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.NoDeadLetters;
 import dev.millrace.deadletters.internal.DeadLetterPages;
+import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.EarlierPipeline;
@@ -50,7 +52,9 @@ public final class Removal {
 
   /** Reads the records, and changes nothing. */
   public Removal(
-      CheckpointStore store, TargetRecords target, Supplier<Optional<DeadLetterStore>> deadLetters) {
+      CheckpointStore store,
+      TargetRecords target,
+      Supplier<Optional<DeadLetterStore>> deadLetters) {
     this.store = store;
     this.target = target;
     this.deadLetters = deadLetters;
@@ -79,10 +83,13 @@ public final class Removal {
         .filter(it -> !it.term().equals(Term.NONE))
         .map(it ->
             new Stored(
-                it.term(), it.checkpoint().filter(one -> !one.term().equals(Term.NONE)), it.owner()));
+                it.term(),
+                it.checkpoint().filter(one -> !one.term().equals(Term.NONE)),
+                it.owner()));
   }
 
-  private static Optional<Checkpoint> checkpointAmong(Optional<Stored> one, Optional<Stored> other) {
+  private static Optional<Checkpoint> checkpointAmong(
+      Optional<Stored> one, Optional<Stored> other) {
     return one.flatMap(Stored::checkpoint).or(() -> other.flatMap(Stored::checkpoint));
   }
 
@@ -119,7 +126,8 @@ public final class Removal {
 
   /** Whether the target shows no stop, and the checkpoint store names no process to ask. */
   public boolean mayRunWithAnotherStore() {
-    return inStore.flatMap(Stored::owner).isEmpty() && holdings.filter(Holdings::mayRun).isPresent();
+    return inStore.flatMap(Stored::owner).isEmpty()
+        && holdings.filter(Holdings::mayRun).isPresent();
   }
 
   /** The term that the one for {@link #run} must exceed. */
@@ -151,6 +159,9 @@ public final class Removal {
           counted(letters, "dead letter")
               + ", which a later start would need. To delete them, run `millrace deadletters discard --all --yes`");
     }
+    if (withCommitEvent().isPresent()) {
+      deletable.add("the commit point: consumers receive a last commit event that withdraws it");
+    }
     countInTarget()
         .forEach((place, count) -> deletable.add(counted(count, "record") + " in " + place));
     holdings.ifPresent(it -> describeOwnership(it, deletable, staying));
@@ -168,7 +179,8 @@ public final class Removal {
       deletable.add("the ownership of " + counted(claims, "dropped table"));
     }
     if (!tables.isEmpty()) {
-      staying.add("the records that protect the data: its names, its columns and its owner's rules");
+      staying.add(
+          "the records that protect the data: its names, its columns and its owner's rules");
     } else if (own.isRegistered()) {
       deletable.add("the pipeline's source and rules");
     }
@@ -181,8 +193,19 @@ public final class Removal {
         ? table
         : new Table(
             table.key(),
-            "%s, which pipeline %s also writes".formatted(table.label(), String.join(" and ", partners)),
+            "%s, which pipeline %s also writes"
+                .formatted(table.label(), String.join(" and ", partners)),
             List.of());
+  }
+
+  /** Returns the checkpoint if the target has a commit event to withdraw. */
+  private Optional<Checkpoint> withCommitEvent() {
+    return checkpointAmong(inTarget, inStore).filter(target::hasCommitEvent);
+  }
+
+  private static Change.Committed withdrawalAfter(Checkpoint last) {
+    return new Change.Committed(
+        new CommitPoint(last.copy().committed(), false, "the pipeline was removed", List.of()));
   }
 
   private Map<String, Long> countInTarget() {
@@ -229,6 +252,7 @@ public final class Removal {
       // This comes first, because the checkpoint may be the only record of the tables' owner.
       own.ifPresent(Holdings::keepAsRemoved);
     }
+    withCommitEvent().ifPresent(it -> target.withdrawCommitEvent(term, it, withdrawalAfter(it)));
     if (deletion.includesPosition() && !store.isWrittenBySink()) {
       store.deleteCheckpoint(term);
     }

@@ -1,6 +1,8 @@
 package dev.millrace.removal.internal;
 
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.OwnerStore;
 import java.util.List;
@@ -82,14 +84,26 @@ public interface TargetRecords extends AutoCloseable {
     return Map.of();
   }
 
+  /**
+   * Whether the target is a log whose last {@code commit} event calls the data consistent.
+   *
+   * @param stored the pipeline's checkpoint
+   */
+  default boolean hasCommitEvent(Checkpoint stored) {
+    return false;
+  }
+
+  /** Appends a {@code commit} event that withdraws the last one, which consumers have read. */
+  default void withdrawCommitEvent(Term term, Checkpoint stored, Change.Committed withdrawal) {}
+
   /** Sentences about further records that stay, and how the user removes them. */
   default List<String> notes() {
     return List.of();
   }
 
   /**
-   * Rejects the writes of older terms, and makes {@link #owners} writable. Unlike a sink's fence, it
-   * must not touch the rows, and must work if tables are missing.
+   * Rejects the writes of older terms, and makes {@link #owners} writable. Unlike a sink's fence,
+   * it must not touch the rows, and must work if tables are missing.
    */
   default void fence(Term term) {}
 

@@ -9,7 +9,8 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The records of a plugin that is no {@link RemovableTarget}. Millrace can only fence such a target.
+ * The records of a plugin that is no {@link RemovableTarget}. Millrace can only fence such a
+ * target.
  *
  * @param stored the state of the pipeline's checkpoint store
  */

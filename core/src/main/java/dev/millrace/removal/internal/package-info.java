@@ -3,4 +3,3 @@
  * the rule, and each target supplies its {@link dev.millrace.removal.internal.TargetRecords}.
  */
 package dev.millrace.removal.internal;
-

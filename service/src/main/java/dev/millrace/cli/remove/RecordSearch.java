@@ -28,7 +28,8 @@ record RecordSearch(MillraceConfig config, String name) {
   RemovedPipeline find() {
     // A term stays for ever, so a target that has nothing else must not hide another one.
     Optional<PipelineConfig> withTarget =
-        targetWhere(RecordSearch::hasMoreThanTerm).or(() -> targetWhere(it -> it.read().isPresent()));
+        targetWhere(RecordSearch::hasMoreThanTerm)
+            .or(() -> targetWhere(it -> it.read().isPresent()));
     Stream<PipelineConfig> outsideTargets =
         config.pipelines().stream()
             .filter(it -> !(it.checkpoint() instanceof CheckpointConfig.InSink))
@@ -49,7 +50,8 @@ record RecordSearch(MillraceConfig config, String name) {
   private Optional<PipelineConfig> targetWhere(Predicate<TargetRecords> condition) {
     for (PipelineConfig each : config.pipelines()) {
       if (each.target() instanceof RemovableTarget it && it.keysRecordsByName()) {
-        try (TargetRecords records = RemovedPipeline.recordsIn(each.target(), name).orElse(TargetRecords.NONE)) {
+        try (TargetRecords records =
+            RemovedPipeline.recordsIn(each.target(), name).orElse(TargetRecords.NONE)) {
           if (condition.test(records)) {
             return Optional.of(each);
           }
@@ -61,7 +63,10 @@ record RecordSearch(MillraceConfig config, String name) {
 
   private static boolean hasMoreThanTerm(TargetRecords records) {
     return records.read().flatMap(CheckpointStore.Stored::checkpoint).isPresent()
-        || records.owners().filter(it -> new Holdings(it, Optional.empty()).isRecorded()).isPresent();
+        || records
+            .owners()
+            .filter(it -> new Holdings(it, Optional.empty()).isRecorded())
+            .isPresent();
   }
 
   private boolean hasState(PipelineConfig pipeline) {
@@ -77,6 +82,10 @@ record RecordSearch(MillraceConfig config, String name) {
   private CommandFailure notFound() {
     return CommandFailure.usage(
         "the configuration has no pipeline %s, and Millrace found no records of it beside those of %s. Give a file that still has the pipeline"
-            .formatted(name, config.pipelines().stream().map(PipelineConfig::name).collect(Collectors.joining(", "))));
+            .formatted(
+                name,
+                config.pipelines().stream()
+                    .map(PipelineConfig::name)
+                    .collect(Collectors.joining(", "))));
   }
 }

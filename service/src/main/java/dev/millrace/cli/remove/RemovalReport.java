@@ -20,7 +20,8 @@ record RemovalReport(Console console, RemovedPipeline removed, String target) {
       return;
     }
     list(
-        "Millrace %s delete these records of pipeline %s:".formatted(isDryRun ? "would" : "will", removed.name()),
+        "Millrace %s delete these records of pipeline %s:"
+            .formatted(isDryRun ? "would" : "will", removed.name()),
         plan.deletable());
     if (plan.deadLetters() > 0) {
       console
@@ -41,20 +42,25 @@ record RemovalReport(Console console, RemovedPipeline removed, String target) {
   }
 
   void printRest(Inventory rest) {
-    list("This data stays in %s:".formatted(target), rest.tables().stream().map(TargetRecords.Table::label).toList());
+    list(
+        "This data stays in %s:".formatted(target),
+        rest.tables().stream().map(TargetRecords.Table::label).toList());
     List<String> staying = new ArrayList<>(rest.staying());
     if (!removed.hasTarget()) {
       staying.add(
           "all records in the pipeline's target, which is not among those of this file. To delete them, give a file that still has the pipeline");
     }
-    staying.add("the term, a number that locks out an instance that was only frozen");
+    staying.add("the term, which stops an instance that was only frozen");
     list("These records stay:", staying);
     list(
-        "To DELETE the data too, run the following in %s. Then run this command again, which deletes the rest:".formatted(target),
+        "To DELETE the data too, run the following in %s. Then run this command again, which deletes the rest:"
+            .formatted(target),
         rest.tables().stream().flatMap(it -> it.dropCommands().stream()).toList());
     if (removed.isConfigured()) {
       line("");
-      line("The configuration still has pipeline %s. If it starts, it replicates again.".formatted(removed.name()));
+      line(
+          "The configuration still has pipeline %s. If it starts, it replicates again."
+              .formatted(removed.name()));
     }
   }
 

@@ -84,7 +84,7 @@ public final class RemoveCommand implements Callable<Integer> {
         return ExitCode.OK;
       }
       Inventory before = removal.inventory();
-      removed.refuseOtherPipeline(removal, before, stopped.store());
+      removed.refuseOtherPipeline(removal, before);
       report.printPlan(before, dryRun);
       if (dryRun) {
         report.printRest(before);
@@ -92,7 +92,8 @@ public final class RemoveCommand implements Callable<Integer> {
       }
       if (!yes && !before.deletable().isEmpty() && !Confirmation.isGiven()) {
         throw CommandFailure.usage(
-            "this permanently deletes records of pipeline %s: add --yes to confirm".formatted(removed.name()));
+            "this permanently deletes records of pipeline %s: add --yes to confirm"
+                .formatted(removed.name()));
       }
       remove(stopped, removal, removed);
       Inventory after = removal.reread().inventory();
@@ -103,7 +104,9 @@ public final class RemoveCommand implements Callable<Integer> {
 
   private Optional<String> name() {
     List<String> names =
-        Stream.concat(options.takeFileFrom(arguments).stream(), Stream.ofNullable(pipelineOption.pipeline()))
+        Stream.concat(
+                options.takeFileFrom(arguments).stream(),
+                Stream.ofNullable(pipelineOption.pipeline()))
             .distinct()
             .toList();
     if (names.size() > 1) {

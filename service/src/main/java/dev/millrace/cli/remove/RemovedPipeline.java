@@ -10,22 +10,20 @@ import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
-import dev.millrace.owner.internal.ExclusiveSink;
 import dev.millrace.owner.internal.ExclusiveTarget;
 import dev.millrace.owner.internal.Namesakes;
-import dev.millrace.owner.internal.PipelineIdentity;
 import dev.millrace.owner.internal.Writer;
 import dev.millrace.removal.internal.Inventory;
 import dev.millrace.removal.internal.RemovableTarget;
 import dev.millrace.removal.internal.Removal;
 import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.removal.internal.UnknownRecords;
-import dev.millrace.sink.Sink;
 import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
-import dev.millrace.source.mongo.MongoFailures;
+import dev.millrace.source.mongo.internal.connection.MongoFailures;
 import dev.millrace.targets.Target;
+import dev.millrace.wiring.OwnerCheck;
 import dev.millrace.wiring.Wiring;
 import java.util.List;
 import java.util.Optional;
@@ -41,7 +39,8 @@ import org.slf4j.LoggerFactory;
  * @param hasTarget false if only a checkpoint store has its records. The target in {@code pipeline}
  *     is then another pipeline's, and must not be used
  */
-record RemovedPipeline(MillraceConfig config, PipelineConfig pipeline, boolean isConfigured, boolean hasTarget) {
+record RemovedPipeline(
+    MillraceConfig config, PipelineConfig pipeline, boolean isConfigured, boolean hasTarget) {
   private static final Logger LOG = LoggerFactory.getLogger(RemovedPipeline.class);
 
   static RemovedPipeline configured(MillraceConfig config, PipelineConfig pipeline) {
@@ -66,7 +65,10 @@ record RemovedPipeline(MillraceConfig config, PipelineConfig pipeline, boolean i
         ? TargetRecords.NONE
         : recordsIn(pipeline.target(), name())
             .orElseGet(() ->
-                new UnknownRecords(pipeline.target(), () -> new Wiring(config).sink(pipeline), Removal.stateOf(store)));
+                new UnknownRecords(
+                    pipeline.target(),
+                    () -> new Wiring(config).sink(pipeline),
+                    Removal.stateOf(store)));
   }
 
   static Optional<TargetRecords> recordsIn(Target target, String name) {
@@ -85,14 +87,11 @@ record RemovedPipeline(MillraceConfig config, PipelineConfig pipeline, boolean i
    * Refuses records that belong to another pipeline of this name. Call it before taking a term,
    * which would stop that pipeline.
    */
-  void refuseOtherPipeline(Removal removal, Inventory inventory, CheckpointStore store) {
-    if (hasTarget && pipeline.target() instanceof ExclusiveTarget && !inventory.tables().isEmpty()) {
-      Wiring wiring = new Wiring(config);
-      try (Sink sink = wiring.sink(pipeline)) {
-        ExclusiveSink exclusive = (ExclusiveSink) sink;
-        exclusive.identify(new PipelineIdentity(wiring.source(pipeline), pipeline.source().operations(), false));
-        exclusive.refuseOtherPipeline(store);
-      }
+  void refuseOtherPipeline(Removal removal, Inventory inventory) {
+    if (hasTarget
+        && pipeline.target() instanceof ExclusiveTarget
+        && !inventory.tables().isEmpty()) {
+      new OwnerCheck(new Wiring(config), pipeline).refuseOtherPipeline();
     }
     List<PipelineConfig> readers = isConfigured ? List.of(pipeline) : config.pipelines();
     Writer writer = removal.writer(name()).orElse(null);

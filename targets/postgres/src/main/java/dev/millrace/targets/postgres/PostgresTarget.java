@@ -123,6 +123,7 @@ public record PostgresTarget(
 
   @Override
   public Optional<TargetRecords> recordsToRemove(String pipeline) {
-    return Optional.of(new SqlRecords(PostgresDatabase.open(this, pipeline), tables.name(), pipeline));
+    return Optional.of(
+        new SqlRecords(PostgresDatabase.open(this, pipeline), tables.name(), pipeline));
   }
 }

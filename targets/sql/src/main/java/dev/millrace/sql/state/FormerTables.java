@@ -73,7 +73,8 @@ public final class FormerTables {
     Map<Namespace, List<String>> all = new HashMap<>();
     if (exists()) {
       own.rows("SELECT database_name, collection_name, table_name FROM %s ORDER BY 3", it -> it)
-          .forEach(row -> all.computeIfAbsent(own.collection(row), any -> new ArrayList<>()).add(row.get(2)));
+          .forEach(row ->
+              all.computeIfAbsent(own.collection(row), any -> new ArrayList<>()).add(row.get(2)));
     }
     return all;
   }

@@ -22,7 +22,12 @@ final class RemovableRows {
   private static final int NAMES_PER_STATEMENT = 500;
 
   private static final List<String> BY_PIPELINE =
-      List.of(ColumnSettings.NAME, CommitTable.NAME, FreshnessTable.NAME, SuspendedTables.NAME, UnchangedRows.SWEEPS);
+      List.of(
+          ColumnSettings.NAME,
+          CommitTable.NAME,
+          FreshnessTable.NAME,
+          SuspendedTables.NAME,
+          UnchangedRows.SWEEPS);
 
   /** The records that describe a table, whichever pipeline has written them. */
   private static final List<String> BY_TABLE =
@@ -64,11 +69,11 @@ final class RemovableRows {
     return former.keySet();
   }
 
-  /** The recorded names of a collection's tables. Child tables and histories precede their table. */
+  /**
+   * The recorded names of a collection's tables. Child tables and histories precede their table.
+   */
   private List<String> tablesOf(Namespace collection) {
-    return Stream.concat(
-            Stream.ofNullable(present.get(collection)),
-            formerOf(collection).stream())
+    return Stream.concat(Stream.ofNullable(present.get(collection)), formerOf(collection).stream())
         .flatMap(it -> Stream.concat(related.getOrDefault(it, List.of()).stream(), Stream.of(it)))
         .toList();
   }
@@ -117,8 +122,12 @@ final class RemovableRows {
     List<Rows> all = new ArrayList<>();
     // The notes come first, because only their sweeps show whose they are.
     if (own(UnchangedRows.NOTES).exists() && own(UnchangedRows.SWEEPS).exists()) {
-      for (String key : own(UnchangedRows.SWEEPS).texts("SELECT collection_key FROM %s WHERE pipeline = ?", pipeline)) {
-        all.add(new Rows(own(UnchangedRows.NOTES), "collection_key = " + Long.parseLong(key), List.of()));
+      for (String key :
+          own(UnchangedRows.SWEEPS)
+              .texts("SELECT collection_key FROM %s WHERE pipeline = ?", pipeline)) {
+        all.add(
+            new Rows(
+                own(UnchangedRows.NOTES), "collection_key = " + Long.parseLong(key), List.of()));
       }
     }
     addOfPipeline(all, BY_PIPELINE);
@@ -126,7 +135,8 @@ final class RemovableRows {
     for (String name : BY_TABLE) {
       if (own(name).exists()) {
         for (int from = 0; from < tables.size(); from += NAMES_PER_STATEMENT) {
-          List<String> some = tables.subList(from, Math.min(tables.size(), from + NAMES_PER_STATEMENT));
+          List<String> some =
+              tables.subList(from, Math.min(tables.size(), from + NAMES_PER_STATEMENT));
           String marks = String.join(", ", Collections.nCopies(some.size(), "?"));
           all.add(new Rows(own(name), "table_name IN (%s)".formatted(marks), some));
         }

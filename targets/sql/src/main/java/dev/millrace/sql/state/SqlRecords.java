@@ -5,7 +5,6 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.removal.internal.TargetRecords;
-import dev.millrace.removal.internal.TargetRecords.Table;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.TableName;
@@ -76,7 +75,11 @@ public final class SqlRecords implements TargetRecords {
           List<Table> tables = new ArrayList<>();
           for (String key : keys) {
             for (String name : rows.existingTablesOf(Namespace.parse(key))) {
-              tables.add(new Table(key, "table " + name, List.of("DROP TABLE %s;".formatted(dialect.quoted(name)))));
+              tables.add(
+                  new Table(
+                      key,
+                      "table " + name,
+                      List.of("DROP TABLE %s;".formatted(dialect.quoted(name)))));
             }
           }
           return tables;
@@ -89,7 +92,9 @@ public final class SqlRecords implements TargetRecords {
   }
 
   private static Set<Namespace> collectionsOf(Deletion deletion) {
-    return deletion.vacated().stream().map(Namespace::parse).collect(Collectors.toCollection(HashSet::new));
+    return deletion.vacated().stream()
+        .map(Namespace::parse)
+        .collect(Collectors.toCollection(HashSet::new));
   }
 
   @Override

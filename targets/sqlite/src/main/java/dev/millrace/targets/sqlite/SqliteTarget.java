@@ -143,6 +143,8 @@ public record SqliteTarget(Path file, TableOptions tables) implements SqlTarget 
   @Override
   public Optional<TargetRecords> recordsToRemove(String pipeline) {
     return Optional.of(
-        Files.exists(file) ? new SqlRecords(SqliteFile.open(file), tables.name(), pipeline) : TargetRecords.NONE);
+        Files.exists(file)
+            ? new SqlRecords(SqliteFile.open(file), tables.name(), pipeline)
+            : TargetRecords.NONE);
   }
 }
