@@ -8,6 +8,8 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.mongo.MongoPing;
@@ -60,7 +62,11 @@ public record MongoTarget(
     boolean definitions,
     AlteredFields altered,
     Optional<String> wayBackOf)
-    implements TransactionalTarget, DeadLetterTarget, VerifiableTarget, MovableTarget {
+    implements TransactionalTarget,
+        DeadLetterTarget,
+        VerifiableTarget,
+        MovableTarget,
+        RemovableTarget {
   public MongoTarget {
     namespaces = Map.copyOf(namespaces);
   }
@@ -226,5 +232,10 @@ public record MongoTarget(
   @Override
   public boolean gathersChanges() {
     return true;
+  }
+
+  @Override
+  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return Optional.of(new MongoRecords(settings(), pipeline));
   }
 }

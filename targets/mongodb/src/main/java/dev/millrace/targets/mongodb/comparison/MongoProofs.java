@@ -35,7 +35,9 @@ import org.bson.BsonString;
  * Stores the results of comparisons in the target's collection {@code proofs}, and finds the
  * documents that have changed since then in the source or the target.
  */
-final class MongoProofs implements Proofs, AutoCloseable {
+public final class MongoProofs implements Proofs, AutoCloseable {
+  public static final String NAME = "proofs";
+
   /** The read timeout. A server does not answer while it searches a long oplog for an event. */
   private static final Duration LONGEST_SEARCH = Duration.ofMinutes(30);
 
@@ -68,7 +70,7 @@ final class MongoProofs implements Proofs, AutoCloseable {
   MongoProofs(MongoSettings config, String pipeline, TargetClient client) {
     this.pipeline = new BsonString(pipeline);
     this.client = client;
-    this.stored = client.collection(new Namespace(config.database(), "proofs"));
+    this.stored = client.collection(new Namespace(config.database(), NAME));
     this.sourceClient = MongoClients.connect(config.source().reveal());
     this.source = new Side("source", config.source(), name -> name);
     this.target = new Side("target", config.uri(), new TargetNames(config.namespaces())::of);

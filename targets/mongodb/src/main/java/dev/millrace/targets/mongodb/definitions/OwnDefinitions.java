@@ -22,6 +22,8 @@ import org.bson.BsonValue;
  * match a different object that a user creates under the same name.
  */
 public final class OwnDefinitions {
+  public static final String NAME = "definitions";
+
   private static final String MARKS = "marks";
   private static final String SOURCE = "source";
 
@@ -29,7 +31,7 @@ public final class OwnDefinitions {
   private final BsonString pipeline;
 
   OwnDefinitions(TargetClient target, String ownDatabase, String pipeline) {
-    this.records = target.collection(new Namespace(ownDatabase, "definitions"));
+    this.records = target.collection(new Namespace(ownDatabase, NAME));
     this.pipeline = new BsonString(pipeline);
   }
 

@@ -69,7 +69,7 @@ public final class DeadLetters extends DeadLetterRules<ClientSession, RuntimeExc
   }
 
   /** Returns the filter for a pipeline's dead letters. */
-  static BsonDocument of(String pipeline) {
+  public static BsonDocument of(String pipeline) {
     return new BsonDocument(PIPELINE, new BsonString(pipeline));
   }
 

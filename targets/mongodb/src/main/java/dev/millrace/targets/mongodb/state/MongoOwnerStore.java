@@ -166,6 +166,13 @@ public final class MongoOwnerStore implements OwnerStore {
         () -> writers.replaceOne(sameRun, next.toDocument()));
   }
 
+  /** Deletes the pipeline's record. */
+  public void unregister() {
+    calls.call(
+        "deleting the record of the pipeline from",
+        () -> writers.deleteOne(Filters.eq(pipeline())));
+  }
+
   /**
    * Deletes the pipeline's claims, because a cut-over gives its collections to the applications.
    */

@@ -8,6 +8,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.ReturnDocument;
 import com.mongodb.client.model.Updates;
+import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.BatchChain;
 import dev.millrace.checkpoint.internal.CheckpointUpdate;
 import dev.millrace.checkpoint.internal.Continuity;
@@ -107,6 +108,35 @@ public final class StateDocument {
     Optional<Checkpoint> own = checkpointIn(found);
     batches.startAfter(own);
     return new Stored(own, found.getArray(STEPS, new BsonArray()));
+  }
+
+  /** Reads the term and the checkpoint; empty if the pipeline has no document. */
+  public Optional<CheckpointStore.Stored> read() {
+    requireKnownFormat();
+    return Optional.ofNullable(states.find(id()).first())
+        .map(it ->
+            new CheckpointStore.Stored(
+                new Term(it.getNumber("term").longValue()), checkpointIn(it), Optional.empty()));
+  }
+
+  /**
+   * Deletes the checkpoint and the planned steps. The record of a cut-over stays.
+   *
+   * @throws MillraceException {@code Fenced} if the document has a higher term
+   */
+  public void deleteCheckpoint(Term next) {
+    BsonInt64 number = new BsonInt64(next.number());
+    BsonDocument update =
+        set(new BsonDocument("term", number))
+            .append(
+                "$unset",
+                new BsonDocument("checkpoint", BsonBoolean.TRUE).append(STEPS, BsonBoolean.TRUE));
+    if (states
+            .updateOne(id().append("term", new BsonDocument("$lte", number)), update)
+            .getMatchedCount()
+        == 0) {
+      throw takeoverFailure(next);
+    }
   }
 
   String pipeline() {
