@@ -3,10 +3,13 @@ package dev.millrace.writer;
 import dev.millrace.checkpoint.internal.PositionKeeper;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.deadletters.MisfitPolicy;
+import dev.millrace.internal.Internal;
 import dev.millrace.model.Finding;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.Owners;
+import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.table.DeclaredTypes;
@@ -17,6 +20,7 @@ import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
 import dev.millrace.writer.catalog.TableEntries;
 import dev.millrace.writer.internal.StorageOwners;
+import dev.millrace.writer.internal.StorageRecords;
 import dev.millrace.writer.records.RowRecords;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableStorage;
@@ -34,7 +38,7 @@ import org.jspecify.annotations.Nullable;
  * comparisons with the source. Implement this interface as a Java record that holds the target's
  * settings.
  */
-public interface TableTarget extends TargetWithTables {
+public interface TableTarget extends TargetWithTables, RemovableTarget {
   /**
    * Returns a storage with connections of its own, which it should open at its first use. Several
    * can be open at once, in several processes.
@@ -140,6 +144,14 @@ public interface TableTarget extends TargetWithTables {
   @Override
   default Optional<TableView> tables(String pipeline) {
     return Optional.of(new StorageView(this, openStorage(pipeline), pipeline));
+  }
+
+  /** Opens the records that {@code millrace remove} deletes. Do not override it. */
+  @Internal
+  @Override
+  default Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return StorageRecords.of(
+        calls(openStorage(pipeline)), tables().name(), pipeline, positionKeeper());
   }
 
   private @Nullable PositionKeeper positionKeeper() {

@@ -126,6 +126,11 @@ public final class StorageOwners implements OwnerStore {
     isRegistered = true;
   }
 
+  /** Deletes the pipeline's record. */
+  void unregister() {
+    records.delete(PIPELINE + pipeline);
+  }
+
   @Override
   public void amend(String run, Writer next) {
     for (Entry it : records.read(Set.of(PIPELINE + pipeline))) {

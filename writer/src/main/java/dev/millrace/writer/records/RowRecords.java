@@ -5,6 +5,7 @@ import static dev.millrace.writer.records.RecordTable.collectionOf;
 import static dev.millrace.writer.records.RecordTable.key;
 import static dev.millrace.writer.records.RecordTable.text;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.ClusterTime;
 import dev.millrace.model.CommitPoint;
@@ -18,6 +19,7 @@ import dev.millrace.writer.storage.Records;
 import dev.millrace.writer.storage.StorageCalls;
 import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.internal.OwnerRecords;
+import dev.millrace.writer.storage.internal.RemovableRecords;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -42,7 +44,7 @@ import org.jspecify.annotations.Nullable;
  * a lower version, so a former leader cannot overwrite what a newer leader has written.
  */
 @Unlisted
-public final class RowRecords implements Records {
+public final class RowRecords implements Records, RemovableRecords {
   private final StorageCalls calls;
   private final String pipeline;
   private final RecordTable state;
@@ -109,6 +111,14 @@ public final class RowRecords implements Records {
   @Override
   public String takeOver(Term next) {
     String dataId = dataId().orElseGet(() -> UUID.randomUUID().toString());
+    writeState(next, dataId);
+    // The write is silently skipped if a higher term is stored, so read the term back.
+    requireTerm(next);
+    term = next;
+    return dataId;
+  }
+
+  private void writeState(Term next, String dataId) {
     state.write(
         key(pipeline),
         version(next),
@@ -116,10 +126,33 @@ public final class RowRecords implements Records {
             .append("format", new BsonInt32(Format.FIRST))
             .append("term", new BsonInt64(next.number()))
             .append("place", new BsonString(dataId)));
-    // The write is silently skipped if a higher term is stored, so read the term back.
-    requireTerm(next);
-    term = next;
-    return dataId;
+  }
+
+  @Internal
+  @Override
+  public Optional<Term> storedTerm() {
+    return readState().map(RowRecords::termOf);
+  }
+
+  @Internal
+  @Override
+  public void renewDataId() {
+    writeState(term, UUID.randomUUID().toString());
+    requireTerm(term);
+  }
+
+  @Internal
+  @Override
+  public boolean hasCommitPoint() {
+    return commitPoints.find(key(pipeline)).isPresent();
+  }
+
+  @Internal
+  @Override
+  public void deleteCommitPoint() {
+    if (hasCommitPoint()) {
+      commitPoints.write(key(pipeline), version(term), null);
+    }
   }
 
   /** Throws unless the stored term is still {@code own}, the term of this instance. */

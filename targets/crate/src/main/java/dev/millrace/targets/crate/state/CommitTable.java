@@ -120,4 +120,17 @@ final class CommitTable {
     client.run("writing to", NAME, sql, reason, name);
     client.run("refreshing", NAME, "REFRESH TABLE " + table);
   }
+
+  /** Whether the pipeline has a row. A lookup by primary key needs no refresh. */
+  boolean exists() {
+    String sql = "SELECT pipeline FROM %s WHERE pipeline = ?".formatted(table);
+    return TableColumns.of(client, schema, NAME).isPresent()
+        && !client.run("reading from", NAME, sql, pipeline).rows().isEmpty();
+  }
+
+  void delete() {
+    client.run(
+        "deleting from", NAME, "DELETE FROM %s WHERE pipeline = ?".formatted(table), pipeline);
+    client.run("refreshing", NAME, "REFRESH TABLE " + table);
+  }
 }

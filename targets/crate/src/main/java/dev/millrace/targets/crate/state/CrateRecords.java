@@ -16,6 +16,7 @@ import dev.millrace.writer.storage.DeadLetterRecords;
 import dev.millrace.writer.storage.Records;
 import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.internal.OwnerRecords;
+import dev.millrace.writer.storage.internal.RemovableRecords;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /** Stores the writer's records in tables {@code millrace_…} with typed columns. */
-public final class CrateRecords implements Records {
+public final class CrateRecords implements Records, RemovableRecords {
   public static final String COLLECTIONS = "millrace_collections";
 
   /** Above any real number of collections. Without a LIMIT, CrateDB returns 10,000 rows. */
@@ -222,5 +223,27 @@ public final class CrateRecords implements Records {
   @Override
   public OwnerRecords owners() {
     return owners;
+  }
+
+  @Override
+  public Optional<Term> storedTerm() {
+    return TableColumns.of(client, schema, StateTable.NAME)
+        .flatMap(any -> state.read())
+        .map(StateTable.State::term);
+  }
+
+  @Override
+  public boolean hasCommitPoint() {
+    return commits.exists();
+  }
+
+  @Override
+  public void deleteCommitPoint() {
+    commits.delete();
+  }
+
+  @Override
+  public void renewDataId() {
+    state.renewDataId(term);
   }
 }

@@ -5,6 +5,7 @@ import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Term;
 import dev.millrace.targets.crate.client.CrateClient;
+import dev.millrace.targets.crate.client.CrateFailures;
 import dev.millrace.targets.crate.client.Reply;
 import dev.millrace.targets.crate.tables.CrateTable;
 import dev.millrace.targets.crate.tables.StoredRow;
@@ -23,7 +24,7 @@ import tools.jackson.databind.JsonNode;
  * notices a takeover only at the start of its next batch.
  */
 final class StateTable {
-  private static final String NAME = "millrace_state";
+  static final String NAME = "millrace_state";
   private static final int MAX_ATTEMPTS = 10;
 
   private final CrateClient client;
@@ -121,6 +122,20 @@ final class StateTable {
         "MR-CRATE-CONTENDED",
         "other instances keep taking over pipeline %s".formatted(pipeline),
         null);
+  }
+
+  /**
+   * Gives the target's data a new id.
+   *
+   * @throws MillraceException {@code Fenced} if the stored term differs
+   */
+  void renewDataId(Term term) {
+    check(term);
+    String sql = "UPDATE %s SET place = ? WHERE pipeline = ?".formatted(table);
+    if (client.run("writing to", NAME, sql, UUID.randomUUID().toString(), pipeline).rowCount()
+        != 1) {
+      throw CrateFailures.notStored(NAME);
+    }
   }
 
   private boolean insert(Term term, String dataId) {

@@ -24,6 +24,7 @@ import dev.millrace.writer.storage.RowBatch;
 import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
+import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SeparableStorage;
 import java.util.Collection;
 import java.util.HashMap;
@@ -44,7 +45,8 @@ import org.jspecify.annotations.Nullable;
  * A <em>refresh</em> is CrateDB's {@code REFRESH TABLE}, which makes written rows visible to
  * queries.
  */
-public final class CrateStorage implements TableStorage, RecoveringSink, SeparableStorage {
+public final class CrateStorage
+    implements TableStorage, RecoveringSink, SeparableStorage, RemovableStorage {
   private final CrateClient client;
   private final CrateSettings config;
   private final CrateRecords records;
@@ -232,6 +234,11 @@ public final class CrateStorage implements TableStorage, RecoveringSink, Separab
 
   private String quoted(String name) {
     return CrateTable.quoted(config.schema(), name);
+  }
+
+  @Override
+  public List<String> dropCommands(String table) {
+    return List.of("DROP TABLE %s;".formatted(quoted(table)));
   }
 
   @Override

@@ -110,6 +110,11 @@ public final class SearchPositions implements AdoptingStore, StoredStop.Keeper {
     return Optional.of(stateOf(find(key))).filter(it -> !it.equals(NEVER_RAN));
   }
 
+  @Override
+  public void deleteCheckpoint(Term term) {
+    update(it -> new Stored(term, Optional.empty(), requireTerm(term, it).owner()));
+  }
+
   /** Records that the term's instance has shut down. Does nothing if another term is stored. */
   @Override
   public void release(Term term) {

@@ -10,6 +10,7 @@ import dev.millrace.table.Row;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.opensearch.client.Cluster;
 import dev.millrace.targets.opensearch.client.Json;
+import dev.millrace.targets.opensearch.client.Request;
 import dev.millrace.targets.opensearch.client.SearchClient;
 import dev.millrace.targets.opensearch.client.SearchFailures;
 import dev.millrace.targets.opensearch.client.SearchHttp;
@@ -26,6 +27,7 @@ import dev.millrace.writer.storage.StaleRows;
 import dev.millrace.writer.storage.TableEntry;
 import dev.millrace.writer.storage.TableStorage;
 import dev.millrace.writer.storage.UserTables;
+import dev.millrace.writer.storage.internal.RemovableStorage;
 import dev.millrace.writer.storage.internal.SeparableStorage;
 import java.time.Duration;
 import java.util.Collection;
@@ -40,6 +42,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -51,7 +54,7 @@ import tools.jackson.databind.node.ObjectNode;
  * <em>reserved</em> names, which begin with {@code millrace_}, hold Millrace's own state instead.
  */
 public final class SearchStorage
-    implements TableStorage, UserTables, RecoveringSink, SeparableStorage {
+    implements TableStorage, UserTables, RecoveringSink, SeparableStorage, RemovableStorage {
   /**
    * The definition of the index for a temporary collection of MongoDB's {@code $out}. Its documents
    * are later copied to the final index, so this overrides any ingest pipeline or {@code _source}
@@ -294,6 +297,33 @@ public final class SearchStorage
       new IndexRebuild(indexes, names.index(table)).cancel();
       indexes.find(names.index(table)).ifPresent(indexes::delete);
     }
+  }
+
+  @Override
+  public String label(String table) {
+    return "index " + names.index(table);
+  }
+
+  @Override
+  public List<String> dropCommands(String table) {
+    return ownIndexes(table).map(it -> "DELETE " + Request.step(it.name())).toList();
+  }
+
+  @Override
+  public void fence(String table) {
+    // An index without an epoch has no writer. It must keep showing that it was replaced.
+    ownIndexes(table)
+        .filter(it -> it.epoch() > 0)
+        .forEach(it -> new Fence(indexes, it, names.mark(), requireLeader));
+  }
+
+  /** The table's index, and the one that a rebuild fills. The name of either can be an alias. */
+  private Stream<Index> ownIndexes(String table) {
+    return Stream.of(names.index(table) + Index.NEXT, names.index(table))
+        .map(indexes::findAll)
+        .filter(it -> it.size() == 1)
+        .map(List::getFirst)
+        .filter(it -> !names.mark().isForeign(it));
   }
 
   private boolean isOfAnotherPrefix(String table) {

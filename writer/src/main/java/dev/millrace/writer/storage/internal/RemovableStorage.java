@@ -1,0 +1,17 @@
+package dev.millrace.writer.storage.internal;
+
+import java.util.List;
+
+/** A storage that supports the removal of a pipeline beyond its records. */
+public interface RemovableStorage {
+  /** Names a table as the storage's users know it. */
+  default String label(String table) {
+    return "table " + table;
+  }
+
+  /** What the user runs to delete an existing table. */
+  List<String> dropCommands(String table);
+
+  /** Rejects the writes to an existing table that earlier instances have already begun. */
+  default void fence(String table) {}
+}
