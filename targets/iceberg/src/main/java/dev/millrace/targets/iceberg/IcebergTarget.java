@@ -6,6 +6,8 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
+import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.sink.Sink;
 import dev.millrace.source.internal.fields.NamedField;
 import dev.millrace.table.ColumnType;
@@ -19,6 +21,7 @@ import dev.millrace.targets.TransactionalTarget;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.iceberg.catalog.CatalogProbe;
 import dev.millrace.targets.iceberg.catalog.Lake;
+import dev.millrace.targets.iceberg.commit.LakeRecords;
 import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.settings.LakeOptions;
@@ -34,7 +37,7 @@ import java.util.TreeMap;
 
 /** One namespace of an Iceberg catalog. */
 record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tables)
-    implements TargetWithColumns, TransactionalTarget {
+    implements TargetWithColumns, TransactionalTarget, RemovableTarget {
   @Override
   public String type() {
     return IcebergType.NAME;
@@ -133,5 +136,10 @@ record IcebergTarget(CatalogSettings catalog, LakeOptions lake, TableOptions tab
 
   IcebergSettings settings() {
     return new IcebergSettings(catalog, lake, tables);
+  }
+
+  @Override
+  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return Optional.of(new LakeRecords(new Lake(catalog, pipeline), catalog.describe()));
   }
 }

@@ -17,12 +17,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.function.UnaryOperator;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.TransactionState;
+import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
@@ -272,7 +274,7 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
         && DataMark.of(Optional.of(checkpoint)).text().equals(checkpoint.mark());
   }
 
-  private void write(String action, ProducerRecord<byte[], byte[]> record) {
+  void write(String action, ProducerRecord<byte[], byte[]> record) {
     translatingErrors(
         action,
         () -> {
@@ -292,6 +294,51 @@ final class KafkaCheckpointStore implements StoredStop.Keeper {
   @Override
   public void release(Term term) {
     write("recording the stop in", state.released(term));
+  }
+
+  /** Reads the state, which lists the pipeline's topics too. Creates nothing. */
+  StateTopic.State state() {
+    return translatingErrors("reading the resume position from", this::readState);
+  }
+
+  /** The value of the state topic's last record with this key. */
+  Optional<byte[]> lastValue(String key) {
+    return translatingErrors(
+        "reading the state of the pipeline from",
+        () -> {
+          if (!topics.exists(config.stateTopic())) {
+            return Optional.empty();
+          }
+          return readers.with(reader ->
+              Optional.ofNullable(
+                      reader
+                          .last(
+                              reader.visible(config.stateTopic()).getFirst(),
+                              keys -> keys.contains(key))
+                          .get(key))
+                  .map(ConsumerRecord::value));
+        });
+  }
+
+  Set<String> topicNames() {
+    return translatingErrors("listing the topics of", topics::names);
+  }
+
+  /**
+   * Fences all earlier producers, and changes the state in this term.
+   *
+   * @throws MillraceException {@code Fenced} if a newer term exists
+   */
+  void replaceState(Term term, UnaryOperator<StateTopic.State> change) {
+    translatingErrors(
+        "changing the state of the pipeline in",
+        () ->
+            replaceState(found -> {
+              if (found.term().compareTo(term) > 0) {
+                requireTerm(term, found);
+              }
+              return change.apply(found.in(term, found.owner()));
+            }));
   }
 
   @Override

@@ -9,6 +9,8 @@ import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Probe;
 import dev.millrace.owner.internal.ExclusiveTarget;
+import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableView;
@@ -47,7 +49,8 @@ record KafkaTarget(
         KafkaSettings,
         TransactionalTarget,
         DeadLetterTarget,
-        VerifiableTarget {
+        VerifiableTarget,
+        RemovableTarget {
 
   KafkaTarget {
     servers = List.copyOf(servers);
@@ -124,5 +127,16 @@ record KafkaTarget(
             KafkaType.STATE_TOPIC.key(),
             "topic",
             String.join(",", servers.stream().sorted().toList()) + "/" + stateTopic));
+  }
+
+  @Override
+  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return Optional.of(new KafkaRecords(this, pipeline, new KafkaCheckpointStore(this, pipeline)));
+  }
+
+  /** The state topic is a setting, whatever name the pipeline has. */
+  @Override
+  public boolean keysRecordsByName() {
+    return false;
   }
 }

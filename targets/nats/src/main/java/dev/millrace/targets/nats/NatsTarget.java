@@ -7,6 +7,8 @@ import dev.millrace.model.Finding;
 import dev.millrace.model.LastingSetting;
 import dev.millrace.model.Probe;
 import dev.millrace.owner.internal.ExclusiveTarget;
+import dev.millrace.removal.internal.RemovableTarget;
+import dev.millrace.removal.internal.TargetRecords;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.targets.DeadLetterTarget;
@@ -16,6 +18,7 @@ import dev.millrace.targets.nats.connection.NatsSession;
 import dev.millrace.targets.nats.connection.StreamAddress;
 import dev.millrace.targets.nats.message.MessageKinds;
 import dev.millrace.targets.nats.stream.NeededSubjects;
+import dev.millrace.targets.nats.stream.StreamAdmin;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
@@ -48,7 +51,7 @@ public record NatsTarget(
     boolean expectsReplicas,
     String domain,
     MessageKinds kinds)
-    implements DeadLetterTarget, ExclusiveTarget {
+    implements DeadLetterTarget, ExclusiveTarget, RemovableTarget {
   /**
    * Creates a target that checks the replicas of an existing stream only if {@code replicas} is not
    * 1.
@@ -129,6 +132,19 @@ public record NatsTarget(
         servers.stream().map(Secret::reveal).collect(Collectors.toCollection(TreeSet::new))
             + stream;
     return Optional.of(new Exclusive(NatsType.STREAM.key(), "stream", place));
+  }
+
+  @Override
+  public Optional<TargetRecords> recordsToRemove(String pipeline) {
+    NatsSession session = connect("millrace removal of " + pipeline);
+    return Optional.of(
+        new StreamRecords(this, pipeline, session, new StreamAdmin(session, neededSubjects())));
+  }
+
+  /** The stream has the records of one pipeline, whatever its name. */
+  @Override
+  public boolean keysRecordsByName() {
+    return false;
   }
 
   NatsSession connect(String connectionName) {

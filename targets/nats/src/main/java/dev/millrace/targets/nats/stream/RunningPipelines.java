@@ -34,7 +34,7 @@ public final class RunningPipelines {
    * Returns the checkpoint of the stream's pipeline; empty if none answers, or the user may not
    * ask.
    */
-  Optional<Checkpoint> of(StreamMark stream) {
+  public Optional<Checkpoint> of(StreamMark stream) {
     return session
         .ask(subject(stream))
         .map(Reply::body)
