@@ -104,7 +104,7 @@ abstract class RemovalCases {
     Neighbour shop = pipeline(name, "");
     assertThat(remove(shop)).contains("has no records");
     shop.start().awaitConsistent();
-    await().until(this::hasCommitPoint);
+    await().ignoreExceptions().until(this::hasCommitPoint);
     shop.close();
 
     assertThat(remove(shop, "--dry-run")).contains("would delete");
