@@ -89,7 +89,7 @@ public final class EngineCodes implements CodeSection {
             "MR-POSITION-FOREIGN",
             Reaction.STOPS,
             "The stored resume position belongs to another MongoDB deployment: the URI changed, a cluster was cloned, or the server has lost its data. A server counts as another one if all collections of the pipeline are missing or empty, no event explains that, and nothing proves that it is the same. So does a server with another history and none of the former collections. The command `remove` refuses the records of a pipeline with the same name and another MongoDB.",
-            "Correct the URI, or restore MongoDB: the target may have the last copy of its data. To make the target equal to this server, add `--overwrite` to `copy` or `run` once. That DELETES the rows whose documents it lacks. In the connector or the library, delete the stored position instead."),
+            "Correct the URI, or restore MongoDB: the target may have the last copy of its data. To make the target equal to this server, add `--overwrite` to `start`, `run` or `copy` once. That DELETES the rows whose documents it lacks. In the connector or the library, delete the stored position instead."),
         new Code(
             "MR-POSITION-SHARED",
             Reaction.STOPS,

@@ -48,7 +48,7 @@ public final class TableCodes implements CodeSection {
             "MR-TABLE-FOREIGN",
             Reaction.CONTINUES,
             "A collection is suspended, because another pipeline owns its table. A pipeline without snapshots waits for the owner's stop instead, or stops if that would not help. Any pipeline stops if the owner has the same name and another source. So does one with the name of a removed pipeline, if it lacks that one's kept rows or private fields.",
-            "Give the pipeline tables of its own, or exclude the collection. If it replaces the owner and has the same source, end the owner's process, or delete the owner from its file and reload: after `millrace stop`, a pipeline keeps its tables. To take the table in any case and DELETE the rows that this pipeline does not have, add `--overwrite` to `run` or `copy` once. If both pipelines keep rows of deleted documents, those stay."),
+            "Give the pipeline tables of its own, or exclude the collection. If it replaces the owner and has the same source, end the owner's process, or delete the owner from its file and reload: after `millrace stop`, a pipeline keeps its tables. To take the table in any case and DELETE the rows that this pipeline does not have, add `--overwrite` to `start`, `run` or `copy` once. If both pipelines keep rows of deleted documents, those stay."),
         new Code(
             "MR-TABLE-LOST",
             Reaction.RETRIES,

@@ -229,7 +229,7 @@ final class PipelineHealth {
                         fields.size() == 1 ? "in" : "for example in",
                         it.field(),
                         it.collection()),
-                ""));
+                "The notice of each field has the remedy. To change a column, run `millrace stop` first, and `millrace start` afterwards."));
   }
 
   private Optional<HealthInfo> failingAudit() {

@@ -19,7 +19,7 @@ public final class Namesakes {
         && owners.own().values().stream().anyMatch(it -> store.hasTable(it.collection()))) {
       throw Failure.fatal(
           OwnerMessages.FOREIGN,
-          "the tables belong to %s, which has the same name but reads another MongoDB. To keep both, give this pipeline %s. To take the tables over and DELETE the rows that this source does not have, add --overwrite to `run` or `copy` once"
+          "the tables belong to %s, which has the same name but reads another MongoDB. To keep both, give this pipeline %s. To take the tables over and DELETE the rows that this source does not have, add --overwrite to `start`, `run` or `copy` once"
               .formatted(known.description(), store.otherPlace()));
     }
   }
@@ -56,7 +56,7 @@ public final class Namesakes {
       if ((losesRows || exposes) && store.hasTable(name)) {
         throw Failure.fatal(
             OwnerMessages.FOREIGN,
-            "the table of %s belongs to a removed pipeline of the same name, which %s. Give this pipeline the same settings, or drop the table. To %s, add --overwrite to `run` or `copy` once"
+            "the table of %s belongs to a removed pipeline of the same name, which %s. Give this pipeline the same settings, or drop the table. To %s, add --overwrite to `start`, `run` or `copy` once"
                 .formatted(
                     name,
                     losesRows ? "kept rows of deleted documents" : "hid private fields",

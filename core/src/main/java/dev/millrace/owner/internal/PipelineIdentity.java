@@ -211,7 +211,7 @@ public final class PipelineIdentity {
       String code, String followed, String place, String remedy) {
     return Failure.fatal(
         code,
-        "%s belongs to another pipeline, which follows %s. If both used its resume position, they would skip changes. To run both, %s. If that was this pipeline before an edit, or will never run again, add --overwrite to `run` or `copy` once"
+        "%s belongs to another pipeline, which follows %s. If both used its resume position, they would skip changes. To run both, %s. If that was this pipeline before an edit, or will never run again, add --overwrite to `start`, `run` or `copy` once"
             .formatted(place, followed, remedy));
   }
 

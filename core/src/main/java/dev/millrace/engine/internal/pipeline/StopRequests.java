@@ -27,9 +27,7 @@ import org.slf4j.LoggerFactory;
 public final class StopRequests {
   private static final Logger LOG = LoggerFactory.getLogger(StopRequests.class);
 
-  private sealed interface Request {
-    Lead lead();
-  }
+  private sealed interface Request {}
 
   /**
    * @param mayStore false if the stored state is another process's, which a new term would fence

@@ -34,7 +34,7 @@ public final class KafkaCodes implements CodeSection {
             "MR-KAFKA-FOREIGN",
             Reaction.CONTINUES,
             "A topic has documents of another pipeline. No snapshot, drop, rename or repair of this pipeline removes their keys.",
-            "Give each pipeline its own `sink.topic`. To DELETE the keys that this source does not have, add `--overwrite` to `run` or `copy` once."),
+            "Give each pipeline its own `sink.topic`. To DELETE the keys that this source does not have, add `--overwrite` to `start`, `run` or `copy` once."),
         new Code(
             "MR-KAFKA-INTERRUPTED",
             Reaction.RETRIES,

@@ -69,7 +69,7 @@ public final class MongoTargetCodes implements CodeSection {
             "MR-MONGODB-OCCUPIED",
             Reaction.SNAPSHOTS,
             "A collection has joined the pipeline after its first start, and its target collection has documents that the pipeline did not write. Millrace keeps them, and suspends this collection.",
-            "Rename the target collection, exclude the source collection, or map it to another name with `sink.namespaces`. To DELETE the documents, drop the target collection, or add `--overwrite` to `copy` or `run` once."),
+            "Rename the target collection, exclude the source collection, or map it to another name with `sink.namespaces`. To DELETE the documents, drop the target collection, or add `--overwrite` to `start`, `run` or `copy` once."),
         new Code(
             "MR-MONGODB-OVER",
             Reaction.CONTINUES,

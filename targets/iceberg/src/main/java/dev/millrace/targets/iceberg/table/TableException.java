@@ -35,7 +35,7 @@ public final class TableException extends RuntimeException {
     return TableLabel.otherOwner(name, table, ownPipeline)
         .map(owner ->
             new TableException(
-                "table %s belongs to pipeline %s. To keep both, set another `sink.table` or `sink.namespace`, or exclude the collection. To take the table over, add --overwrite to `run` or `copy` once. That DELETES its rows and history, unless this pipeline keeps rows of deleted documents"
+                "table %s belongs to pipeline %s. To keep both, set another `sink.table` or `sink.namespace`, or exclude the collection. To take the table over, add --overwrite to `start`, `run` or `copy` once. That DELETES its rows and history, unless this pipeline keeps rows of deleted documents"
                     .formatted(name, owner)))
         .orElseGet(() -> foreign(name));
   }

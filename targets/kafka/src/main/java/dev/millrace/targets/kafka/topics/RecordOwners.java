@@ -55,7 +55,7 @@ public final class RecordOwners {
             topic,
             String.join(" and ", owners))
         .advice(
-            "No snapshot, drop or repair removes their keys, unless that pipeline has the same source and rules, and has stopped. To keep both, set another `sink.topic`. To DELETE the keys that this source does not have, add --overwrite to `run` or `copy` once")
+            "No snapshot, drop or repair removes their keys, unless that pipeline has the same source and rules, and has stopped. To keep both, set another `sink.topic`. To DELETE the keys that this source does not have, add --overwrite to `start`, `run` or `copy` once")
         .risk(Warning.Risk.DELETES);
   }
 

@@ -80,7 +80,7 @@ public record CollectionOwnership(
     if (isForeign(source, snapshots)) {
       throw Failure.fatal(
           "MR-MONGODB-OCCUPIED",
-          "%s: collection %s has documents that this pipeline did not write, so Millrace leaves it unchanged. To keep them, rename that collection, exclude %s, or map it to another name with `sink.namespaces`. To DELETE them, drop that collection, or add --overwrite to `copy` or `run` once"
+          "%s: collection %s has documents that this pipeline did not write, so Millrace leaves it unchanged. To keep them, rename that collection, exclude %s, or map it to another name with `sink.namespaces`. To DELETE them, drop that collection, or add --overwrite to `start`, `run` or `copy` once"
               .formatted(target.name(), collections.nameOf(source), source));
     }
   }
