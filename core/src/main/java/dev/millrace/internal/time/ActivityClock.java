@@ -1,5 +1,6 @@
 package dev.millrace.internal.time;
 
+import java.util.EnumMap;
 import java.util.Map;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -14,7 +15,7 @@ public final class ActivityClock {
   private static final ThreadLocal<@Nullable ActivityClock> OF_THREAD = new ThreadLocal<>();
 
   private final LongSupplier nanoClock;
-  private final long[] totalNanos = new long[Activity.values().length];
+  private final Map<Activity, Long> totalNanos = new EnumMap<>(Activity.class);
   private RecentTimes<Activity> recent;
 
   /** The thread of an earlier start can outlive its pipeline, and must not count. */
@@ -96,7 +97,7 @@ public final class ActivityClock {
   private void book() {
     if (measured != null) {
       long now = nanoClock.getAsLong();
-      totalNanos[current.ordinal()] += now - sinceNanos;
+      totalNanos.merge(current, now - sinceNanos, Long::sum);
       recent.add(current, now - sinceNanos);
       sinceNanos = now;
     }
@@ -105,7 +106,7 @@ public final class ActivityClock {
   /** The time in this activity over all starts, including a wait that has not ended. */
   public synchronized double totalSeconds(Activity activity) {
     book();
-    return totalNanos[activity.ordinal()] / 1e9;
+    return totalNanos.getOrDefault(activity, 0L) / 1e9;
   }
 
   /** The fractions of the last 15 to 30 s; empty while the pipeline does not run. */
