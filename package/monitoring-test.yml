@@ -33,7 +33,7 @@ tests:
     input_series:
       - {series: 'millrace_state{pipeline="shop", state="running"}', values: 0x30}
       - {series: 'millrace_state{pipeline="shop", state="ended"}', values: 1x30}
-      - {series: 'millrace_stream_lag_seconds{pipeline="shop"}', values: NaNx30}
+      - {series: 'millrace_stream_lag_seconds{pipeline="shop"}', values: NaN+0x30}
       - {series: 'millrace_commit_delay_seconds{pipeline="shop"}', values: 0x30}
       - {series: 'millrace_history_left_seconds{pipeline="shop"}', values: 20000x20 3600x10}
     alert_rule_test:

@@ -56,6 +56,7 @@ class LogRemovalTest {
   }
 
   @Test
+  @SuppressWarnings("try") // close() stops the pipeline, which starts again
   void thePositionOfAStreamStaysUntilTheStreamIsDeleted() throws Exception {
     OwnerCases.insert(source, "orders", 0, 2);
     try (Neighbour shop =

@@ -338,6 +338,11 @@ public final class SqlSink extends TableWriter implements TimedSink {
   }
 
   @Override
+  public Map<Namespace, Double> tableShares() {
+    return times.shares();
+  }
+
+  @Override
   public List<Finding> postponedChanges() {
     return postponed.map(PostponedWork::notices).orElse(List.of());
   }
@@ -348,11 +353,6 @@ public final class SqlSink extends TableWriter implements TimedSink {
    * @param steps the batch's operations on tables, in order
    * @param through the checkpoint after the batch's last change
    */
-  @Override
-  public Map<Namespace, Double> tableShares() {
-    return times.shares();
-  }
-
   private Delivery send(List<TableStep> steps, Checkpoint through) {
     checkAfter = steps.isEmpty() ? LATER_CHECKS : FIRST_CHECK;
     // sweepCheck() decides which rows may be deleted because a snapshot did not find them.
