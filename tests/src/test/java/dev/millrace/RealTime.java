@@ -28,10 +28,10 @@ final class RealTime {
           "engine.internal.pipeline.TargetWatchdog",
           "verify.audit.Audit",
           // Polls or retries, because a server or a pipeline does not announce the awaited state.
+          "cli.common.SilentOwner",
           "cli.control.RebuildCommand",
           "cli.copy.CopyCheck",
           "cli.copy.CopyWatch",
-          "cli.copy.TemporaryInstance",
           "cli.cutover.LastChanges",
           "cli.cutover.SourceWrites",
           "conformance.FailPoints",

@@ -2,6 +2,7 @@ package dev.millrace.engine;
 
 import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.engine.internal.pipeline.Outage;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Interruption;
 import dev.millrace.internal.Unlisted;
@@ -10,6 +11,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -80,6 +82,12 @@ public final class PipelineMetrics {
   @Internal
   public List<Interruption> interruptions() {
     return recorder.interruptions.newestFirst();
+  }
+
+  /** Empty while the pipeline delivers. */
+  @Internal
+  public Optional<Outage> outage() {
+    return recorder.outage();
   }
 
   /** Where the pipeline spends its time. */

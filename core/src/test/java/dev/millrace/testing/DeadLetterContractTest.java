@@ -201,7 +201,7 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
   }
 
   @Test
-  void logsItsDeadLettersInOneLine() {
+  void logsItsFirstDeadLettersAtOnceAndTheOthersWhenItCloses() {
     try (LoggedWarnings log = new LoggedWarnings()) {
       deliver(source.insert(ORDERS, doc(1, "bad")), source.insert(ORDERS, doc(2, "bad")));
       deliver(source.insert(ORDERS, doc(3, "bad")));
@@ -210,6 +210,8 @@ public abstract class DeadLetterContractTest extends RejectionFixture {
           .singleElement()
           .asString()
           .contains(code(), "shop.orders", "Number: 2");
+      sink.close();
+      assertThat(log.text()).contains("Number: 1.");
     }
   }
 }

@@ -3,7 +3,6 @@ package dev.millrace.http;
 import dev.millrace.api.PipelineInfo;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Namespace;
-import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -26,12 +25,15 @@ record LagCause(Map<Activity, Double> shares, Map<Namespace, Double> tableShares
     return shares.getOrDefault(activity, 0.0);
   }
 
-  /** The activity with the largest share, apart from idling. */
+  /**
+   * The activity with the largest share. Empty if that is idling, because then no work limits the
+   * pipeline.
+   */
   private Optional<Activity> largest() {
-    Map<Activity, Double> busy = new EnumMap<>(Activity.class);
-    busy.putAll(shares);
-    busy.remove(Activity.IDLE);
-    return busy.entrySet().stream().max(Map.Entry.comparingByValue()).map(Map.Entry::getKey);
+    return shares.entrySet().stream()
+        .max(Map.Entry.comparingByValue())
+        .map(Map.Entry::getKey)
+        .filter(it -> it != Activity.IDLE);
   }
 
   private Optional<Namespace> slowestTable() {

@@ -7,13 +7,15 @@ import static dev.millrace.api.HealthInfo.WELL;
 import dev.millrace.api.HealthInfo;
 import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.codes.Codes;
+import dev.millrace.config.SourceConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.internal.pipeline.Outage;
 import dev.millrace.engine.internal.pipeline.RequestedStop;
-import dev.millrace.internal.Interruption;
 import dev.millrace.internal.Reason;
 import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.progress.Wording;
 import dev.millrace.source.internal.oplog.OplogForecast;
@@ -23,9 +25,11 @@ import dev.millrace.wiring.RefusedLogins;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -75,8 +79,9 @@ final class PipelineHealth {
             this::stoppedByError,
             this::shortOplog,
             this::stoppedOnRequest,
-            this::notRunning,
+            this::notDelivering,
             this::blockedCollections,
+            this::leftOutCollections,
             this::differingRows,
             this::deadLetters,
             this::missingValues,
@@ -110,7 +115,7 @@ final class PipelineHealth {
       return Optional.empty();
     }
     HealthInfo cause =
-        stoppedOnRequest().or(this::notRunning).or(this::silence).orElseGet(this::lag);
+        stoppedOnRequest().or(this::notDelivering).or(this::silence).orElseGet(this::lag);
     return found(
         NEEDS_YOU,
         "MongoDB's oplog loses the resume position in about %s; %s"
@@ -133,30 +138,34 @@ final class PipelineHealth {
         .orElse(new HealthInfo(BEHIND, reason, "To continue, run `millrace start`."));
   }
 
-  private Optional<HealthInfo> notRunning() {
-    if (state instanceof PipelineState.Running || isFinished()) {
+  /**
+   * An attempt can get as far as {@code Running} before it fails again, which must not change the
+   * verdict.
+   */
+  private Optional<HealthInfo> notDelivering() {
+    Optional<Outage> outage = pipeline.metrics().outage();
+    boolean isRunning = state instanceof PipelineState.Running;
+    if (isFinished() || (isRunning && outage.isEmpty())) {
       return Optional.empty();
     }
-    String error = lastErrorCode();
+    Optional<Failure> error =
+        state instanceof PipelineState.Retrying it
+            ? Optional.of(it.failure())
+            : outage.map(Outage::lastError);
+    String code = error.map(Failure::code).orElse("");
+    Instant since = outage.map(Outage::since).orElse(pipeline.since());
     boolean needsPerson =
-        RefusedLogins.isRefusal(error) || pipeline.since().plus(LONG_OUTAGE).isBefore(now);
+        (!isRunning && RefusedLogins.isRefusal(code))
+            || since.plus(LONG_OUTAGE).plusSeconds(intendedDelay()).isBefore(now);
+    String reason =
+        isRunning
+            ? "nothing was delivered since the error %s: %s"
+                .formatted(code, error.orElseThrow().message())
+            : state.detail();
     return found(
         needsPerson ? NEEDS_YOU : BEHIND,
-        state.detail().isEmpty() ? state.name() : state.detail(),
-        Codes.action(error).orElse(""));
-  }
-
-  /** Each attempt passes through {@code Starting}, which must not change the verdict. */
-  private String lastErrorCode() {
-    return switch (state) {
-      case PipelineState.Retrying it -> it.failure().code();
-      case PipelineState.Starting it when it.attempt() > 1 ->
-          pipeline.metrics().interruptions().stream()
-              .findFirst()
-              .map(Interruption::code)
-              .orElse("");
-      default -> "";
-    };
+        reason.isEmpty() ? state.name() : reason,
+        Codes.action(code).orElse(""));
   }
 
   /** Whether the pipeline has done all its work, as with {@code snapshot: only}. */
@@ -182,6 +191,28 @@ final class PipelineHealth {
                             : "the snapshot of %s is blocked")
                         .formatted(it.namespace())
                     + andMore(blocked.size()),
+                it.reason()));
+  }
+
+  /**
+   * A name that does not exist yet leaves nothing out. Nor does a pattern that also matches a view.
+   */
+  private Optional<HealthInfo> leftOutCollections() {
+    Set<String> named = new HashSet<>(pipeline.config().source().patterns());
+    named.addAll(copy.edits().added());
+    List<CopyView.Collection> leftOut =
+        collections(it ->
+            it.status() == Status.NOT_COPYABLE
+                && !Reason.decode(it.reason()).is(Reason.Kind.ABSENT)
+                && (named.contains(it.namespace().collection())
+                    || named.contains(it.namespace().toString())));
+    return leftOut.stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                "the settings name %s, but it is left out%s"
+                    .formatted(it.namespace(), andMore(leftOut.size())),
                 it.reason()));
   }
 
@@ -229,7 +260,7 @@ final class PipelineHealth {
                         fields.size() == 1 ? "in" : "for example in",
                         it.field(),
                         it.collection()),
-                "The notice of each field has the remedy. To change a column, run `millrace stop` first, and `millrace start` afterwards."));
+                "The notice of each field has the remedy. To change a column, run `millrace stop` first, and `millrace start` afterwards. To accept numbers in a text column, give the field the type text in the setting `types`."));
   }
 
   private Optional<HealthInfo> failingAudit() {
@@ -278,7 +309,7 @@ final class PipelineHealth {
     Map<Namespace, TableAge> ages = pipeline.metrics().ages();
     Predicate<CopyView.Collection> isRescan =
         it ->
-            AgeMetrics.scanPause(pipeline) > 0
+            rereadPause() > 0
                 && ages.getOrDefault(it.namespace(), TableAge.UNKNOWN).completeUpTo().isPresent();
     List<CopyView.Collection> pending =
         collections(it ->
@@ -297,8 +328,19 @@ final class PipelineHealth {
                 isPaused ? "To continue it, run `millrace resume`." : ""));
   }
 
+  /**
+   * The pause between scans. A view that depends on the time is read as often, even with a change
+   * stream.
+   */
+  private long rereadPause() {
+    SourceConfig source = pipeline.config().source();
+    return source.views().isNone()
+        ? AgeMetrics.scanPause(pipeline)
+        : source.scanning().every().toSeconds();
+  }
+
   private Optional<HealthInfo> oldTables() {
-    long pause = AgeMetrics.scanPause(pipeline);
+    long pause = rereadPause();
     long usual = intendedDelay() + (pause > 0 ? pause + LONG_LAG_SECONDS : USUAL_LAG_SECONDS);
     return pipeline.metrics().ages().entrySet().stream()
         .max(Comparator.comparingLong(it -> it.getValue().seconds()))

@@ -8,6 +8,7 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.internal.Reason;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.CollectionCopy.Status;
+import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 
 class PipelineHealthTest {
@@ -84,6 +86,9 @@ class PipelineHealthTest {
     pipeline.tableShares = Map.of(ORDERS, 0.8, new Namespace("shop", "users"), 0.05);
     assertThat(verdict()).contains("shop.orders is the slowest");
 
+    pipeline.activityShares = Map.of(Activity.WRITING, 0.01, Activity.IDLE, 0.99);
+    assertThat(verdict()).doesNotContain("of the time");
+
     pipeline.activityShares = Map.of(Activity.WRITING, 0.2, Activity.LOOKING_UP, 0.8);
     assertThat(verdict()).contains("80 % of the time goes to looking up").doesNotContain("orders");
   }
@@ -96,6 +101,49 @@ class PipelineHealthTest {
 
     pipeline.state = retrying("MR-POSTGRES-LOGIN");
     assertThat(verdict()).startsWith("needs_you");
+  }
+
+  @Test
+  void anOutageGoesOnThroughStartsThatSucceed() throws Exception {
+    pipeline.recorder().became(retrying("MR-POSTGRES-FULL"));
+    pipeline.recorder().became(pipeline.state);
+
+    assertThat(verdict())
+        .startsWith("behind: nothing was delivered since the error MR-POSTGRES-FULL");
+    Instant later =
+        pipeline
+            .metrics()
+            .outage()
+            .orElseThrow()
+            .since()
+            .plus(PipelineHealth.LONG_OUTAGE)
+            .plusSeconds(1);
+    pipeline.recorder().became(retrying("MR-POSTGRES-FULL"));
+    assertThat(PipelineHealth.of(pipeline, false, later).orElseThrow().verdict())
+        .isEqualTo("needs_you");
+  }
+
+  @Test
+  void aCollectionThatIsLeftOutCountsOnlyIfItWasNamedAndExists() {
+    CopyView matched = orders(Status.NOT_COPYABLE, "a time series", false, false);
+    pipeline.copy = matched;
+    assertThat(verdict()).startsWith("well");
+
+    pipeline.copy = added(matched);
+    assertThat(verdict()).startsWith("needs_you: the settings name shop.orders");
+    pipeline.copy =
+        added(orders(Status.NOT_COPYABLE, Reason.Kind.ABSENT.with("").encoded(), false, false));
+    assertThat(verdict()).startsWith("well");
+  }
+
+  private static CopyView added(CopyView it) {
+    return new CopyView(
+        true,
+        true,
+        it.collections(),
+        it.commit(),
+        "",
+        new CopyState.Edits(new TreeSet<>(List.of("orders")), new TreeSet<>(), new TreeSet<>()));
   }
 
   private static PipelineState retrying(String code) {

@@ -130,6 +130,21 @@ class SingleDocumentsTest {
   }
 
   @Test
+  void findsADeadLetterThatIsTheLastCopyAndDoesNotRepairItAway() throws Exception {
+    start(sink(Target.POSTGRES), ", exclude: [logs], operations: [insert, update, replace]");
+    sql(Target.POSTGRES, "ALTER TABLE users ADD CHECK (id <> '50')");
+    users.insertOne(BsonDocument.parse("{_id: 50}"));
+    await().until(() -> running.supervisors().getFirst().deadLetters() == 1);
+    users.deleteOne(Filters.eq(50));
+
+    assertThat(verify(0, "--repair", "--id", "50").text())
+        .contains("dead letter: MR-", "last copy");
+    assertThat(ask(0, "50").text())
+        .contains("dead letter: MR-", "last copy")
+        .doesNotContain("replay");
+  }
+
+  @Test
   void triesEachMeaningOfAnIdAndTakesTheFormsThatListsShow() throws Exception {
     UUID uuid = UUID.fromString("00112233-4455-6677-8899-aabbccddeeff");
     String longText = "x".repeat(3_000);

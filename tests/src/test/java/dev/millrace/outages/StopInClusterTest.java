@@ -132,7 +132,8 @@ class StopInClusterTest extends RelayFixture {
     assertThat(rows("crm")).containsExactlyInAnyOrderElementsOf(atStop);
 
     succeeded("tables", "upgrade", "-p", "crm", "--retype", "crm.zip=text");
-    succeeded("start", "crm");
+    assertThat(succeeded("start", "crm"))
+        .containsPattern("follower \\S+: applied the configuration");
     await().until(() -> rows("crm").contains("1000 EC1A"));
     isWriting.set(false);
     writes.join();

@@ -145,7 +145,7 @@ class LogRemovalTest {
               Optional::empty);
       Term term = store.begin(new CheckpointStore.Owner("test", "")).term();
 
-      removal.run(term);
+      removal.run(term, true);
 
       assertThat(plugin.fences()).containsExactly(term);
       assertThat(hasPosition(printing)).isFalse();

@@ -67,6 +67,18 @@ class MongoRemovalTest extends OwnedRemovalCases {
   }
 
   @Test
+  void aViewThatHasPassedToASuccessorGetsNoDropCommand() throws Exception {
+    OwnerCases.insert(source, "orders", 0, 2);
+    source.createView("recent", "orders", List.of());
+    Neighbour shop = pipeline(name, "", ", definitions: true", "").start().awaitConsistent();
+    await().until(() -> copy.listCollectionNames().into(new ArrayList<>()).contains("recent"));
+    shop.close();
+    pipeline("next", "", ", definitions: true", "").start().awaitConsistent();
+
+    assertThat(remove(shop)).doesNotContain(".drop()");
+  }
+
+  @Test
   void theRecordOfACutOverStaysAndNoDropIsAdvised() throws Exception {
     OwnerCases.insert(source, "orders", 0, 2);
     Neighbour shop = pipeline(name, "");

@@ -11,6 +11,7 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.Ports;
 import dev.millrace.model.Term;
 import dev.millrace.testing.Patience;
 import java.io.IOException;
@@ -22,6 +23,8 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -134,7 +137,7 @@ class SqliteRemovalTest extends SqlRemovalCases {
 
       remove(shop);
       assertThat(store.read().flatMap(StoredStop::in)).contains(stop);
-      assertThat(query("SELECT run FROM millrace_pipelines")).containsExactly("");
+      assertThat(query("SELECT run FROM millrace_pipelines")).containsExactly("stopped-on-request");
 
       Neighbour next = pipeline("next", "");
       remove(next, name);
@@ -207,5 +210,23 @@ class SqliteRemovalTest extends SqlRemovalCases {
 
     assertThat(removed.code()).as(removed.err()).isZero();
     assertThat(hasCommitPoint()).isFalse();
+  }
+
+  @Test
+  void anInstanceThatDoesNotAnswerButSavesPositionsIsRefused() throws Exception {
+    Neighbour shop = stoppedShop("").start().awaitConsistent();
+    execute("UPDATE millrace_state SET owner_address = '127.0.0.1:%d'".formatted(Ports.free()));
+
+    CompletableFuture<Ran> removal =
+        CompletableFuture.supplyAsync(() -> shop.command("remove", "--yes"));
+    AtomicInteger ids = new AtomicInteger(100);
+    await()
+        .until(() -> {
+          OwnerCases.insert(source, "orders", ids.get(), ids.incrementAndGet());
+          return removal.isDone();
+        });
+
+    assertThat(removal.join().err()).contains("MR-RUNNING", "does not answer here");
+    assertThat(shop.state()).isInstanceOf(PipelineState.Running.class);
   }
 }

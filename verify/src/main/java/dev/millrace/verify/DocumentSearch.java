@@ -41,6 +41,11 @@ final class DocumentSearch {
   private final Optional<TableView> tables;
   private final SearchParts parts;
 
+  private final Set<Namespace> withDeadLetters;
+
+  /** The dead letters of ids that have neither a document nor a row. */
+  private final List<DocumentFinding> lastCopies = new ArrayList<>();
+
   /** Why MongoDB has refused to read a collection. */
   private final Map<Namespace, String> refused = new TreeMap<>();
 
@@ -53,6 +58,8 @@ final class DocumentSearch {
     this.listing = listing;
     this.tables = tables;
     this.parts = parts;
+    this.withDeadLetters =
+        parts.deadLetters().map(it -> it.countByCollection().keySet()).orElse(Set.of());
   }
 
   /** A collection that may not be read has no sightings, and {@link #completed} tells of it. */
@@ -102,12 +109,24 @@ final class DocumentSearch {
                 ? InSource.REPLICATED
                 : excluded.containsKey(canonical) ? InSource.EXCLUDED : InSource.NOTHING;
         RowId row = new RowId(name, key(id));
-        if (inSource != InSource.NOTHING || rows.contains(row.key())) {
-          sightings.add(new Sighting(asked, row, id, inSource, rows.contains(row.key())));
+        Sighting sighting = new Sighting(asked, row, id, inSource, rows.contains(row.key()));
+        if (inSource != InSource.NOTHING || sighting.hasRow()) {
+          sightings.add(sighting);
+        } else if (withDeadLetters.contains(name)) {
+          deadLetter(sighting).ifPresent(it -> lastCopies.add(lastCopy(asked, it)));
         }
       });
     }
     return sightings;
+  }
+
+  /** It names no document that exists, so that a repair leaves the dead letter alone. */
+  private static DocumentFinding lastCopy(PastedId asked, DeadLetter deadLetter) {
+    String reason =
+        "MongoDB no longer has this document of %s, so its dead letter can be the last copy"
+            .formatted(deadLetter.namespace());
+    return DocumentFinding.nowhere(asked, DocumentState.DEAD_LETTER, reason)
+        .with(Optional.of(deadLetter));
   }
 
   /** Returns the ids of the documents that exist, by their canonical keys. */
@@ -195,7 +214,9 @@ final class DocumentSearch {
     List<DocumentFinding> all = new ArrayList<>();
     for (PastedId id : ids) {
       List<DocumentFinding> its =
-          found.stream().filter(it -> it.asked().equals(id.text())).toList();
+          Stream.concat(found.stream(), lastCopies.stream())
+              .filter(it -> it.asked().equals(id.text()))
+              .toList();
       all.addAll(its);
       if (!refused.isEmpty()) {
         Map.Entry<Namespace, String> first = refused.entrySet().iterator().next();

@@ -1,6 +1,7 @@
 package dev.millrace.deadletters.internal;
 
 import dev.millrace.deadletters.DeadLetter;
+import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Namespace;
@@ -14,8 +15,8 @@ import java.util.function.LongSupplier;
 
 /**
  * Logs the new dead letters of every target, once they are stored. A collection gets at most one
- * line a minute for each code, and that line counts the dead letters since its last one. Only the
- * writing thread may use it.
+ * line a minute for each code, and that line counts the dead letters since its last one.
+ * Thread-safe.
  */
 public final class DeadLetterLog {
   static final Duration PAUSE = Duration.ofMinutes(1);
@@ -34,7 +35,7 @@ public final class DeadLetterLog {
   }
 
   /** Call it after each stored batch, also one without dead letters, so that due lines appear. */
-  public void stored(List<DeadLetter> deadLetters) {
+  public synchronized void stored(List<DeadLetter> deadLetters) {
     if (deadLetters.isEmpty() && loggedAtNanos.isEmpty()) {
       return;
     }
@@ -53,17 +54,28 @@ public final class DeadLetterLog {
     }
   }
 
+  /** Logs the lines that are not due yet. Call it when the sink closes. */
+  public synchronized void flush() {
+    unlogged.values().forEach(DeadLetterLog::log);
+    unlogged.clear();
+  }
+
   private static void log(Tally tally) {
     DeadLetter first = tally.first();
     String id = first.id();
-    Warning.of(
-            first.code(),
-            "Millrace could not write some documents of {collection} and stored them as dead letters. Number: {count}. The first is document {id}: {}",
-            first.namespace(),
-            tally.count(),
-            id.length() <= SHOWN_ID ? id : id.substring(0, SHOWN_ID) + "…",
-            Phrase.about(first.namespace(), first.reason()))
-        .advice("To see them all, run `millrace deadletters list`")
+    Warning warning =
+        Warning.of(
+                first.code(),
+                "Millrace could not write some documents of {collection} and stored them as dead letters. Number: {count}. The first is document {id}, of {time}: {}",
+                first.namespace(),
+                tally.count(),
+                id.length() <= SHOWN_ID ? id : id.substring(0, SHOWN_ID) + "…",
+                first.at(),
+                Phrase.about(first.namespace(), first.reason()))
+            .advice("To see those that remain, run `millrace deadletters list`");
+    LogContext.pipeline()
+        .map(it -> warning.in("pipeline " + it))
+        .orElse(warning)
         .log(DeadLetterLog.class);
   }
 }

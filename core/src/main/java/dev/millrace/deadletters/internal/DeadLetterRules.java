@@ -176,6 +176,11 @@ public abstract class DeadLetterRules<T, E extends Exception> {
     unlogged.clear();
   }
 
+  /** See {@link DeadLetterLog#flush}. Any thread may call it. */
+  public final void flushLog() {
+    log.flush();
+  }
+
   public final void rolledBack() {
     counts = new HashMap<>(committedCounts);
     unlogged.clear();

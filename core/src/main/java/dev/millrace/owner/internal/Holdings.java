@@ -53,6 +53,10 @@ public final class Holdings {
     return owners.neighbours().isEmpty() && !owners.hasOthers();
   }
 
+  public boolean isStoppedOnRequest() {
+    return registered.filter(Writer::isStoppedOnRequest).isPresent();
+  }
+
   public boolean isRegistered() {
     return registered.isPresent();
   }
@@ -76,10 +80,14 @@ public final class Holdings {
   /**
    * Stores the claims and the rules, so that they no longer depend on a checkpoint. The pipeline
    * counts as stopped, so its tables can pass by the rules of {@link Succession}.
+   *
+   * @param keepsStop whether a stop on request continues to keep the tables from other pipelines
    */
-  public void keepAsRemoved() {
+  public void keepAsRemoved(boolean keepsStop) {
     change(tables(), Optional::of);
-    Writer removed = owners.self().removed();
+    Writer self = owners.self();
+    Writer removed =
+        keepsStop && self.isStoppedOnRequest() ? self.removed().stoppedOnRequest() : self.removed();
     if (!registered.equals(Optional.of(removed))) {
       store.register(removed);
     }

@@ -5,7 +5,9 @@ import java.util.Optional;
 /** A target that can find and delete a pipeline's records. Others get {@link UnknownRecords}. */
 public interface RemovableTarget {
   /** Creates nothing in the target. Empty if this target cannot list its records after all. */
-  Optional<TargetRecords> recordsToRemove(String pipeline);
+  default Optional<TargetRecords> recordsToRemove(String pipeline) {
+    return Optional.empty();
+  }
 
   /**
    * Whether the pipeline's name alone selects its records. Only then can the settings of another

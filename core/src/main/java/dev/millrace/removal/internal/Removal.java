@@ -130,6 +130,20 @@ public final class Removal {
         && holdings.filter(Holdings::mayRun).isPresent();
   }
 
+  /** Whether nothing in the target shows that the pipeline's process has ended. */
+  public boolean mayRun() {
+    return holdings.map(Holdings::mayRun).orElse(true);
+  }
+
+  /**
+   * Whether another pipeline of the target could take over the tables that stay. See {@link #run}.
+   */
+  public boolean mayHandOver(boolean keepsStop) {
+    return holdings
+        .filter(it -> !it.isAlone() && !(keepsStop && it.isStoppedOnRequest()))
+        .isPresent();
+  }
+
   /** The term that the one for {@link #run} must exceed. */
   public Term termOfTarget() {
     return inTarget.map(Stored::term).orElse(Term.NONE);
@@ -236,21 +250,22 @@ public final class Removal {
    * Fences the target, and deletes the records.
    *
    * @param term a new term of the checkpoint store, above {@link #termOfTarget}
+   * @param keepsStop whether a stop on request continues to keep the tables from other pipelines
    */
-  public void run(Term term) {
+  public void run(Term term, boolean keepsStop) {
     boolean isInTarget = isInTarget();
     if (isInTarget) {
       target.fence(term);
     }
     // A frozen instance may have created tables until the fence.
-    reread().delete(term, isInTarget);
+    reread().delete(term, isInTarget, keepsStop);
   }
 
-  private void delete(Term term, boolean isFenced) {
+  private void delete(Term term, boolean isFenced, boolean keepsStop) {
     Optional<Holdings> own = holdings.filter(any -> isFenced);
     if (!tables.isEmpty()) {
       // This comes first, because the checkpoint may be the only record of the tables' owner.
-      own.ifPresent(Holdings::keepAsRemoved);
+      own.ifPresent(it -> it.keepAsRemoved(keepsStop));
     }
     withCommitEvent().ifPresent(it -> target.withdrawCommitEvent(term, it, withdrawalAfter(it)));
     if (deletion.includesPosition() && !store.isWrittenBySink()) {

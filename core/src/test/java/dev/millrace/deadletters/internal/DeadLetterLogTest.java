@@ -43,7 +43,7 @@ class DeadLetterLogTest {
           .hasSize(3)
           .last()
           .asString()
-          .contains("shop.orders", "Number: 999", "document o2: too large");
+          .contains("shop.orders", "Number: 999", "document o2,", "too large");
       assertThat(lines.text()).doesNotContain("secret");
     }
   }

@@ -14,6 +14,7 @@ import dev.millrace.client.RunningInstance;
 import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.model.MillraceException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -71,9 +72,37 @@ public final class InstanceRequests implements AutoCloseable {
         : Optional.of(search.atPort().require(pipelines));
   }
 
-  /** The other instances of the cluster. */
-  List<RunningInstance> followers() {
-    return ofFile.map(RunningInstance::others).orElse(List.of());
+  /**
+   * Sends a request for a reload to the followers, because each uses its own configuration if it
+   * becomes the leader. A follower that is down reads its configuration when it starts.
+   *
+   * @return false if a follower refused, or its identity could not be verified
+   */
+  boolean reloadFollowers(String path) {
+    boolean all = true;
+    for (RunningInstance one : ofFile.map(RunningInstance::others).orElse(List.of())) {
+      Optional<Response> response;
+      try {
+        response = one.ask(path, new ApiRequest.Empty(), config.http().token());
+      } catch (MillraceException unverified) {
+        all = false;
+        console.err().println(unverified.failure().code() + ": " + unverified.failure().message());
+        continue;
+      }
+      if (response.isEmpty()) {
+        console.out().println("follower %s does not answer".formatted(one.address()));
+      } else if (response.get().isRefusal()) {
+        all = false;
+        console
+            .err()
+            .println(
+                "%s: follower %s: %s"
+                    .formatted(response.get().code(), one.address(), response.get().message()));
+      } else {
+        console.out().println("follower %s: %s".formatted(one.address(), response.get().message()));
+      }
+    }
+    return all;
   }
 
   private RunningInstance instance() {

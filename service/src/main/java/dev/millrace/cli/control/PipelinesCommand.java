@@ -42,6 +42,14 @@ abstract class PipelinesCommand implements Callable<Integer> {
   /** Finds the instance, or refuses the command. */
   abstract InstanceRequests connect(MillraceConfig config, List<String> pipelines);
 
+  /**
+   * Whether the followers of a cluster must apply the file too, so that a failover does not undo an
+   * edit.
+   */
+  boolean reloadsFollowers() {
+    return false;
+  }
+
   ApiRequest body() {
     return new ApiRequest.Empty();
   }
@@ -74,6 +82,10 @@ abstract class PipelinesCommand implements Callable<Integer> {
                 requests.ask(Instances.path(pipeline.name(), action), body()), patience(pipeline));
         exitCode = Math.max(exitCode, requests.finish(response));
         exitCode = response.isPending() ? Math.max(exitCode, exitCodeIfUnfinished()) : exitCode;
+        if (reloadsFollowers()
+            && !requests.reloadFollowers(Instances.path(pipeline.name(), "reload"))) {
+          exitCode = ExitCode.FAILED;
+        }
       }
     }
     return exitCode;

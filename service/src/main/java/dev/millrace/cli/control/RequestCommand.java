@@ -7,14 +7,10 @@ import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.Instances;
 import dev.millrace.cli.common.PipelineOption;
-import dev.millrace.client.RunningInstance;
-import dev.millrace.client.RunningInstance.Response;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
-import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Passwords;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -77,9 +73,7 @@ public abstract class RequestCommand implements Callable<Integer> {
                 console)) {
       warn(config, pipelineOption.pipeline());
       int exitCode = requests.finish(requests.ask(path, body));
-      return appliesFile() && !askFollowers(requests.followers(), config, path)
-          ? ExitCode.FAILED
-          : exitCode;
+      return appliesFile() && !requests.reloadFollowers(path) ? ExitCode.FAILED : exitCode;
     }
   }
 
@@ -92,40 +86,6 @@ public abstract class RequestCommand implements Callable<Integer> {
       }
     }
     return names;
-  }
-
-  /**
-   * Sends the request to the followers, because each uses its own configuration if it becomes the
-   * leader. A follower that is down reads its configuration when it starts.
-   *
-   * @return false if a follower refused, or its identity could not be verified
-   */
-  private boolean askFollowers(
-      List<RunningInstance> followers, MillraceConfig config, String path) {
-    boolean all = true;
-    for (RunningInstance one : followers) {
-      Optional<Response> response;
-      try {
-        response = one.ask(path, body(), config.http().token());
-      } catch (MillraceException unverified) {
-        all = false;
-        console.err().println(unverified.failure().code() + ": " + unverified.failure().message());
-        continue;
-      }
-      if (response.isEmpty()) {
-        console.out().println("follower %s does not answer".formatted(one.address()));
-      } else if (response.get().isRefusal()) {
-        all = false;
-        console
-            .err()
-            .println(
-                "%s: follower %s: %s"
-                    .formatted(response.get().code(), one.address(), response.get().message()));
-      } else {
-        console.out().println("follower %s: %s".formatted(one.address(), response.get().message()));
-      }
-    }
-    return all;
   }
 
   private String path(MillraceConfig config, @Nullable String pipeline) {

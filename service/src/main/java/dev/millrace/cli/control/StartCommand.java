@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
     },
     exitCodeList = {
       ExitCode.HELP_OK,
-      "1:the pipeline stopped again, or the instance refused",
+      "1:the pipeline stopped again, or the instance or one of its followers refused",
       ExitCode.HELP_REQUEST_USAGE,
       ExitCode.HELP_NO_INSTANCE
     },
@@ -47,6 +47,11 @@ public final class StartCommand extends PipelinesCommand {
       throw CommandFailure.usage("--overwrite DELETES rows, so it applies to one pipeline only");
     }
     return InstanceRequests.toApply(config, options, console);
+  }
+
+  @Override
+  boolean reloadsFollowers() {
+    return true;
   }
 
   @Override

@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
     name = "stop",
     description = {
       "Stops a pipeline until `millrace start`; other pipelines continue.",
-      "When the command returns, the pipeline writes nothing more, and has no connection to its target. It keeps its tables and its resume position. The stop is stored beside that position, so it outlasts a reload, a restart of Millrace and a change of leader. The answer says if it could not be stored, and how long MongoDB's oplog keeps the position."
+      "When the command returns, the pipeline writes nothing more, and has no connection to its target. It keeps its tables and its resume position. The stop is stored beside that position, so it outlasts a reload, a restart of Millrace and a change of leader. The answer says if it could not be stored, if the target can still apply an unconfirmed batch, and how long MongoDB's oplog keeps the position."
     },
     exitCodeList = {
       "0:the pipeline is stopped, even if the stop could not be stored",

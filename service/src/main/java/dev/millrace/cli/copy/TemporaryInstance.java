@@ -9,6 +9,7 @@ import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.OutOfMemoryExit;
 import dev.millrace.cli.common.OwnerSettings;
 import dev.millrace.cli.common.SignalHook;
+import dev.millrace.cli.common.SilentOwner;
 import dev.millrace.cli.common.StopDeadline;
 import dev.millrace.cli.run.RunningProgram;
 import dev.millrace.cli.verify.LocalPipeline;
@@ -25,7 +26,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import org.bson.BsonValue;
 
@@ -38,13 +38,6 @@ public final class TemporaryInstance implements LocalPipeline {
 
   private static final Duration RETRY_FOR = Duration.ofSeconds(30);
   private static final Duration STOP_WITHIN = Duration.ofSeconds(25);
-
-  /**
-   * The longest expected time between two saves of a running pipeline's resume position, with a
-   * margin. An idle MongoDB advances its cluster time every 10 s, and the pipeline saves the new
-   * position within 10 s more.
-   */
-  private static final int SECONDS_BETWEEN_SAVES = 22;
 
   private final RunningProgram program;
   private final Console console;
@@ -162,61 +155,7 @@ public final class TemporaryInstance implements LocalPipeline {
             "it last ran with other collections or settings. Give the same options or file as then",
             pipeline);
       }
-      stored
-          .owner()
-          .ifPresent(owner ->
-              requireNoProgress(
-                  store,
-                  stored,
-                  owner.address(),
-                  SECONDS_BETWEEN_SAVES + pipeline.limits().saveEvery().toSeconds(),
-                  console));
-    }
-  }
-
-  /**
-   * Fails if the instance that the checkpoint store names as the pipeline's owner is still at work.
-   * That instance does not answer, so it was either killed or runs on another machine. If it runs,
-   * it keeps saving positions or stays connected to the store, and this method watches for both.
-   */
-  private static void requireNoProgress(
-      CheckpointStore store, Stored before, String address, long seconds, Console console) {
-    String owner = address.isEmpty() ? "another command" : "the instance at " + address;
-    boolean isRemote = !address.isEmpty() && !address.contains(HttpConfig.LOOPBACK);
-    if (isRemote && store.hasCostlySaves() && store.isOwnerConnected().isEmpty()) {
-      // This store cannot report whether the owner is connected. And because its saves are costly,
-      // as in Iceberg, an idle pipeline rarely saves its position. So a wait without a save would
-      // not prove that the owner has stopped.
-      throw new CommandFailure(
-          ExitCode.RUNNING,
-          "MR-RUNNING",
-          "%s does not answer, and may still run the pipeline: run this command on its machine. If it has ended, start the pipeline with `millrace run`"
-              .formatted(owner));
-    }
-    console
-        .err()
-        .printf(
-            "Waiting up to %d s to see whether %s, which does not answer, still runs the pipeline.%n",
-            seconds, owner);
-    for (long i = 0; i < seconds; i++) {
-      LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
-      Stored now = store.read().orElse(before);
-      if (now.owner().isEmpty()) {
-        return;
-      }
-      // Check only in the last second whether the owner is connected, because the connection of a
-      // killed process takes a moment to close.
-      if ((i == seconds - 1 && store.isOwnerConnected().orElse(false))
-          || !now.term().equals(before.term())
-          || !now.checkpoint()
-              .map(Checkpoint::position)
-              .equals(before.checkpoint().map(Checkpoint::position))) {
-        throw new CommandFailure(
-            ExitCode.RUNNING,
-            "MR-RUNNING",
-            "%s runs the pipeline, but does not answer here: run this command on its machine, or stop it"
-                .formatted(owner));
-      }
+      SilentOwner.of(store, pipeline, console).ifPresent(SilentOwner::requireEnded);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.millrace.cli.position;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.StoredStop;
 import dev.millrace.cli.common.ConfigOptions;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
@@ -56,6 +57,10 @@ final class PositionShow implements Callable<Integer> {
         stored
             .flatMap(it -> search.runningOwner(it, pipeline.name()))
             .map(Owner::address)
+            .or(() ->
+                stored
+                    .flatMap(StoredStop::in)
+                    .map(it -> "none: stopped on request at " + it.time()))
             .orElse("not running"));
   }
 

@@ -76,6 +76,11 @@ public final class StoppedPipeline implements AutoCloseable {
     }
   }
 
+  /** Whether the stored owner answers. It has then reported that it does not run the pipeline. */
+  public boolean hasOwnerAnswered() {
+    return store.read().flatMap(new PipelineOwners(wiring.http())::running).isPresent();
+  }
+
   /** Takes a new term, as a start of the pipeline does. Returns it with the stored checkpoint. */
   public Begun takeTerm() {
     return store.begin(

@@ -8,8 +8,12 @@ import dev.millrace.removal.internal.TargetRecords;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Prints what a removal deletes, what stays, and how the user deletes that. */
-record RemovalReport(Console console, RemovedPipeline removed, String target) {
+/**
+ * Prints what a removal deletes, what stays, and how the user deletes that.
+ *
+ * @param mayHandOver whether the tables that stay can pass to another pipeline
+ */
+record RemovalReport(Console console, RemovedPipeline removed, String target, boolean mayHandOver) {
   void printNoRecords() {
     line("Millrace has no records of pipeline %s.".formatted(removed.name()));
   }
@@ -52,6 +56,10 @@ record RemovalReport(Console console, RemovedPipeline removed, String target) {
     }
     staying.add("the term, which stops an instance that was only frozen");
     list("These records stay:", staying);
+    if (mayHandOver && !rest.tables().isEmpty()) {
+      line(
+          "Another pipeline that includes these collections takes their tables over within seconds. Before you drop a table, check that this command still lists it.");
+    }
     list(
         "To DELETE the data too, run the following in %s. Then run this command again, which deletes the rest:"
             .formatted(target),
@@ -59,8 +67,12 @@ record RemovalReport(Console console, RemovedPipeline removed, String target) {
     if (removed.isConfigured()) {
       line("");
       line(
-          "The configuration still has pipeline %s. If it starts, it replicates again."
-              .formatted(removed.name()));
+          "The configuration still has pipeline %s. If it starts, it replicates again%s."
+              .formatted(
+                  removed.name(),
+                  removed.pipeline().copy().isOn()
+                      ? ""
+                      : ", but skips the changes until then, because it has `snapshot: never`"));
     }
   }
 

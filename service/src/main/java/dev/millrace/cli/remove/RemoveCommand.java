@@ -8,6 +8,7 @@ import dev.millrace.cli.common.Confirmation;
 import dev.millrace.cli.common.Console;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.common.PipelineOption;
+import dev.millrace.cli.common.SilentOwner;
 import dev.millrace.cli.position.StoppedPipeline;
 import dev.millrace.config.LogConfig;
 import dev.millrace.config.MillraceConfig;
@@ -78,13 +79,20 @@ public final class RemoveCommand implements Callable<Integer> {
     try (StoppedPipeline stopped = StoppedPipeline.open(new Wiring(config), removed.pipeline());
         TargetRecords target = removed.openRecords(stopped.store())) {
       Removal removal = new Removal(stopped.store(), target, removed::openDeadLetters);
-      RemovalReport report = new RemovalReport(console, removed, target.name());
+      RemovalReport report =
+          new RemovalReport(
+              console, removed, target.name(), removal.mayHandOver(removed.isConfigured()));
       if (!removal.isKnown()) {
         report.printNoRecords();
         return ExitCode.OK;
       }
       Inventory before = removal.inventory();
       removed.refuseOtherPipeline(removal, before);
+      if (removal.mayRun() && !stopped.hasOwnerAnswered()) {
+        SilentOwner.of(stopped.store(), removed.pipeline(), console)
+            .filter(SilentOwner::isInstance)
+            .ifPresent(SilentOwner::requireNoSaves);
+      }
       report.printPlan(before, dryRun);
       if (dryRun) {
         report.printRest(before);
@@ -92,7 +100,7 @@ public final class RemoveCommand implements Callable<Integer> {
       }
       if (!yes && !before.deletable().isEmpty() && !Confirmation.isGiven()) {
         throw CommandFailure.usage(
-            "this permanently deletes records of pipeline %s: add --yes to confirm"
+            "nothing was deleted, because the removal of pipeline %s was not confirmed: type yes, or add --yes"
                 .formatted(removed.name()));
       }
       remove(stopped, removal, removed);
@@ -121,7 +129,7 @@ public final class RemoveCommand implements Callable<Integer> {
       // The target's term is the higher one if the checkpoint store was lost or restored.
       begun = stopped.takeTerm();
     } while (begun.term().compareTo(removal.termOfTarget()) <= 0);
-    removal.run(begun.term());
+    removal.run(begun.term(), removed.isConfigured());
     stopped.release(begun);
     // While the file has the pipeline, its stop keeps a restart of the instance from starting it.
     if (!removed.isConfigured()) {

@@ -152,6 +152,11 @@ final class Pipelines implements Reloader.PipelineControl {
   }
 
   @Override
+  public Optional<String> storeStop(String name) {
+    return find(name).orElseThrow().storeStop().storeError();
+  }
+
+  @Override
   public Optional<PipelineState> state(String name) {
     return find(name).map(Supervisor::state);
   }

@@ -3,6 +3,7 @@ package dev.millrace.cli.run;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.internal.pipeline.RequestedStop;
 import dev.millrace.model.CopyState;
+import dev.millrace.model.Failure;
 import dev.millrace.progress.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,18 +28,30 @@ final class ReloadAnswers {
             ? "Millrace cannot tell how long MongoDB's oplog keeps the resume position. If it is lost"
             : "MongoDB's oplog keeps the resume position for about %s. After that"
                 .formatted(Wording.time(historyLeftSeconds));
-    return "pipeline %s is stopped: it writes nothing more, and has no connection to its target. %s. %s, the pipeline needs a new snapshot"
-        .formatted(pipeline, lasts, oplog);
+    return "pipeline %s is stopped: it writes nothing more, and has no connection to its target%s. %s. %s, the pipeline needs a new snapshot"
+        .formatted(
+            pipeline,
+            stop.hasOpenBatch()
+                ? ". But if the target has not confirmed the last batch, it can still apply that"
+                : "",
+            lasts,
+            oplog);
   }
 
   static String started(String pipeline, PipelineState state, boolean overwrites) {
-    String effect =
-        overwrites
-            ? "makes its tables equal to the source; `millrace status` shows the progress"
-            : "delivers the changes since its stop";
-    return state instanceof PipelineState.Running
-        ? "pipeline %s was started, and %s".formatted(pipeline, effect)
-        : "pipeline %s was started%s".formatted(pipeline, stateSuffix(state));
+    // With --overwrite, a position that cannot be used only makes the pipeline start afresh.
+    boolean continues =
+        state instanceof PipelineState.Running
+            || (overwrites
+                && state instanceof PipelineState.Retrying it
+                && it.failure() instanceof Failure.PositionLost);
+    String started =
+        "pipeline %s was started%s".formatted(pipeline, continues ? "" : stateSuffix(state));
+    if (overwrites) {
+      return started
+          + ". It makes its tables equal to the source, and DELETES all other rows; `millrace status` shows the progress";
+    }
+    return continues ? started + ", and delivers again; `millrace status` shows its lag" : started;
   }
 
   static String stateSuffix(PipelineState state) {
@@ -60,7 +73,7 @@ final class ReloadAnswers {
           "the removal of %s: the collections that the file includes get a new snapshot"
               .formatted(String.join(", ", edits.removed())));
     }
-    return " (this discards %s)".formatted(String.join("; and ", effects));
+    return " (but the reload discards %s)".formatted(String.join("; and ", effects));
   }
 
   /**
@@ -73,6 +86,6 @@ final class ReloadAnswers {
             .map(
                 " (its stored stop remains, so it keeps its tables from other pipelines until you use the command `remove` on it: %s)"
                     ::formatted)
-            .orElse(" (its data and its records stay in the target)");
+            .orElse(" (this deletes nothing in its target)");
   }
 }

@@ -38,6 +38,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -94,6 +95,9 @@ final class Reloader implements Reload {
     String stopOnRequest(String name);
 
     boolean isStoppedOnRequest(String name);
+
+    /** Stores the stop that is in force. Returns why that has failed; empty if it has not. */
+    Optional<String> storeStop(String name);
 
     Optional<PipelineState> state(String name);
 
@@ -270,7 +274,8 @@ final class Reloader implements Reload {
         next.pipelines().stream().filter(pipeline -> isSelected.test(pipeline.name())).toList();
     List<PipelineConfig> changed =
         wanted.stream().filter(pipeline -> isChanged(pipeline, next.own())).toList();
-    Set<String> known = Set.copyOf(applied.keySet());
+    Map<String, Applied> before = Map.copyOf(applied);
+    Set<String> known = before.keySet();
     Set<String> removed = known.stream().filter(isSelected).collect(Collectors.toSet());
     wanted.forEach(pipeline -> removed.remove(pipeline.name()));
     requireWriters(next, changed, removed);
@@ -292,6 +297,7 @@ final class Reloader implements Reload {
         results.add(CompletableFuture.failedFuture(stillStopping(name)));
       } else {
         String what = known.contains(name) ? " uses the changed settings" : " was added";
+        String unstored = moveStop(before.get(name), pipeline);
         results.add(
             started
                 .get(name)
@@ -300,7 +306,12 @@ final class Reloader implements Reload {
                             ? undoCollectionEdits(name)
                             : CompletableFuture.completedFuture(""))
                         .thenApply(undone ->
-                            name + what + undone + stateSuffix(state) + stopSuffix(name))));
+                            name
+                                + what
+                                + undone
+                                + stateSuffix(state)
+                                + stopSuffix(name)
+                                + unstored)));
       }
     }
     replaced.removals().forEach(it -> results.add(CompletableFuture.completedFuture(it)));
@@ -346,6 +357,26 @@ final class Reloader implements Reload {
         : control
             .request(name, new CopyRequest.Reload())
             .thenApply(v -> ReloadAnswers.discarded(edits));
+  }
+
+  /**
+   * Stores a stop again if the new settings may lead to another checkpoint store. Returns the words
+   * for the answer.
+   */
+  private String moveStop(@Nullable Applied before, PipelineConfig after) {
+    if (before == null
+        || !control.isStoppedOnRequest(after.name())
+        || placeOfState(before.config()).equals(placeOfState(after))) {
+      return "";
+    }
+    return control
+        .storeStop(after.name())
+        .map(" (but the stop could not be stored with these settings: %s)"::formatted)
+        .orElse("");
+  }
+
+  private static List<Object> placeOfState(PipelineConfig pipeline) {
+    return List.of(pipeline.checkpoint(), pipeline.target(), pipeline.source().uri());
   }
 
   private String stopSuffix(String name) {

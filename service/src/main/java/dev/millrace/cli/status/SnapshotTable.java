@@ -58,7 +58,7 @@ final class SnapshotTable {
 
   private Row row(SnapshotInfo.Collection one) {
     String state = state(one);
-    String ranges = Wording.ranges(one.rangesComplete(), one.ranges());
+    String ranges = one.suspended() ? "" : Wording.ranges(one.rangesComplete(), one.ranges());
     return new Row(
         shown(List.of(one.name(), state, rows(one), ranges, age(one), one.reason())),
         state.replace(", ", " and "),

@@ -21,6 +21,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonBinarySubType;
 import org.bson.BsonValue;
 import tools.jackson.databind.json.JsonMapper;
@@ -94,7 +96,9 @@ final class DocumentReport implements Report {
           .ifPresent(line -> err.println(TerminalText.printable(line)));
     }
     new NoticePrinter(err).print(new MissingValueReport(found.missingValues()).remarks());
-    if (afterRepair.isEmpty() && found.count(DocumentState.DEAD_LETTER) > 0) {
+    // A replay would delete a dead letter whose document no longer exists.
+    if (afterRepair.isEmpty()
+        && count(it -> it.state() == DocumentState.DEAD_LETTER && it.found().isPresent()) > 0) {
       err.println(
           "When the cause is fixed, `millrace deadletters replay --all` retries dead letters.");
     }
@@ -133,7 +137,11 @@ final class DocumentReport implements Report {
           case UNSETTLED -> "not compared";
         };
     String reason =
-        finding.deadLetter().map(it -> it.code() + ": " + it.reason()).orElse(finding.reason());
+        Stream.of(
+                finding.deadLetter().map(it -> it.code() + ": " + it.reason()).orElse(""),
+                finding.reason())
+            .filter(it -> !it.isEmpty())
+            .collect(Collectors.joining("; "));
     String advice = finding.state() == DocumentState.BEHIND ? "; see `millrace status`" : "";
     return state + (reason.isEmpty() ? "" : ": " + reason) + advice;
   }

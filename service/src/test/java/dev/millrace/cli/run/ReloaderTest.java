@@ -96,6 +96,11 @@ class ReloaderTest {
     }
 
     @Override
+    public Optional<String> storeStop(String name) {
+      return Optional.empty();
+    }
+
+    @Override
     public Optional<PipelineState> state(String name) {
       return Optional.of(next);
     }
@@ -168,7 +173,7 @@ class ReloaderTest {
 
     assertThat(reload())
         .isEqualTo(
-            "applied the configuration: a has no changes (this discards the added invoices: only the collections that the file includes get further changes), b has no changes");
+            "applied the configuration: a has no changes (but the reload discards the added invoices: only the collections that the file includes get further changes), b has no changes");
 
     assertThat(pipelines.done).containsExactly("forget the changes of a");
   }
@@ -212,7 +217,7 @@ class ReloaderTest {
 
     assertThat(reload())
         .isEqualTo(
-            "applied the configuration: c was added, b has no changes, a was removed (its data and its records stay in the target)");
+            "applied the configuration: c was added, b has no changes, a was removed (this deletes nothing in its target)");
 
     assertThat(pipelines.done).containsExactly("stop a", "remove a", "start c");
   }

@@ -182,6 +182,9 @@ class StopAndStartTest {
       assertThat(succeeded("start")).contains("pipeline shop was started");
       awaitAllRows("shop");
       assertThat(succeeded("start")).contains("running already");
+      succeeded("pause", "orders");
+      assertThat(succeeded("snapshot", "orders")).contains("A paused snapshot waits");
+      succeeded("resume");
       assertThat(get("/health").body()).contains("postgres");
     }
     try (RunningProgram running = run()) {
@@ -208,6 +211,49 @@ class StopAndStartTest {
       assertThat(query("SELECT id FROM shop.orders")).hasSize(1);
       succeeded("start");
       awaitAllRows("shop");
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // the program is only closed
+  void aBatchThatTheTargetIsStillWritingDoesNotArriveAfterTheStop() throws Exception {
+    configureWith("limits: {stop_within: 1s},", "shop");
+    try (RunningProgram running = run();
+        Connection target = DriverManager.getConnection(Lab.postgres().url(database))) {
+      awaitAllRows("shop");
+      Queries.execute(
+          target,
+          "CREATE FUNCTION slow() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN PERFORM pg_sleep(600); RETURN NULL; END$$");
+      Queries.execute(
+          target, "CREATE TRIGGER slow AFTER INSERT ON shop.orders EXECUTE FUNCTION slow()");
+      insert();
+      String sleeping =
+          "SELECT pid FROM pg_stat_activity WHERE datname = current_database() AND wait_event = 'PgSleep'";
+      await().until(() -> !query(sleeping).isEmpty());
+
+      assertThat(succeeded("stop"))
+          .contains("The stop is stored")
+          .doesNotContain("can still apply");
+
+      assertThat(query(sleeping)).isEmpty();
+      assertThat(query("SELECT id FROM shop.orders")).hasSize(1);
+    }
+  }
+
+  @Test
+  @SuppressWarnings("try") // the programs are only closed
+  void aStopMovesWithAReloadToAnotherTarget() throws Exception {
+    configure("shop");
+    try (RunningProgram running = run()) {
+      awaitAllRows("shop");
+      succeeded("stop");
+      configure("shop:moved");
+      succeeded("reload");
+    }
+    try (RunningProgram running = run()) {
+      awaitStop("shop");
+      succeeded("start");
+      awaitAllRows("moved");
     }
   }
 
@@ -243,6 +289,9 @@ class StopAndStartTest {
                   .contains("stopped on request, and keeps its tables"));
       assertThat(query("SELECT pipeline FROM shop.millrace_owners")).containsExactly("blue");
       awaitStop("blue");
+      assertThat(succeeded("remove", "blue", "--yes")).contains("DROP TABLE");
+      assertThat(query("SELECT run FROM shop.millrace_pipelines WHERE pipeline = 'blue'"))
+          .containsExactly("stopped-on-request");
 
       configure("green:shop");
       succeeded("reload");

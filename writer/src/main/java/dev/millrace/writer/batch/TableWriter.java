@@ -128,5 +128,6 @@ public abstract class TableWriter
     disconnect();
     // Close the provider of the source's field types.
     options.columns().declared().close();
+    books().deadLetters().flushLog();
   }
 }

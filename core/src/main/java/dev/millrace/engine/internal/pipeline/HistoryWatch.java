@@ -134,6 +134,10 @@ public final class HistoryWatch {
     if (position != null) {
       return forecast.secondsLeft(oplog, ClusterTime.seconds(position.clusterTime()));
     }
+    if (metrics.isAwaitingStart()) {
+      // It has no position, as after a removal, or has never been able to read it.
+      return -1;
+    }
     // The target was unreachable at the start, so its position is unknown. Assume the newest
     // possible one: the present minus the lag. The result is then only an upper bound, so report it
     // only if it is short enough for a warning. Assume nothing before the oldest entry: a new

@@ -5,12 +5,14 @@ import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.internal.time.ActivityClock;
+import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Position;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
@@ -42,6 +44,7 @@ public final class MetricsRecorder {
   private final ChangeCounts byCollection = new ChangeCounts();
 
   private volatile boolean awaitsStart;
+  private volatile @Nullable Outage outage;
   private volatile long savedAt;
   private volatile long historyLeft = -1;
   private volatile @Nullable Position delivered;
@@ -86,6 +89,16 @@ public final class MetricsRecorder {
   public void became(PipelineState state) {
     awaitsStart = false;
     lag.became(state);
+    switch (state) {
+      case PipelineState.Retrying(Failure error, Duration pause)
+          when !(error instanceof Failure.Again) -> {
+        Outage before = outage;
+        outage = new Outage(before == null ? clock.instant() : before.since(), error);
+      }
+      case PipelineState.Waiting any -> outage = null;
+      case PipelineState.Ended any -> outage = null;
+      default -> {}
+    }
     interruptions.became(state);
     if (state instanceof PipelineState.Waiting) {
       // This instance is not the leader. Forget the position, which the leader will advance.
@@ -129,6 +142,9 @@ public final class MetricsRecorder {
     events.add(stored.changes());
     bytesOut.add(stored.bytes());
     batches.increment();
+    if (stored.changes() > 0) {
+      outage = null;
+    }
   }
 
   void delivered(Position through) {
@@ -141,6 +157,9 @@ public final class MetricsRecorder {
   void drained(Position through, Duration idleDelay) {
     delivered = through;
     lag.drained(through, idleDelay);
+    if (outage != null && lag.isCurrent()) {
+      outage = null;
+    }
   }
 
   void tablesReached(Freshness stored) {
@@ -178,6 +197,10 @@ public final class MetricsRecorder {
           ages.put(name, new TableAge(it.completeUpTo(), seconds));
         });
     return ages;
+  }
+
+  public Optional<Outage> outage() {
+    return Optional.ofNullable(outage);
   }
 
   public long lagSeconds() {

@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.internal.pipeline.StopRequests.LastBatch;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.internal.log.LogContext;
@@ -179,6 +180,7 @@ public final class Pipeline implements AutoCloseable {
       saveThread.interrupt();
     }
     boolean open = parts.deliverer().hasOpenWork() && !endedOnRequest();
+    stopRecord.requests().noteLastBatch(lastBatch(drained));
     if (orderly && (!drained || !saved || open)) {
       Warning.of(
               "MR-STOP-UNCONFIRMED",
@@ -191,6 +193,19 @@ public final class Pipeline implements AutoCloseable {
       join(Thread.startVirtualThread(this::release), deadline);
     }
     close();
+  }
+
+  /** After a timeout or a lost connection, the target may still have a batch to apply. */
+  private LastBatch lastBatch(boolean drained) {
+    boolean hasFailed =
+        ended
+            .getNow(Optional.empty())
+            .filter(why -> why.failure() instanceof Failure.Transient)
+            .isPresent();
+    if (drained && !hasFailed) {
+      return LastBatch.CONFIRMED;
+    }
+    return opened().store().isWrittenBySink() ? LastBatch.FENCED_BY_STORE : LastBatch.OPEN;
   }
 
   /**

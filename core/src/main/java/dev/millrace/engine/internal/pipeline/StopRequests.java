@@ -47,6 +47,16 @@ public final class StopRequests {
 
   private volatile boolean mayHaveOwners = true;
 
+  /** What became of the last batch before the stop. */
+  enum LastBatch {
+    CONFIRMED,
+    /** It is unconfirmed, but checks the term in the store. So it cannot follow a stored stop. */
+    FENCED_BY_STORE,
+    OPEN
+  }
+
+  private volatile LastBatch lastBatch = LastBatch.CONFIRMED;
+
   /**
    * Lets a stopped pipeline wait for {@link #start}.
    *
@@ -91,9 +101,12 @@ public final class StopRequests {
       return it.stop();
     }
     Instant time = it.stop().time();
-    RequestedStop result =
-        new RequestedStop(
-            time, new StopWriter(plan, mayHaveOwners).store(new StoredStop(time), it.lead()));
+    Optional<String> error =
+        new StopWriter(plan, mayHaveOwners).store(new StoredStop(time), it.lead());
+    boolean hasOpenBatch =
+        lastBatch == LastBatch.OPEN
+            || (lastBatch == LastBatch.FENCED_BY_STORE && error.isPresent());
+    RequestedStop result = new RequestedStop(time, error, hasOpenBatch);
     last = new Stop(it.lead(), result, true);
     return result;
   }
@@ -171,6 +184,10 @@ public final class StopRequests {
           listener.run();
         });
     return stored;
+  }
+
+  void noteLastBatch(LastBatch outcome) {
+    lastBatch = outcome;
   }
 
   void noteOwners(boolean hasOwners) {

@@ -53,8 +53,9 @@ record StopWriter(PipelinePlan plan, boolean mayHaveOwners) {
   Optional<String> lift() {
     return attempt(connections -> {
       CheckpointStore store = connections.keep(plan.store().get());
-      if (store.read().flatMap(Stored::checkpoint).isPresent()) {
-        changeWriter(connections, Writer::stopped);
+      // Without a state, the target may have been deleted, and a sink could create it again.
+      if (store.read().isPresent()) {
+        changeWriter(connections, it -> it.isStoppedOnRequest() ? it.stopped() : it);
       }
       StoredStop.lift(store);
     });

@@ -10,6 +10,7 @@ import dev.millrace.model.Term;
 import dev.millrace.owner.internal.Holdings;
 import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.removal.internal.TargetRecords;
+import dev.millrace.removal.internal.TargetRecords.Deletion;
 import dev.millrace.targets.Cutover;
 import dev.millrace.targets.mongodb.client.CollectionUuids;
 import dev.millrace.targets.mongodb.client.MongoSettings;
@@ -30,6 +31,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -100,15 +102,15 @@ final class MongoRecords implements TargetRecords {
             .toList();
   }
 
-  /** Also finds the views and time series that the pipeline has created, which have no claims. */
+  /**
+   * Also finds the views and time series that the pipeline has created, which have no claims. In a
+   * database that another pipeline writes, they may have passed to that one, so they do not count.
+   */
   private Set<Namespace> existingAmong(Set<String> keys) {
     Set<Namespace> wanted = new TreeSet<>();
     keys.forEach(it -> wanted.add(Namespace.parse(it)));
-    for (BsonDocument each : own(OwnDefinitions.NAME).find(ofPipeline())) {
-      if (each.getDocument("_id").get("on") instanceof BsonString name) {
-        wanted.add(Namespace.parse(name.getValue()));
-      }
-    }
+    Set<String> ofOthers = databasesOfOthers();
+    defined().stream().filter(it -> !ofOthers.contains(it.database())).forEach(wanted::add);
     Set<Namespace> existing = new TreeSet<>();
     for (String database : wanted.stream().map(Namespace::database).distinct().toList()) {
       target
@@ -118,6 +120,23 @@ final class MongoRecords implements TargetRecords {
     }
     existing.retainAll(wanted);
     return existing;
+  }
+
+  private Set<Namespace> defined() {
+    Set<Namespace> names = new TreeSet<>();
+    for (BsonDocument each : own(OwnDefinitions.NAME).find(ofPipeline())) {
+      if (each.getDocument("_id").get("on") instanceof BsonString name) {
+        names.add(Namespace.parse(name.getValue()));
+      }
+    }
+    return names;
+  }
+
+  private Set<String> databasesOfOthers() {
+    return owners.read().claims().entrySet().stream()
+        .filter(it -> !it.getValue().pipelines().equals(List.of(pipeline)))
+        .map(it -> Namespace.parse(it.getKey()).database())
+        .collect(Collectors.toSet());
   }
 
   @Override

@@ -402,5 +402,6 @@ public final class JetStreamSink implements DeadLetterSink, RecoveringSink, Excl
   @Override
   public void close() {
     session.close();
+    deadLetters.flushLog();
   }
 }

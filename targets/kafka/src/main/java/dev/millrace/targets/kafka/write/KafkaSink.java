@@ -546,6 +546,7 @@ public final class KafkaSink
   @Override
   public void close() {
     closed = true;
+    deadLetters.flushLog();
     inFlight.ifPresent(it -> it.cancel(true));
     writer.shutdownNow().forEach(waiting -> ((Future<?>) waiting).cancel(false));
     readers.shutDown();

@@ -57,6 +57,11 @@ public final class DeadLetterSubjects {
     count = unresolved.size();
   }
 
+  /** See {@link DeadLetterLog#flush}. Any thread may call it. */
+  public void flushLog() {
+    log.flush();
+  }
+
   public long count() {
     return count;
   }
