@@ -36,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,9 +71,6 @@ public final class Supervisor implements AutoCloseable {
 
   /** Updates need no lock, because only the supervising thread writes this field once it runs. */
   private volatile SupervisorStatus status = SupervisorStatus.waiting(0);
-
-  /** The last leadership of this instance; null before the first. */
-  private volatile @Nullable Lead lastLead;
 
   /**
    * Whether a successor has the metrics, so that a late end of this thread must not change them.
@@ -133,7 +129,7 @@ public final class Supervisor implements AutoCloseable {
     Supervisor successor =
         new Supervisor(next, leadership, owner, metrics, System::nanoTime, requests);
     successor.earlierStarts.continueAfter(earlierStarts);
-    successor.lastLead = lastLead;
+
     successor.status = SupervisorStatus.waiting(runs());
     if (requestedStop().isPresent()) {
       successor.status = successor.status.withState(new PipelineState.Ended());
@@ -147,31 +143,17 @@ public final class Supervisor implements AutoCloseable {
   }
 
   /**
-   * Lets an operator stop the pipeline. While it is stopped, its state is {@code Ended}, but {@link
-   * #end} does not complete. Without this call, a stored stop is an error.
-   *
-   * @param whenFound runs when a start finds a stored stop
+   * Lets an operator stop the pipeline, and start it again. While it is stopped, its state is
+   * {@code Ended}, but {@link #end} does not complete. A request takes effect when this supervisor
+   * is closed, and its {@link #successor} is started.
    */
   @Internal
-  public void acceptStops(Runnable whenFound) {
-    requests.enable(whenFound);
+  public StopRequests stopRequests() {
+    return requests;
   }
 
-  /** The operator's stop that is in force; empty on a follower. */
-  @Internal
-  public Optional<RequestedStop> requestedStop() {
+  private Optional<RequestedStop> requestedStop() {
     return requests.inForce();
-  }
-
-  /**
-   * Puts a stop in force. Then close this supervisor, start its {@link #successor}, and call {@link
-   * #storeStop} on that.
-   *
-   * @throws MillraceException if this instance is not the leader
-   */
-  @Internal
-  public void requestStop() {
-    requests.stop(requireLead(), state());
   }
 
   /** Stores the requested stop, and lets the metrics show how long the oplog lasts. */
@@ -180,15 +162,6 @@ public final class Supervisor implements AutoCloseable {
     RequestedStop result = requests.store(plan);
     history.awaitFirstCheck();
     return result;
-  }
-
-  /**
-   * Ends a requested stop, so that the {@link #successor} of this closed supervisor runs the
-   * pipeline. Does nothing on a follower.
-   */
-  @Internal
-  public void requestStart() {
-    Optional.ofNullable(lastLead).filter(Lead::held).ifPresent(requests::start);
   }
 
   /**
@@ -208,17 +181,6 @@ public final class Supervisor implements AutoCloseable {
   @Internal
   public Optional<String> abandonStop() {
     return requests.abandon(plan);
-  }
-
-  private Lead requireLead() {
-    Lead lead = lastLead;
-    if (lead == null || !lead.held()) {
-      throw Failure.transientFailure(
-          "MR-NOT-RUNNING",
-          "this instance is not the leader: send the request to the leader, which `millrace cluster status` names",
-          null);
-    }
-    return lead;
   }
 
   public void start() {
@@ -453,7 +415,7 @@ public final class Supervisor implements AutoCloseable {
     PipelineState last = new PipelineState.Ended();
     while (!stopping) {
       Lead lead = leadership.await();
-      lastLead = lead;
+      requests.ledBy(lead);
       lead.onLoss(this::onLeadershipLost);
       if (leadership.cluster().isPresent() && !requests.isStartAsked()) {
         // Another leader may have run the pipeline since the operator has given consent.

@@ -180,7 +180,10 @@ public interface PipelineHandle {
 
       @Override
       public Optional<RequestedStop> requestedStop() {
-        return supervisor.requestedStop().filter(any -> state() instanceof PipelineState.Ended);
+        return supervisor
+            .stopRequests()
+            .inForce()
+            .filter(any -> state() instanceof PipelineState.Ended);
       }
 
       @Override

@@ -37,8 +37,8 @@ import java.util.stream.Stream;
 /**
  * Decides a pipeline's verdict, for {@code status}, the API, the metrics and the web page. It is
  * <em>well</em> only if the target is complete and current, as far as Millrace knows. It is
- * <em>behind</em> if the target lacks something that Millrace will deliver, and it <em>needs
- * you</em> if that takes a person.
+ * <em>behind</em> if the target is not current, and it <em>needs you</em> if only a person can
+ * change that.
  */
 final class PipelineHealth {
   /** A longer lag is behind, unless the target's commits or the pauses of the stream explain it. */
@@ -79,6 +79,7 @@ final class PipelineHealth {
             this::stoppedByError,
             this::shortOplog,
             this::stoppedOnRequest,
+            this::finished,
             this::notDelivering,
             this::blockedCollections,
             this::leftOutCollections,
@@ -145,7 +146,7 @@ final class PipelineHealth {
   private Optional<HealthInfo> notDelivering() {
     Optional<Outage> outage = pipeline.metrics().outage();
     boolean isRunning = state instanceof PipelineState.Running;
-    if (isFinished() || (isRunning && outage.isEmpty())) {
+    if (isRunning && outage.isEmpty()) {
       return Optional.empty();
     }
     Optional<Failure> error =
@@ -168,11 +169,16 @@ final class PipelineHealth {
         Codes.action(code).orElse(""));
   }
 
-  /** Whether the pipeline has done all its work, as with {@code snapshot: only}. */
-  private boolean isFinished() {
+  /**
+   * Its target gets no later changes, and it no longer reports dead letters. So it is never well.
+   */
+  private Optional<HealthInfo> finished() {
     return state instanceof PipelineState.Ended
-        && pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
-        && copy.listed();
+            && pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
+        ? blockedCollections()
+            .or(() ->
+                found(BEHIND, "its only snapshot has ended, so it delivers no later changes", ""))
+        : Optional.empty();
   }
 
   private Optional<HealthInfo> blockedCollections() {
@@ -284,7 +290,7 @@ final class PipelineHealth {
 
   private Optional<HealthInfo> laggingStream() {
     long seconds = pipeline.streamLagSeconds();
-    if (isFinished() || AgeMetrics.scanPause(pipeline) > 0) {
+    if (AgeMetrics.scanPause(pipeline) > 0) {
       return Optional.empty();
     }
     if (seconds < 0) {

@@ -8,6 +8,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.internal.pipeline.StopRequests;
 import dev.millrace.http.Reload;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
@@ -185,11 +186,7 @@ final class Reloader implements Reload {
   public CompletableFuture<String> start(String name, boolean overwrites) {
     return onReloadThread(() ->
         switch (control.state(name).orElse(null)) {
-          case PipelineState.Waiting any ->
-              throw Failure.transientFailure(
-                  "MR-NOT-RUNNING",
-                  "this instance is not the leader: send the request to the leader, which `millrace cluster status` names",
-                  null);
+          case PipelineState.Waiting any -> throw StopRequests.notLeaderError();
           case PipelineState.Running any when !overwrites ->
               CompletableFuture.completedFuture(
                   "pipeline %s is running already; nothing has changed".formatted(name));

@@ -39,6 +39,9 @@ public final class StopRequests {
 
   private volatile @Nullable Request last;
 
+  /** The last leadership of this instance; null before the first. */
+  private volatile @Nullable Lead lastLead;
+
   /** Null if nobody could start the pipeline again, so that a stored stop is an error. */
   private volatile @Nullable Runnable whenChanged;
 
@@ -58,7 +61,7 @@ public final class StopRequests {
   private volatile LastBatch lastBatch = LastBatch.CONFIRMED;
 
   /**
-   * Lets a stopped pipeline wait for {@link #start}.
+   * Lets a stopped pipeline wait for {@link #start}. Without this call, a stored stop is an error.
    *
    * @param listener runs when a stored stop is found, on the supervising thread
    */
@@ -66,6 +69,11 @@ public final class StopRequests {
     whenChanged = listener;
   }
 
+  public void ledBy(Lead lead) {
+    lastLead = lead;
+  }
+
+  /** Empty on a follower. */
   public Optional<RequestedStop> inForce() {
     return last instanceof Stop it && it.lead().held() ? Optional.of(it.stop()) : Optional.empty();
   }
@@ -74,8 +82,16 @@ public final class StopRequests {
     return last instanceof Start it && it.lead().held();
   }
 
-  /** Puts a stop in force. The caller then ends the pipeline, and calls {@link #store}. */
-  public synchronized void stop(Lead lead, PipelineState state) {
+  /**
+   * Puts a stop in force. The caller then ends the pipeline, and calls {@link #store}.
+   *
+   * @throws MillraceException if this instance is not the leader
+   */
+  public synchronized void stop(PipelineState state) {
+    Lead lead = lastLead;
+    if (lead == null || !lead.held()) {
+      throw notLeaderError();
+    }
     if (whenChanged == null) {
       throw Failure.fatal(
           "MR-STOP-REFUSED",
@@ -90,6 +106,13 @@ public final class StopRequests {
     String reason = isForeign ? state.detail() : "Millrace is still storing it";
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     last = new Stop(lead, new RequestedStop(now, Optional.of(reason)), !isForeign);
+  }
+
+  public static MillraceException notLeaderError() {
+    return Failure.transientFailure(
+        "MR-NOT-RUNNING",
+        "this instance is not the leader: send the request to the leader, which `millrace cluster status` names",
+        null);
   }
 
   /** Stores the stop that is in force. The result says whether that has worked. */
@@ -111,10 +134,13 @@ public final class StopRequests {
     return result;
   }
 
-  /** Ends the stop. The next start lifts the stored one. */
-  public void start(Lead lead) {
-    last = new Start(lead);
-    closeRun();
+  /** Ends the stop. The next start lifts the stored one. Does nothing on a follower. */
+  public void start() {
+    Lead lead = lastLead;
+    if (lead != null && lead.held()) {
+      last = new Start(lead);
+      closeRun();
+    }
   }
 
   /**
