@@ -98,6 +98,7 @@ class ArchitectureTest {
               // The engine shares these with sources and sinks.
               "dev.millrace.checkpoint.internal.age",
               "dev.millrace.checkpoint.internal.scope",
+              "dev.millrace.checkpoint.internal.stop",
               "dev.millrace.owner.internal",
               "dev.millrace.source.internal.exact",
               "dev.millrace.source.internal.oplog",

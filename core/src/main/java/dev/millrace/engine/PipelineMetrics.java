@@ -2,9 +2,9 @@ package dev.millrace.engine;
 
 import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
-import dev.millrace.engine.internal.pipeline.Outage;
 import dev.millrace.internal.Internal;
 import dev.millrace.internal.Interruption;
+import dev.millrace.internal.Outage;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Namespace;

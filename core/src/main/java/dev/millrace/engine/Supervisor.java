@@ -1,13 +1,12 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.engine.internal.pipeline.Attempts;
 import dev.millrace.engine.internal.pipeline.EarlierStarts;
 import dev.millrace.engine.internal.pipeline.HistoryWatch;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.Rehearsal;
-import dev.millrace.engine.internal.pipeline.RequestedStop;
 import dev.millrace.engine.internal.pipeline.StopRecord;
 import dev.millrace.engine.internal.pipeline.StopRequests;
 import dev.millrace.engine.internal.pipeline.SupervisorStatus;
@@ -16,6 +15,7 @@ import dev.millrace.engine.internal.snapshot.OperatorRequests;
 import dev.millrace.ha.Leadership;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.Internal;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.internal.log.LogContext;
@@ -148,11 +148,27 @@ public final class Supervisor implements AutoCloseable {
    * is closed, and its {@link #successor} is started.
    */
   @Internal
-  public StopRequests stopRequests() {
-    return requests;
+  public void acceptStops(Runnable whenStoredStopIsFound) {
+    requests.enable(whenStoredStopIsFound);
   }
 
-  private Optional<RequestedStop> requestedStop() {
+  /**
+   * Puts a stop in force, which the successor stores with {@link #storeStop}. Fails on a follower.
+   */
+  @Internal
+  public void requestStop() {
+    requests.stop(state());
+  }
+
+  /** Ends a requested stop. Does nothing on a follower. */
+  @Internal
+  public void requestStart() {
+    requests.start();
+  }
+
+  /** The operator's stop that is in force; empty on a follower. */
+  @Internal
+  public Optional<RequestedStop> requestedStop() {
     return requests.inForce();
   }
 

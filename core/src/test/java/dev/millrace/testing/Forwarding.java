@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.internal.AdoptingStore;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.internal.PrivateFingerprints;
 import dev.millrace.internal.owner.Origin;
 import dev.millrace.model.Batch;
@@ -17,6 +18,7 @@ import dev.millrace.sink.Sink;
 import dev.millrace.sink.SuspendingSink;
 import dev.millrace.sink.TableSink;
 import dev.millrace.sink.internal.RecoveringSink;
+import dev.millrace.sink.internal.TimedSink;
 import dev.millrace.sink.internal.sweep.SweepingSink;
 import dev.millrace.source.CopySource;
 import dev.millrace.source.Source;
@@ -68,7 +70,8 @@ public final class Forwarding<T> {
           SourceOpener.class, List.of(Origin.Known.class),
           CopySource.class, List.of(Leeway.InSource.class),
           Batch.class, List.of(ViewProgress.InBatch.class),
-          CheckpointStore.class, List.of(AuditStore.class, AdoptingStore.class),
+          CheckpointStore.class,
+              List.of(AuditStore.class, AdoptingStore.class, StoredStop.Keeper.class),
           Sink.class,
               List.of(
                   BufferingSink.class,
@@ -79,7 +82,8 @@ public final class Forwarding<T> {
                   SeizingSink.class,
                   SuspendingSink.class,
                   SweepingSink.class,
-                  TableSink.class));
+                  TableSink.class,
+                  TimedSink.class));
 
   private final Class<T> type;
   private final Function<T, ? extends T> wrap;

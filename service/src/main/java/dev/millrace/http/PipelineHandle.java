@@ -7,7 +7,7 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
-import dev.millrace.engine.internal.pipeline.RequestedStop;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;
@@ -180,10 +180,7 @@ public interface PipelineHandle {
 
       @Override
       public Optional<RequestedStop> requestedStop() {
-        return supervisor
-            .stopRequests()
-            .inForce()
-            .filter(any -> state() instanceof PipelineState.Ended);
+        return supervisor.requestedStop().filter(any -> state() instanceof PipelineState.Ended);
       }
 
       @Override

@@ -3,6 +3,7 @@ package dev.millrace.wiring;
 import dev.millrace.config.ClusterConfig.Registry;
 import dev.millrace.config.LoginFiles.Server;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.config.RefusedLogins;
 import dev.millrace.ha.Roster;
 import dev.millrace.ha.RosterStore;
 import dev.millrace.model.Failure;

@@ -10,7 +10,7 @@ import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineMetrics;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
-import dev.millrace.engine.internal.pipeline.RequestedStop;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.time.Activity;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Finding;

@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.mongodb.client.model.Filters;
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.Ran;
 import dev.millrace.cli.common.ExitCode;
 import dev.millrace.cli.run.RunningProgram;

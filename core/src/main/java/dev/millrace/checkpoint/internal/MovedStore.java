@@ -2,6 +2,7 @@ package dev.millrace.checkpoint.internal;
 
 import dev.millrace.checkpoint.AuditStore;
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;

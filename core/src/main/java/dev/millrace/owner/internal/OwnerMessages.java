@@ -53,7 +53,7 @@ public final class OwnerMessages {
           case RUNNING ->
               owners.stream().anyMatch(Writer::isStoppedOnRequest)
                   ? "which is stopped on request, and keeps its tables. If this pipeline replaces it, delete it from its file and reload. If its file no longer has it, use the command `remove` on it"
-                  : "which has not stopped. If this pipeline replaces it, end its process, or delete it from its file and reload. If it was killed or could not reach the target, start and end its process again";
+                  : "which has not stopped. If this pipeline replaces it, stop it for good: end its process, or delete it from its file and reload. If it was killed or could not reach the target, start and end its process again";
         };
     return "the table belongs to %s, %s. To keep both, give this pipeline %s, or exclude the collection. To take the table over %s, add --overwrite to `start`, `run` or `copy` once"
         .formatted(

@@ -1,7 +1,7 @@
 package dev.millrace.cli.remove;
 
 import dev.millrace.checkpoint.CheckpointStore;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.cli.common.CommandFailure;
 import dev.millrace.cli.common.ConfigFileOptions;
 import dev.millrace.cli.common.Confirmation;

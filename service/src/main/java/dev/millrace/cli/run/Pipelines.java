@@ -134,7 +134,7 @@ final class Pipelines implements Reloader.PipelineControl {
     WiredPipeline running =
         wired(name)
             .orElseThrow(() -> Failure.fatal("MR-PIPELINE", "there is no pipeline named " + name));
-    running.supervisor().stopRequests().stop(running.supervisor().state());
+    running.supervisor().requestStop();
     try {
       stop(List.of(name));
       // The successor stays at rest, and watches the oplog.
@@ -148,7 +148,7 @@ final class Pipelines implements Reloader.PipelineControl {
 
   @Override
   public boolean isStoppedOnRequest(String name) {
-    return find(name).flatMap(it -> it.stopRequests().inForce()).isPresent();
+    return find(name).flatMap(Supervisor::requestedStop).isPresent();
   }
 
   @Override
@@ -169,7 +169,7 @@ final class Pipelines implements Reloader.PipelineControl {
   @Override
   public CompletableFuture<PipelineState> startOnRequest(
       PipelineConfig config, Wiring wiring, boolean overwrites) {
-    find(config.name()).ifPresent(it -> it.stopRequests().start());
+    find(config.name()).ifPresent(Supervisor::requestStart);
     return start(config, wiring, overwrites);
   }
 
@@ -199,7 +199,7 @@ final class Pipelines implements Reloader.PipelineControl {
     wired.put(name, pipeline);
     Supervisor next = pipeline.supervisor();
     if (acceptsStops) {
-      next.stopRequests().enable(this::publishConfigs);
+      next.acceptStops(this::publishConfigs);
     }
     PipelineHandle handle = pipeline.handle();
     if (before.isPresent()) {

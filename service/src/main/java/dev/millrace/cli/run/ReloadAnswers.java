@@ -1,7 +1,7 @@
 package dev.millrace.cli.run;
 
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.internal.pipeline.RequestedStop;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.progress.Wording;
@@ -86,6 +86,6 @@ final class ReloadAnswers {
             .map(
                 " (its stored stop remains, so it keeps its tables from other pipelines until you use the command `remove` on it: %s)"
                     ::formatted)
-            .orElse(" (this deletes nothing in its target)");
+            .orElse("");
   }
 }

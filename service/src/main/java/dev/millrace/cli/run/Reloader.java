@@ -6,10 +6,11 @@ import dev.millrace.config.ClusterConfig;
 import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
+import dev.millrace.config.RefusedLogins;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelineState;
-import dev.millrace.engine.internal.pipeline.StopRequests;
 import dev.millrace.http.Reload;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.CopyState;
@@ -18,7 +19,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
 import dev.millrace.source.ScanLimit;
 import dev.millrace.wiring.HandoverCheck;
-import dev.millrace.wiring.RefusedLogins;
 import dev.millrace.wiring.Wiring;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -186,7 +186,7 @@ final class Reloader implements Reload {
   public CompletableFuture<String> start(String name, boolean overwrites) {
     return onReloadThread(() ->
         switch (control.state(name).orElse(null)) {
-          case PipelineState.Waiting any -> throw StopRequests.notLeaderError();
+          case PipelineState.Waiting any -> throw RequestedStop.notLeaderError();
           case PipelineState.Running any when !overwrites ->
               CompletableFuture.completedFuture(
                   "pipeline %s is running already; nothing has changed".formatted(name));

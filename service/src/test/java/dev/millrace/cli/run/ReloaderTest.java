@@ -216,8 +216,7 @@ class ReloaderTest {
     edit("name: a", "name: c");
 
     assertThat(reload())
-        .isEqualTo(
-            "applied the configuration: c was added, b has no changes, a was removed (this deletes nothing in its target)");
+        .isEqualTo("applied the configuration: c was added, b has no changes, a was removed");
 
     assertThat(pipelines.done).containsExactly("stop a", "remove a", "start c");
   }

@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.internal.age.Freshness;
 import dev.millrace.checkpoint.internal.age.TableAge;
 import dev.millrace.engine.CollectionActivity;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.internal.Outage;
 import dev.millrace.internal.time.ActivityClock;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;

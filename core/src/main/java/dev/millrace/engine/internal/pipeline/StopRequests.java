@@ -4,10 +4,11 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.ha.Leadership.Lead;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.owner.internal.PipelineIdentity;
@@ -90,7 +91,7 @@ public final class StopRequests {
   public synchronized void stop(PipelineState state) {
     Lead lead = lastLead;
     if (lead == null || !lead.held()) {
-      throw notLeaderError();
+      throw RequestedStop.notLeaderError();
     }
     if (whenChanged == null) {
       throw Failure.fatal(
@@ -106,13 +107,6 @@ public final class StopRequests {
     String reason = isForeign ? state.detail() : "Millrace is still storing it";
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     last = new Stop(lead, new RequestedStop(now, Optional.of(reason)), !isForeign);
-  }
-
-  public static MillraceException notLeaderError() {
-    return Failure.transientFailure(
-        "MR-NOT-RUNNING",
-        "this instance is not the leader: send the request to the leader, which `millrace cluster status` names",
-        null);
   }
 
   /** Stores the stop that is in force. The result says whether that has worked. */

@@ -2,7 +2,7 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.log.LogContext;

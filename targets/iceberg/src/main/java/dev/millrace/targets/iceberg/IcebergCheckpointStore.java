@@ -1,7 +1,7 @@
 package dev.millrace.targets.iceberg;
 
 import dev.millrace.checkpoint.AuditStore;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;

@@ -2,7 +2,7 @@ package dev.millrace.targets.kafka;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.internal.Continuity;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;

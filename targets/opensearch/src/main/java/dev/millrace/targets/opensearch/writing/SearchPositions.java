@@ -2,7 +2,7 @@ package dev.millrace.targets.opensearch.writing;
 
 import dev.millrace.checkpoint.internal.AdoptingStore;
 import dev.millrace.checkpoint.internal.MovedStore;
-import dev.millrace.checkpoint.internal.StoredStop;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.internal.advice.Messages;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Failure;

@@ -1,5 +1,7 @@
-package dev.millrace.engine.internal.pipeline;
+package dev.millrace.internal;
 
+import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -17,5 +19,13 @@ public record RequestedStop(Instant time, Optional<String> storeError, boolean h
 
   public boolean isStored() {
     return storeError.isEmpty();
+  }
+
+  /** The refusal of a stop or a start on a follower. */
+  public static MillraceException notLeaderError() {
+    return Failure.transientFailure(
+        "MR-NOT-RUNNING",
+        "this instance is not the leader: send the request to the leader, which `millrace cluster status` names",
+        null);
   }
 }

@@ -1,4 +1,4 @@
-package dev.millrace.engine.internal.pipeline;
+package dev.millrace.internal;
 
 import dev.millrace.model.Failure;
 import java.time.Instant;

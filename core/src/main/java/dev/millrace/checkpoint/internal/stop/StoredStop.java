@@ -1,4 +1,4 @@
-package dev.millrace.checkpoint.internal;
+package dev.millrace.checkpoint.internal.stop;
 
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Owner;

@@ -1,9 +1,8 @@
-package dev.millrace.wiring;
+package dev.millrace.config;
 
 import dev.millrace.codes.Codes;
 import dev.millrace.codes.Reaction;
 import dev.millrace.config.LoginFiles.Server;
-import dev.millrace.config.PipelineConfig;
 import java.util.List;
 import java.util.stream.Stream;
 
