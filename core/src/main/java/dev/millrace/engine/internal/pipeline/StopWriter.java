@@ -27,6 +27,8 @@ record StopWriter(PipelinePlan plan, boolean mayHaveOwners) {
   /** An operator waits for the answer, and the target may be frozen. */
   private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
 
+  private static final int MAX_ATTEMPTS = 5;
+
   /** Returns why the stop is not stored; empty if it is. */
   Optional<String> store(StoredStop stop, Lead lead) {
     return attempt(connections -> {
@@ -85,7 +87,7 @@ record StopWriter(PipelinePlan plan, boolean mayHaveOwners) {
       Runnable write =
           () -> {
             try {
-              work.accept(connections);
+              repeating(() -> work.accept(connections));
               error.complete(Optional.empty());
             } catch (RuntimeException e) {
               Failure why = (e instanceof MillraceException it ? it : Failure.fault(e)).failure();
@@ -102,6 +104,23 @@ record StopWriter(PipelinePlan plan, boolean mayHaveOwners) {
       return error
           .completeOnTimeout(Optional.of(silent), LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)
           .join();
+    }
+  }
+
+  /**
+   * A server needs a few seconds to end the session of an interrupted batch, which holds locks
+   * until then.
+   */
+  private static void repeating(Runnable work) {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        work.run();
+        return;
+      } catch (MillraceException e) {
+        if (attempt == MAX_ATTEMPTS || !(e.failure() instanceof Failure.Transient)) {
+          throw e;
+        }
+      }
     }
   }
 }
