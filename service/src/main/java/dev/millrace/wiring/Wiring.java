@@ -428,12 +428,10 @@ public final class Wiring {
     };
   }
 
-  /** Returns a probe for each kind of server in use. It passes if all such servers answer. */
-  public Map<String, Probe> probes() {
-    return probes(Set.of());
-  }
-
-  /** As {@link #probes()}, without the targets of these pipelines. */
+  /**
+   * Returns a probe for each kind of server in use. It passes if all such servers answer. The
+   * targets of the stopped pipelines are not asked.
+   */
   public Map<String, Probe> probes(Set<String> stopped) {
     Set<Secret> deployments = new LinkedHashSet<>();
     Map<String, List<Probe>> byKind = new LinkedHashMap<>();

@@ -62,7 +62,10 @@ final class DocumentSearch {
         parts.deadLetters().map(it -> it.countByCollection().keySet()).orElse(Set.of());
   }
 
-  /** A collection that may not be read has no sightings, and {@link #completed} tells of it. */
+  /**
+   * Looks for the ids in one collection. If the user may not read it, the result is empty, and
+   * {@link #completed} reports the collection.
+   */
   List<Sighting> in(Namespace name, List<PastedId> ids) {
     List<PastedId> resolved = ids.stream().map(it -> withMeaningsOfKey(name, it)).toList();
     try {
@@ -182,7 +185,10 @@ final class DocumentSearch {
     return ids;
   }
 
-  /** Returns the dead letter without its document. A target may hash its id and not the row's. */
+  /**
+   * Returns the dead letter without its document. It is looked up by the row's key and by the
+   * hashed {@code _id}, because a target may hash the id in dead letters only.
+   */
   Optional<DeadLetter> deadLetter(Sighting document) {
     return Stream.of(document.row().key(), HASHED.apply(RawValue.of(document.id())))
         .distinct()

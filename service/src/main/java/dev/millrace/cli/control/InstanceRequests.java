@@ -59,7 +59,10 @@ public final class InstanceRequests implements AutoCloseable {
         config, find(InstanceSearch.toApply(config), List.of(), options), console);
   }
 
-  /** As {@link #about}, but also accepts a pipeline whose source or target was edited. */
+  /**
+   * As {@link #about}, but also accepts a pipeline whose source or target was edited in the file,
+   * because a stop must work without a reload.
+   */
   static InstanceRequests toStop(MillraceConfig config, Console console) {
     return new InstanceRequests(
         config, Optional.of(InstanceSearch.of(config).atPort().require(List.of())), console);

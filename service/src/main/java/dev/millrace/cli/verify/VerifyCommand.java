@@ -183,7 +183,10 @@ public final class VerifyCommand implements Callable<Integer> {
     }
   }
 
-  /** With {@code SOURCE TARGET}, the option has already defined the pipeline's collections. */
+  /**
+   * Returns the collections to compare. In the form {@code verify SOURCE TARGET}, the pipeline is
+   * built from {@code --collections}, so all of its collections are compared.
+   */
   private CollectionChoice choice(PipelineConfig one) {
     return options.hasAddresses() ? CollectionChoice.ALL : selection.collectionsOf(one);
   }

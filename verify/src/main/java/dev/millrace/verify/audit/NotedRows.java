@@ -53,7 +53,10 @@ public record NotedRows(List<String> rejected, List<String> lacking, boolean has
         .toList();
   }
 
-  /** A review finds the document by its key alone, which is impossible if the key is a hash. */
+  /**
+   * To look at a noted row again, the audit derives the document's {@code _id} from the row's key.
+   * That is impossible if the key is a hash.
+   */
   private static boolean canBeNoted(String key) {
     return key.length() <= LONGEST_KEY && DocumentKey.of(key, null).isPresent();
   }

@@ -43,7 +43,7 @@ public final class StopRequests {
   /** The last leadership of this instance; null before the first. */
   private volatile @Nullable Lead lastLead;
 
-  /** Null if nobody could start the pipeline again, so that a stored stop is an error. */
+  /** Null if this process takes no requests to start a pipeline. A stored stop is then an error. */
   private volatile @Nullable Runnable whenChanged;
 
   /** Shows the pipelines on this machine that the tables are in use, even if that is not stored. */
