@@ -190,7 +190,7 @@ public final class Binaries {
    * @throws ServerUnavailable when there is none
    */
   public Path postgres() {
-    return postgresFromEnvironment()
+    return postgresInFolder("POSTGRES_BIN")
         .orElseGet(() ->
             Host.fetchedOrInstalled(
                 () ->
@@ -202,6 +202,24 @@ public final class Binaries {
                     .filter(fits("", OLDEST_POSTGRES)),
                 "PostgreSQL " + OLDEST_POSTGRES.major() + " or newer",
                 "put postgres on PATH or set POSTGRES_BIN to its folder"));
+  }
+
+  /**
+   * The {@code postgres} of a PostgreSQL 18 with pgvector and PostGIS: in the folder {@code
+   * POSTGRES_18_BIN}, else conda-forge's.
+   *
+   * @return empty if the variable is not set, and conda-forge's cannot be fetched here
+   */
+  public Optional<Path> postgres18() {
+    return postgresInFolder("POSTGRES_18_BIN")
+        .or(() -> {
+          try {
+            return Optional.of(CondaPackage.POSTGRES_18.program(host, "postgres"));
+          } catch (IOException e) {
+            host.progress().accept("cannot fetch PostgreSQL 18: " + e.getMessage());
+            return Optional.empty();
+          }
+        });
   }
 
   /**
@@ -382,8 +400,8 @@ public final class Binaries {
     }
   }
 
-  private Optional<Path> postgresFromEnvironment() {
-    String value = host.variable("POSTGRES_BIN");
+  private Optional<Path> postgresInFolder(String variable) {
+    String value = host.variable(variable);
     if (value.isEmpty()) {
       return Optional.empty();
     }
@@ -392,8 +410,8 @@ public final class Binaries {
       if (!Files.isExecutable(folder.resolve(name))) {
         throw new ServerUnavailable(
             ServerUnavailable.NOT_FOUND,
-            "POSTGRES_BIN is %s, but this folder has no executable file %s: correct or unset it."
-                .formatted(value, name));
+            "%s is %s, but this folder has no executable file %s: correct or unset it."
+                .formatted(variable, value, name));
       }
     }
     return Optional.of(folder.resolve("postgres").toAbsolutePath());

@@ -25,6 +25,10 @@ record CondaPackage(String name, String title, String version, String build) {
 
   static final CondaPackage GO = new CondaPackage("go", "Go", "1.26.3", "h1a1113d_0");
 
+  /** Its lock file also has pgvector and PostGIS. */
+  static final CondaPackage POSTGRES_18 =
+      new CondaPackage("postgresql", "PostgreSQL", "18.6", "hcb5e64f_3");
+
   /** A library that installs conda packages, so that users need no conda. */
   private static final String INSTALLER = "py-rattler==0.30.0";
 

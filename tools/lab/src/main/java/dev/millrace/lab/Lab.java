@@ -1,5 +1,6 @@
 package dev.millrace.lab;
 
+import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
@@ -19,6 +20,8 @@ public final class Lab {
   private static @Nullable NatsServer nats;
   private static @Nullable NatsServer natsOld;
   private static @Nullable PostgresServer postgres;
+  private static @Nullable PostgresServer postgres18;
+  private static boolean postgres18Sought;
   private static @Nullable KafkaServer kafka;
 
   private static final Map<SearchServer.Product, SearchServer> SEARCH =
@@ -80,6 +83,26 @@ public final class Lab {
       postgres = PostgresServer.builder().start();
     }
     return postgres;
+  }
+
+  /**
+   * A PostgreSQL 18 that can create the extensions {@code vector} and {@code postgis}, if this
+   * machine can have one. Its database {@code postgres} has both in the schema {@code public}; a
+   * new database has neither.
+   */
+  public static synchronized Optional<PostgresServer> postgres18() {
+    if (!postgres18Sought) {
+      postgres18 = Binaries.system().postgres18().map(Lab::startWithExtensions).orElse(null);
+      postgres18Sought = true;
+    }
+    return Optional.ofNullable(postgres18);
+  }
+
+  private static PostgresServer startWithExtensions(Path binary) {
+    PostgresServer server = PostgresServer.builder().binary(binary).start();
+    server.createExtension("vector");
+    server.createExtension("postgis");
+    return server;
   }
 
   /**

@@ -128,6 +128,20 @@ public final class PostgresServer extends LocalServer {
     }
   }
 
+  /** Adds an extension to the database {@code postgres}. */
+  void createExtension(String name) {
+    try (Connection connection = connect();
+        Statement statement = connection.createStatement()) {
+      statement.execute("CREATE EXTENSION " + name);
+    } catch (SQLException e) {
+      throw new ServerUnavailable(
+          ServerUnavailable.NOT_STARTED,
+          "Install the extension %s for %s, which cannot create it: %s"
+              .formatted(name, binary, e.getMessage()),
+          e);
+    }
+  }
+
   /** The binary's version; the third number is 0. */
   public Version version() {
     return version;

@@ -1,7 +1,7 @@
 """Installs the conda-forge packages that a lock file lists, or prints such a file. It needs py-rattler.
 
-  conda_install.py install LOCK FOLDER       ends with 3 if a checksum differs; downloads stay beside this file
-  conda_install.py lock NAME VERSION BUILD   prints the package and the libraries that it needs
+  conda_install.py install LOCK FOLDER                 ends with 3 if a checksum differs; downloads stay beside this file
+  conda_install.py lock NAME VERSION BUILD [OTHER...]  prints the package, others such as pgvector=0.8.1, and their libraries
 
 A lock file has the format of sha256sum, with the path of each package in the channel.
 """
@@ -19,11 +19,11 @@ OLDEST_GLIBC = "2.28"
 WRONG_CHECKSUM = 3
 
 
-async def lock(name, version, build):
+async def lock(name, version, build, *others):
     system = {"__unix": "0", "__linux": "4.18", "__glibc": OLDEST_GLIBC}
     records = await rattler.solve(
         ["conda-forge"],
-        [f"{name} =={version} {build}"],
+        [f"{name} =={version} {build}", *others],
         virtual_packages=[
             rattler.GenericVirtualPackage(rattler.PackageName(part), rattler.Version(number), rattler.BuildString("0"))
             for part, number in system.items()

@@ -3,6 +3,7 @@ package dev.millrace.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
@@ -47,6 +48,18 @@ class PostgresServerTest {
     assertThatThrownBy(() -> server.createDatabase("postgres"))
         .isInstanceOf(IllegalStateException.class)
         .hasRootCauseInstanceOf(SQLException.class);
+  }
+
+  @Test
+  void version18HasVectorsAndGeography() throws SQLException {
+    assumeTrue(Lab.postgres18().isPresent(), "no PostgreSQL 18");
+    PostgresServer server = Lab.postgres18().orElseThrow();
+    try (Connection connection = DriverManager.getConnection(server.url())) {
+      assertThat(ask(connection, "SELECT '[0,3]'::vector <-> '[4,0]'")).isEqualTo("5");
+      assertThat(ask(connection, "SELECT st_astext('POINT(1 2)'::geography)"))
+          .isEqualTo("POINT(1 2)");
+    }
+    assertThat(server.version().major()).isGreaterThanOrEqualTo(18);
   }
 
   @Test

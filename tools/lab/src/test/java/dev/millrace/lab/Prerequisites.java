@@ -76,6 +76,7 @@ record Prerequisites(Host host) {
     Binaries binaries = new Binaries(host);
     // One after the other, because two Mavens must not fill one repository at the same time.
     return Stream.<Callable<?>>of(
+            binaries::postgres18,
             binaries::kafka,
             binaries::kafkaConnect,
             binaries::seaweedFs,

@@ -42,6 +42,9 @@ final class SkipReport {
               "no old nats-server|NATS_SERVER_OLD",
               "they need a nats-server before 2.12.1: set NATS_SERVER_OLD"),
           new Expected("no promtool", "they need promtool: put it on PATH, or run apt-get update"),
+          new Expected(
+              "no PostgreSQL 18",
+              "they need PostgreSQL 18 with pgvector and PostGIS: set POSTGRES_18_BIN"),
           new Expected("no PgBouncer", "they need PgBouncer: install pgbouncer"),
           new Expected("no psql or jq", "they need psql and jq: install postgresql-client and jq"),
           new Expected("hasBrowser", "they need a browser: install chromium"));

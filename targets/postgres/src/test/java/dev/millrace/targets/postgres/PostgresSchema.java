@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.lab.ByValue;
 import dev.millrace.lab.Lab;
+import dev.millrace.lab.PostgresServer;
 import dev.millrace.settings.Secret;
 import dev.millrace.sink.Sink;
 import dev.millrace.sql.FreshDatabase;
@@ -13,6 +14,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.testing.Postgres18;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -22,26 +24,50 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Deque;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.function.Supplier;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 
-/** A schema of its own in the server that all tests share. */
+/** A schema of its own in a server that all tests share. */
 final class PostgresSchema implements FreshDatabase {
   private static final DateTimeFormatter INSTANT =
       DateTimeFormatter.ofPattern("yyyy-MM-dd HH:mm:ss'+00'").withZone(ZoneOffset.UTC);
 
-  private static final Deque<Connection> IDLE = new ConcurrentLinkedDeque<>();
+  private static final Map<PostgresServer, Deque<Connection>> IDLE = new ConcurrentHashMap<>();
 
   private final String name = Lab.freshName("schema");
+  private final Supplier<PostgresServer> server;
+  private final String searchPath;
+
+  PostgresSchema() {
+    server = Lab::postgres;
+    searchPath = name;
+  }
+
+  private PostgresSchema(PostgresServer withExtensions) {
+    server = () -> withExtensions;
+    searchPath = name + ", public";
+  }
+
+  /** In {@link Postgres18}, with the types of its extensions on the search path. */
+  static PostgresSchema onVersion18() {
+    return new PostgresSchema(Postgres18.server());
+  }
+
+  PostgresServer server() {
+    return server.get();
+  }
 
   String name() {
     return name;
   }
 
   PostgresTarget config(TableOptions tables) {
-    return new PostgresTarget(new Secret(Lab.postgres().uri()), Optional.empty(), name, tables);
+    return new PostgresTarget(new Secret(server().uri()), Optional.empty(), name, tables);
   }
 
   @Override
@@ -70,7 +96,8 @@ final class PostgresSchema implements FreshDatabase {
    */
   @Override
   public <T> T with(Database.Work<T> work) throws SQLException {
-    Connection connection = IDLE.poll();
+    Deque<Connection> idle = IDLE.computeIfAbsent(server(), any -> new ConcurrentLinkedDeque<>());
+    Connection connection = idle.poll();
     if (connection == null) {
       connection = connect();
     } else {
@@ -78,7 +105,7 @@ final class PostgresSchema implements FreshDatabase {
     }
     try {
       T result = work.on(connection);
-      IDLE.push(connection);
+      idle.push(connection);
       return result;
     } catch (SQLException | RuntimeException e) {
       connection.close();
@@ -89,7 +116,7 @@ final class PostgresSchema implements FreshDatabase {
   /** Makes the schema, so that a person may be there before the sink. */
   @Override
   public Connection connect() throws SQLException {
-    Connection connection = DriverManager.getConnection(Lab.postgres().url());
+    Connection connection = DriverManager.getConnection(server().url());
     enter(connection);
     return connection;
   }
@@ -97,8 +124,8 @@ final class PostgresSchema implements FreshDatabase {
   private void enter(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(
-          "SET client_min_messages = error; SET TimeZone = 'UTC'; CREATE SCHEMA IF NOT EXISTS %1$s; SET search_path = %1$s"
-              .formatted(name));
+          "SET client_min_messages = error; SET TimeZone = 'UTC'; CREATE SCHEMA IF NOT EXISTS %s; SET search_path = %s"
+              .formatted(name, searchPath));
     }
   }
 
