@@ -48,6 +48,7 @@ public final class Escalation {
   private final Consumer<Duration> pause;
   private final Map<Namespace, ErrorSeries> errorSeries = new HashMap<>();
   private final Map<Duration, TimeLimit> timeLimits = new HashMap<>();
+  private final BatchLimit batchLimit;
 
   /** The number of the current connection, which increases with each newly opened sink. */
   private long connection;
@@ -83,6 +84,7 @@ public final class Escalation {
   public Escalation(LongSupplier nanoClock, Consumer<Duration> pause) {
     this.nanoClock = nanoClock;
     this.pause = pause;
+    this.batchLimit = new BatchLimit(nanoClock);
   }
 
   /** Gives a newly opened sink the error history of the pipeline's earlier connections. */
@@ -98,6 +100,11 @@ public final class Escalation {
    */
   public synchronized TimeLimit timeLimit(Duration usual) {
     return timeLimits.computeIfAbsent(usual, it -> new TimeLimit(it, nanoClock));
+  }
+
+  /** Returns the pipeline's limit on the size of batches, which survives a reconnect. */
+  public BatchLimit batchLimit() {
+    return batchLimit;
   }
 
   /** Begins to count the failures of one request. */

@@ -23,6 +23,7 @@ import dev.millrace.sql.batch.BatchWrite;
 import dev.millrace.sql.batch.Recovery;
 import dev.millrace.sql.batch.RowSteps;
 import dev.millrace.sql.batch.TableLimitBatch;
+import dev.millrace.sql.batch.TimeLimitBatch;
 import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.ForeignKeyCatalog;
 import dev.millrace.sql.catalog.PostponedWork;
@@ -52,6 +53,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 import org.bson.BsonValue;
 
@@ -317,9 +319,14 @@ public final class SqlSink extends TableWriter implements TimedSink {
   @Override
   public Parcel newParcel() {
     return new TableLimitBatch(
-        new TableParcel(form, json, retries, this::send),
+        new TimeLimitBatch(recovery.batchLimit(), this::newTableParcel),
         config.columns().rules(),
         database.tablesAtOnce());
+  }
+
+  private Parcel newTableParcel(IntSupplier changes) {
+    return new TableParcel(
+        form, json, retries, (steps, through) -> send(steps, through, changes.getAsInt()));
   }
 
   /**
@@ -353,7 +360,7 @@ public final class SqlSink extends TableWriter implements TimedSink {
    * @param steps the batch's operations on tables, in order
    * @param through the checkpoint after the batch's last change
    */
-  private Delivery send(List<TableStep> steps, Checkpoint through) {
+  private Delivery send(List<TableStep> steps, Checkpoint through, int changes) {
     checkAfter = steps.isEmpty() ? LATER_CHECKS : FIRST_CHECK;
     // sweepCheck() decides which rows may be deleted because a snapshot did not find them.
     Parts parts =
@@ -374,7 +381,7 @@ public final class SqlSink extends TableWriter implements TimedSink {
       freshness.streamsTo(guard().claimed());
       BatchWrite batch =
           new BatchWrite(parts, state, owners, freshness, batchChain, admitted, through);
-      Checkpoint stored = recovery.repeating(batch::write);
+      Checkpoint stored = recovery.repeatingBatch(changes, batch::write);
       guard().committed();
       // Run postponed changes of tables outside the retry above: the batch is committed, and must
       // not be written again if they fail.

@@ -28,6 +28,11 @@ public final class PostgresCodes implements CodeSection {
             "PostgreSQL does not answer, is starting or stopping, or ended the session.",
             "Wait. If it stays, check the server."),
         new Code(
+            "MR-POSTGRES-TIME-LIMIT",
+            Reaction.RETRIES,
+            "A transaction took longer than the server's `transaction_timeout`. The next batches are smaller.",
+            "If it keeps repeating, Millrace cannot divide the work. Run the `ALTER ROLE` of the message."),
+        new Code(
             "MR-POSTGRES-FULL",
             Reaction.RETRIES,
             "The disk of the server is full.",

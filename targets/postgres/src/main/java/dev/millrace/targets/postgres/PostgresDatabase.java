@@ -58,6 +58,7 @@ final class PostgresDatabase implements SideDatabase {
   private static final Logger LOG = LoggerFactory.getLogger(PostgresDatabase.class);
 
   private final String name;
+  private final String user;
   private final PostgresDialect dialect;
   private final String pipeline;
 
@@ -84,6 +85,7 @@ final class PostgresDatabase implements SideDatabase {
     String encoding =
         session.driver().unwrap(PgConnection.class).getParameterStatus("server_encoding");
     this.name = name;
+    this.user = session.driver().getMetaData().getUserName();
     this.dialect = new PostgresDialect(schema, ServerEncoding.of(encoding));
     this.pipeline = pipeline;
     this.session = session;
@@ -400,6 +402,9 @@ final class PostgresDatabase implements SideDatabase {
           "%s %s failed: PostgreSQL has stopped answering. Check the server and the network"
               .formatted(doing, name),
           e);
+    }
+    if (dialect.errors().isTransactionTimeout(e)) {
+      return PostgresFailures.timedOut(e, doing, name, Identifiers.quote(user));
     }
     return closed
         ? Failure.transientFailure(

@@ -2,6 +2,7 @@ package dev.millrace.sql.batch;
 
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
+import dev.millrace.sink.internal.BatchLimit;
 import dev.millrace.sink.internal.Diagnosis;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.Escalation.Cure;
@@ -47,6 +48,31 @@ public final class Recovery {
         }
       }
     }
+  }
+
+  public BatchLimit batchLimit() {
+    return escalation.batchLimit();
+  }
+
+  /** As {@link #repeating}, and makes later batches smaller if this one was too long. */
+  public <T> T repeatingBatch(int changes, Supplier<T> transaction) {
+    return repeating(() -> {
+      BatchLimit.Attempt attempt = batchLimit().attempt(changes);
+      try {
+        T outcome = transaction.get();
+        attempt.committed();
+        return outcome;
+      } catch (MillraceException e) {
+        if (e.getCause() instanceof SQLException cause) {
+          if (dialect.errors().isTransactionTimeout(cause)) {
+            attempt.exceededTimeLimit();
+          } else if (dialect.errors().hasEndedSession(cause)) {
+            attempt.lostSession();
+          }
+        }
+        throw e;
+      }
+    });
   }
 
   private Cure cure(MillraceException failure) {

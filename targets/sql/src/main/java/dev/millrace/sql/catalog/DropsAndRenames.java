@@ -122,7 +122,7 @@ public final class DropsAndRenames {
       return;
     }
     dropRelated(namespace, name.get(), version);
-    List<String> attached = new ArrayList<>(definitions.attachments(name.get()));
+    List<String> attached = new ArrayList<>(definitions.reasonsToKeep(namespace, name.get()));
     if (isReplacedByRename
         && hasOlderNames(namespace, name.get())
         && tables.hasOwnColumns(namespace)) {
@@ -157,11 +157,14 @@ public final class DropsAndRenames {
       return false;
     }
     if (!owner.isChildTable()) {
-      return definitions.attachments(owner.table()).isEmpty();
+      return definitions.reasonsToKeep(owner.namespace(), owner.table()).isEmpty();
     }
     List<String> own = new ArrayList<>(List.of(ChildTables.PARENT, ChildTables.POSITION));
     own.addAll(typed.orElseThrow().ownColumns(owner.table()));
-    return dialect.metadata().attachments(connection, owner.table(), own).isEmpty();
+    return dialect
+        .metadata()
+        .reasonsToKeep(connection, owner.namespace(), owner.table(), own)
+        .isEmpty();
   }
 
   private boolean hasRows(String table) throws SQLException {

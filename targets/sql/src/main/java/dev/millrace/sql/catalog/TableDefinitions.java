@@ -106,10 +106,16 @@ final class TableDefinitions {
 
   /** Describes what users would lose if the table were dropped, such as views and indexes. */
   List<String> attachments(String name) throws SQLException {
-    return dialect
-        .metadata()
-        .attachments(
-            connection, name, typed.isPresent() ? typed.get().ownColumns(name) : List.of());
+    return dialect.metadata().attachments(connection, name, ownColumns(name));
+  }
+
+  /** Describes the attachments for which the table stays when this collection is gone. */
+  List<String> reasonsToKeep(Namespace namespace, String name) throws SQLException {
+    return dialect.metadata().reasonsToKeep(connection, namespace, name, ownColumns(name));
+  }
+
+  private Collection<String> ownColumns(String name) throws SQLException {
+    return typed.isPresent() ? typed.get().ownColumns(name) : List.of();
   }
 
   /** Whether the table has all these columns, with the types that Millrace gave them. */

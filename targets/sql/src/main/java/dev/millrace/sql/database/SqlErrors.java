@@ -27,6 +27,16 @@ public interface SqlErrors {
     return false;
   }
 
+  /** Whether the server has ended the session, because the transaction exceeded a time limit. */
+  default boolean isTransactionTimeout(SQLException e) {
+    return false;
+  }
+
+  /** Whether the session has ended, for whatever reason. */
+  default boolean hasEndedSession(SQLException e) {
+    return false;
+  }
+
   /** Returns the error for a write that the table has skipped. It counts as a rejected document. */
   SQLException skipped(String table, SkippedWrites.Write write);
 }

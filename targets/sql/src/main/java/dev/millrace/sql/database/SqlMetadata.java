@@ -1,5 +1,6 @@
 package dev.millrace.sql.database;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.OptionalColumns;
 import java.sql.Connection;
@@ -65,6 +66,17 @@ public interface SqlMetadata {
    */
   List<String> attachments(Connection connection, String table, Collection<String> own)
       throws SQLException;
+
+  /**
+   * The {@linkplain #attachments attachments} for which a table stays when its collection is gone.
+   * No later collection uses the table of one of MongoDB's temporary collections, so a database may
+   * ignore there what it attaches to every new table.
+   */
+  default List<String> reasonsToKeep(
+      Connection connection, Namespace collection, String table, Collection<String> own)
+      throws SQLException {
+    return attachments(connection, table, own);
+  }
 
   /**
    * Describes the views, generated columns, indexes and other objects that may read a table's

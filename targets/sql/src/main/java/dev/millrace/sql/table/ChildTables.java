@@ -160,7 +160,7 @@ public final class ChildTables implements RelatedRows {
     List<String> own =
         Stream.concat(OWN.stream(), catalog.of(child.name).stream().map(FieldColumn::name))
             .toList();
-    if (!dialect.metadata().attachments(connection, child.name, own).isEmpty()
+    if (!dialect.metadata().reasonsToKeep(connection, namespace, child.name, own).isEmpty()
         || review.late().postponed().dropNowOrLater(child.name).isPresent()) {
       child.deleteWhere("1 = 1");
       return;

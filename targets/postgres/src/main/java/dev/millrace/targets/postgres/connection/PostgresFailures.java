@@ -26,6 +26,7 @@ import org.postgresql.util.ServerErrorMessage;
  */
 public final class PostgresFailures {
   public static final String LOCK_NOT_AVAILABLE = "55P03";
+  public static final String TRANSACTION_TIMEOUT = "25P04";
   static final String TOO_MANY_CONNECTIONS = "53300";
   static final String INTERNAL_ERROR = "XX000";
 
@@ -160,6 +161,20 @@ public final class PostgresFailures {
    */
   public static boolean needsOwner(SQLException e) {
     return state(e).equals("42501") && reason(e).contains("must be owner");
+  }
+
+  /**
+   * Returns the error for {@link #TRANSACTION_TIMEOUT}.
+   *
+   * @param quotedUser the user that has logged in, whose settings a session gets
+   */
+  public static MillraceException timedOut(
+      SQLException e, String doing, String name, String quotedUser) {
+    return Failure.transientFailure(
+        "MR-POSTGRES-TIME-LIMIT",
+        "%s %s failed: the transaction took longer than the server's transaction_timeout. A pipeline continues with smaller batches. If the error keeps repeating, Millrace cannot divide the work, such as a transaction of the source or the refill of a table: run ALTER ROLE %s SET transaction_timeout = 0"
+            .formatted(doing, name, quotedUser),
+        e);
   }
 
   public static MillraceException of(SQLException e, String doing, String name) {

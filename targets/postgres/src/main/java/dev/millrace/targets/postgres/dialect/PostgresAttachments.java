@@ -84,7 +84,36 @@ public final class PostgresAttachments {
       ORDER BY what
       """;
 
+  /**
+   * A policy, a constraint or a generated column has a dependency of type {@code n} on the columns
+   * that it reads, but is dropped with its table because of a second one. The owner of a schema may
+   * drop its tables too. No event trigger can give a table partitions, so they show a user's table.
+   */
+  private static final String OBSTACLES_SQL =
+      """
+      WITH t AS (SELECT * FROM pg_class WHERE oid = to_regclass(?)),
+      dependent AS (
+        SELECT d.* FROM t JOIN pg_depend d ON d.refclassid = 'pg_class'::regclass AND d.refobjid = t.oid)
+      SELECT pg_describe_object(classid, objid, 0) AS what FROM dependent
+      GROUP BY classid, objid HAVING bool_and(deptype = 'n')
+      UNION
+      SELECT 'its owner ' || pg_get_userbyid(relowner) FROM t JOIN pg_namespace n ON n.oid = relnamespace
+      WHERE NOT pg_has_role(relowner, 'USAGE') AND NOT pg_has_role(nspowner, 'USAGE')
+      UNION
+      SELECT 'its partitioning' FROM t WHERE relkind = 'p' OR relispartition
+      ORDER BY what
+      """;
+
   private PostgresAttachments() {}
+
+  /**
+   * Describes only what reaches beyond the table, such as a view or another table's foreign key.
+   * Ignores what an event trigger typically adds, such as row security, policies and privileges.
+   */
+  static List<String> obstaclesToDrop(Connection connection, String quotedTable)
+      throws SQLException {
+    return Queries.texts(connection, OBSTACLES_SQL, quotedTable);
+  }
 
   /**
    * Describes each attachment for messages; empty if the table has none, or does not exist.

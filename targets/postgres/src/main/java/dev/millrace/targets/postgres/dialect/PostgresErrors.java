@@ -27,6 +27,18 @@ record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
   }
 
   @Override
+  public boolean isTransactionTimeout(SQLException e) {
+    return PostgresFailures.state(e).equals(PostgresFailures.TRANSACTION_TIMEOUT);
+  }
+
+  /** {@code pg_terminate_backend} gives 57P01. A pooler or a proxy causes a connection error. */
+  @Override
+  public boolean hasEndedSession(SQLException e) {
+    String state = PostgresFailures.state(e);
+    return state.equals("57P01") || state.startsWith("08");
+  }
+
+  @Override
   public String remedy(Connection connection, SQLException failure, String table)
       throws SQLException {
     String user = quote(connection.getMetaData().getUserName());

@@ -1,5 +1,7 @@
 package dev.millrace.targets.postgres.dialect;
 
+import dev.millrace.model.Namespace;
+import dev.millrace.source.PrivateFields;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlMetadata;
 import dev.millrace.sql.database.TableNumbering;
@@ -251,6 +253,15 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
   public List<String> attachments(Connection connection, String table, Collection<String> own)
       throws SQLException {
     return PostgresAttachments.of(connection, dialect.schema(), table, own);
+  }
+
+  @Override
+  public List<String> reasonsToKeep(
+      Connection connection, Namespace collection, String table, Collection<String> own)
+      throws SQLException {
+    return PrivateFields.isTemporary(collection)
+        ? PostgresAttachments.obstaclesToDrop(connection, dialect.quoted(table))
+        : attachments(connection, table, own);
   }
 
   @Override

@@ -1,0 +1,68 @@
+package dev.millrace.sql.batch;
+
+import dev.millrace.model.Change;
+import dev.millrace.model.Checkpoint;
+import dev.millrace.sink.Delivery;
+import dev.millrace.sink.Parcel;
+import dev.millrace.sink.internal.BatchLimit;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+
+/**
+ * A batch that is also full when more changes would exceed the server's time limit for a
+ * transaction. A transaction of the source still stays whole.
+ */
+public final class TimeLimitBatch implements Parcel {
+  private final BatchLimit limit;
+  private final Parcel batch;
+
+  /**
+   * @param newBatch creates the batch that takes the changes. It gets their count, so that the
+   *     writer can report to the limit how long they took
+   */
+  public TimeLimitBatch(BatchLimit limit, Function<IntSupplier, Parcel> newBatch) {
+    this.limit = limit;
+    this.batch = newBatch.apply(this::changes);
+  }
+
+  @Override
+  public void add(Change change) {
+    batch.add(change);
+  }
+
+  @Override
+  public boolean isFull() {
+    return batch.isFull() || limit.isReachedBy(changes());
+  }
+
+  /** The updates of one lookup can be far more than the limit, so they are divided too. */
+  @Override
+  public boolean isOverfull() {
+    return batch.isOverfull() || limit.isReachedBy(changes());
+  }
+
+  @Override
+  public int changes() {
+    return batch.changes();
+  }
+
+  @Override
+  public long bytes() {
+    return batch.bytes();
+  }
+
+  @Override
+  public int room() {
+    return batch.room();
+  }
+
+  @Override
+  public void sendAhead() {
+    batch.sendAhead();
+  }
+
+  @Override
+  public Delivery send(Checkpoint through) {
+    return batch.send(through);
+  }
+}
