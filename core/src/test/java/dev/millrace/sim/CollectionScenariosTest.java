@@ -366,6 +366,24 @@ class CollectionScenariosTest {
 
   @ParameterizedTest
   @EnumSource
+  void showsTheEffectOfARequestAsSoonAsItIsAnswered(SinkKind kind) {
+    Scenario.play(
+        kind,
+        s -> {
+          s.given(A, 0);
+          s.start();
+          s.untilCommitted();
+          s.demand(new CopyRequest.Pause(List.of()));
+          assertThat(s.view().edits().paused()).containsExactly("*");
+          s.demand(new CopyRequest.Again(List.of()));
+          assertThat(s.view().collections()).anyMatch(it -> it.status().isPending());
+          s.demand(new CopyRequest.Resume(List.of()));
+          assertThat(s.view().edits().paused()).isEmpty();
+        });
+  }
+
+  @ParameterizedTest
+  @EnumSource
   void resumesOnlyTheNamedCollectionHoweverItWasPaused(SinkKind kind) {
     for (List<String> paused :
         List.of(List.<String>of(), List.of(A.collection(), B.collection()))) {

@@ -121,12 +121,19 @@ public final class OperatorRequests {
     return !unstored.isEmpty() && unstored.getFirst().revision() <= written.revision();
   }
 
-  /** Executes new requests, and completes those whose effect is stored. */
-  void advance(DurableState durable) {
+  /**
+   * Executes new requests, and completes those whose effect is stored.
+   *
+   * @param publishStatus runs before an answer, because the caller may read the status at once
+   */
+  void advance(DurableState durable, Runnable publishStatus) {
     for (Submission next = submitted.poll(); next != null; next = submitted.poll()) {
       execute(next);
     }
     long stored = unstored.isEmpty() ? 0 : durable.copy().revision();
+    if (!unstored.isEmpty() && unstored.getFirst().revision() <= stored) {
+      publishStatus.run();
+    }
     while (!unstored.isEmpty() && unstored.getFirst().revision() <= stored) {
       unstored.removeFirst().answer().complete(null);
     }

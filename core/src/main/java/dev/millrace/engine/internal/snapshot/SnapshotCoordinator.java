@@ -171,7 +171,7 @@ public final class SnapshotCoordinator {
       // An announcement takes effect when it is emitted. Continuing now would queue it twice.
       throw new IllegalStateException("an announcement has not been delivered yet");
     }
-    requests.advance(durable);
+    requests.advance(durable, () -> updateView(context.nanoClock().getAsLong()));
     if (!progress.isActive()) {
       return;
     }
