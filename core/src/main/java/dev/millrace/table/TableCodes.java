@@ -58,7 +58,7 @@ public final class TableCodes implements CodeSection {
             "MR-TABLE-UNCLAIMED",
             Reaction.CONTINUES,
             "The pipeline may not create or write `millrace_owners` and `millrace_pipelines`. It still leaves the tables of other pipelines alone, but it cannot record or notice a takeover.",
-            "Grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on both tables. Then run `millrace restart`."),
+            "Grant CREATE on their schema, or SELECT, INSERT, UPDATE and DELETE on both tables. Then run `millrace restart`."),
         new Code(
             "MR-TABLE-SHARED",
             Reaction.CONTINUES,

@@ -4,7 +4,7 @@ import dev.millrace.lab.Lab;
 import dev.millrace.lab.PostgresServer;
 import org.junit.jupiter.api.Assumptions;
 
-/** For tests that need pgvector, PostGIS, or a feature that the default PostgreSQL lacks. */
+/** For tests that need pgvector, PostGIS, or version 18 whatever {@code POSTGRES_BIN} names. */
 public final class Postgres18 {
   private Postgres18() {}
 

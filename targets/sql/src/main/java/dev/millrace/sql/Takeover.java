@@ -353,6 +353,7 @@ final class Takeover {
         .leftOut(
             droppedByUser,
             checkpoint,
-            ", or, to continue with empty tables, delete their rows from the table millrace_collections");
+            ", or, to continue with empty tables, delete their rows from the table "
+                + database.dialect().shown("millrace_collections"));
   }
 }

@@ -20,14 +20,16 @@ public final class PostgresCheck {
   /** Returns the passed checks and the problems. */
   public static List<Finding> run(PostgresTarget config, Trial trial) {
     try (PostgresDatabase database = PostgresDatabase.open(config, "check")) {
-      Finding found =
-          database.read("checking", it -> checkSchema(it, database.name(), config.schema()));
-      if (found.level() == Level.FAULT) {
-        return List.of(found);
+      List<Finding> findings = new ArrayList<>();
+      for (String schema : database.dialect().schemas()) {
+        findings.add(database.read("checking", it -> checkSchema(it, database.name(), schema)));
       }
-      List<Finding> findings = new ArrayList<>(List.of(found));
+      if (findings.stream().anyMatch(it -> it.level() == Level.FAULT)) {
+        return findings;
+      }
+
       SqlTrial writes = new SqlTrial(config.tables(), database.rowKey(), trial);
-      findings.addAll(trial.run(use -> writes.run(database, database::createSchema, use)));
+      findings.addAll(trial.run(use -> writes.run(database, database::createSchemas, use)));
       findings.addAll(writes.findings());
       database
           .read("checking", it -> PublicAccess.find(it, database.dialect(), database.name()))

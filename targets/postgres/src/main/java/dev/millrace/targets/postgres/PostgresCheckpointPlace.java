@@ -4,7 +4,6 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.sql.SqlCheckpointStore;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
-import dev.millrace.targets.postgres.dialect.PostgresDialect;
 import dev.millrace.targets.postgres.rows.ServerEncoding;
 
 /** Connects the checkpoint store to the schema of a PostgreSQL target. */
@@ -13,7 +12,7 @@ record PostgresCheckpointPlace(PostgresTarget config, String pipeline)
   @Override
   public Dialect dialect() {
     // The server's encoding is unknown until there is a connection, so assume only ASCII.
-    return new PostgresDialect(config.schema(), ServerEncoding.ASCII);
+    return config.dialect(ServerEncoding.ASCII);
   }
 
   @Override

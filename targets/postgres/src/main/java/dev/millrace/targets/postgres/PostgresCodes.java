@@ -4,6 +4,7 @@ import dev.millrace.codes.Code;
 import dev.millrace.codes.CodeSection;
 import dev.millrace.codes.Reaction;
 import dev.millrace.sql.ColumnCodes;
+import dev.millrace.targets.postgres.dialect.SchemaMarkers;
 import java.util.List;
 
 /** The codes of PostgreSQL as a target. */
@@ -68,6 +69,11 @@ public final class PostgresCodes implements CodeSection {
             Reaction.STOPS,
             "The database does not exist.",
             "Run `CREATE DATABASE`, or correct `sink.url`."),
+        new Code(
+            SchemaMarkers.CODE,
+            Reaction.STOPS,
+            "`sink.records_schema` differs from what the schema's first pipeline chose, or one of the two schemas has another use. Millrace has written nothing.",
+            "Set `sink.records_schema` or `sink.schema` as the message says."),
         new Code(
             "MR-POSTGRES-PRIVILEGE",
             Reaction.RETRIES,

@@ -13,6 +13,7 @@ import dev.millrace.targets.postgres.connection.PostgresUrl;
 import dev.millrace.targets.postgres.connection.SilenceGuard;
 import dev.millrace.targets.postgres.connection.StalledSessions;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.targets.postgres.dialect.SchemaMarkers;
 import dev.millrace.targets.postgres.rows.Identifiers;
 import dev.millrace.targets.postgres.rows.ServerEncoding;
 import dev.millrace.targets.postgres.transaction.ConnectionLimits;
@@ -79,14 +80,21 @@ final class PostgresDatabase implements SideDatabase {
   /** Whether this is the connection of the pipeline's <em>owner</em>: the instance that runs it. */
   private boolean runsPipeline;
 
+  /** Whether the records are known to be in the schema in which this connection looks for them. */
+  private boolean hasCheckedMarkers;
+
   private PostgresDatabase(
-      String name, String schema, String pipeline, PostgresSession session, SideConnections sides)
+      String name,
+      PostgresTarget config,
+      String pipeline,
+      PostgresSession session,
+      SideConnections sides)
       throws SQLException {
     String encoding =
         session.driver().unwrap(PgConnection.class).getParameterStatus("server_encoding");
     this.name = name;
     this.user = session.driver().getMetaData().getUserName();
-    this.dialect = new PostgresDialect(schema, ServerEncoding.of(encoding));
+    this.dialect = config.dialect(ServerEncoding.of(encoding));
     this.pipeline = pipeline;
     this.session = session;
     this.guard = new SilenceGuard(() -> this.session, name);
@@ -125,12 +133,19 @@ final class PostgresDatabase implements SideDatabase {
               url.shown(),
               pipeline,
               config.snapshotConnections() - 1,
-              () -> open(config, pipeline));
-      return new PostgresDatabase(url.shown(), config.schema(), pipeline, session, sides);
+              () -> openSide(config, pipeline));
+      return new PostgresDatabase(url.shown(), config, pipeline, session, sides);
     } catch (SQLException e) {
       session.abort();
       throw ConnectionFailures.of(e, url);
     }
+  }
+
+  /** A side connection needs no check of the markers, because the main connection has made it. */
+  private static PostgresDatabase openSide(PostgresTarget config, String pipeline) {
+    PostgresDatabase side = open(config, pipeline);
+    side.hasCheckedMarkers = true;
+    return side;
   }
 
   @Override
@@ -153,8 +168,8 @@ final class PostgresDatabase implements SideDatabase {
   }
 
   /**
-   * Creates the schema if it does not exist, and reads from the server how many locks a transaction
-   * can afford. Also marks this connection as that of the pipeline's owner.
+   * Creates the missing schemas, and reads from the server how many locks a transaction can afford.
+   * Also marks this connection as that of the pipeline's owner.
    */
   @Override
   public void prepare() {
@@ -165,7 +180,7 @@ final class PostgresDatabase implements SideDatabase {
           locks.read(it);
           runsPipeline = true;
           lockAsOwner();
-          createSchema(it);
+          createSchemas(it);
           PublicAccess.warnOnce(it, dialect, name);
           return true;
         });
@@ -215,14 +230,14 @@ final class PostgresDatabase implements SideDatabase {
     return locks.tables();
   }
 
-  /** Creates the schema if it does not exist. Returns true if this call has created it. */
-  boolean createSchema(Connection it) throws SQLException {
-    boolean missing =
-        !Queries.any(it, "SELECT 1 FROM pg_namespace WHERE nspname = ?", dialect.schema());
-    if (missing) {
-      execute("CREATE SCHEMA " + Identifiers.quote(dialect.schema()));
+  /** Creates the schema of the tables and that of the records, if they do not exist. */
+  boolean createSchemas(Connection it) throws SQLException {
+    for (String schema : dialect.schemas()) {
+      if (!Queries.any(it, "SELECT 1 FROM pg_namespace WHERE nspname = ?", schema)) {
+        execute("CREATE SCHEMA " + Identifiers.quote(schema));
+      }
     }
-    return missing;
+    return true;
   }
 
   /**
@@ -299,6 +314,7 @@ final class PostgresDatabase implements SideDatabase {
       try {
         requireTransaction();
         repeatSessionSettings();
+        checkMarkersOnce();
         T outcome = work.on(connection);
         connection.commit();
         return outcome;
@@ -326,6 +342,7 @@ final class PostgresDatabase implements SideDatabase {
       try {
         execute("SET TRANSACTION ISOLATION LEVEL REPEATABLE READ READ ONLY");
         repeatSessionSettings();
+        checkMarkersOnce();
         return work.on(connection);
       } finally {
         rollback();
@@ -363,6 +380,17 @@ final class PostgresDatabase implements SideDatabase {
   private void repeatSessionSettings() throws SQLException {
     for (String limit : session.limitsOfTransaction()) {
       statements.prepend("SET LOCAL " + limit);
+    }
+  }
+
+  /**
+   * Each command begins with this check. With the wrong {@code records_schema}, it would otherwise
+   * find no records, and report a pipeline that has never run.
+   */
+  private void checkMarkersOnce() throws SQLException {
+    if (!hasCheckedMarkers) {
+      SchemaMarkers.read(connection, dialect).requireAgreement();
+      hasCheckedMarkers = true;
     }
   }
 

@@ -24,6 +24,8 @@ import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.Trial;
 import dev.millrace.targets.postgres.connection.PostgresUrl;
+import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.targets.postgres.rows.ServerEncoding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,20 +37,36 @@ import java.util.Set;
  * @param url {@code postgresql://host:5432/database}; a user and password in it are secrets
  * @param login overrides the one in the URL
  * @param snapshotConnections how many connections write a snapshot at most
+ * @param recordsSchema the schema of Millrace's own tables
  */
 public record PostgresTarget(
     Secret url,
     Optional<DatabaseLogin> login,
     String schema,
     TableOptions tables,
-    int snapshotConnections)
+    int snapshotConnections,
+    String recordsSchema)
     implements SqlTarget {
   static final int USUAL_SNAPSHOT_CONNECTIONS = 4;
+
+  /** With Millrace's own tables beside those of the collections. */
+  public PostgresTarget(
+      Secret url,
+      Optional<DatabaseLogin> login,
+      String schema,
+      TableOptions tables,
+      int snapshotConnections) {
+    this(url, login, schema, tables, snapshotConnections, schema);
+  }
 
   /** With the default number of connections. */
   public PostgresTarget(
       Secret url, Optional<DatabaseLogin> login, String schema, TableOptions tables) {
     this(url, login, schema, tables, USUAL_SNAPSHOT_CONNECTIONS);
+  }
+
+  PostgresDialect dialect(ServerEncoding encoding) {
+    return new PostgresDialect(schema, recordsSchema, encoding);
   }
 
   PostgresUrl driverUrl(String pipeline) {
@@ -57,7 +75,8 @@ public record PostgresTarget(
 
   @Override
   public PostgresTarget with(DeclaredTypes types) {
-    return new PostgresTarget(url, login, schema, tables.with(types), snapshotConnections);
+    return new PostgresTarget(
+        url, login, schema, tables.with(types), snapshotConnections, recordsSchema);
   }
 
   @Override

@@ -13,8 +13,10 @@ import dev.millrace.targets.TargetContext;
 import dev.millrace.targets.TargetType;
 import dev.millrace.targets.postgres.connection.IgnoredUrlParts;
 import dev.millrace.targets.postgres.connection.UrlOptions;
+import dev.millrace.targets.postgres.dialect.PostgresDialect;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -32,6 +34,14 @@ public final class PostgresType implements TargetType {
           .required(new Secret(""));
   private static final Setting<String> SCHEMA =
       Setting.text("schema", "created if missing.", "the name of a schema").orElse("public");
+  private static final Setting<String> RECORDS_SCHEMA =
+      Setting.value(
+              "records_schema",
+              "another schema [for Millrace's own tables](#only-your-tables-in-your-schema), created if missing. Set it before the first start.",
+              PostgresType::schemaName,
+              "the name of a schema, of at most 63 bytes")
+          .defaultsTo("that of `schema`");
+
   private static final Setting<Integer> SNAPSHOT_CONNECTIONS =
       Setting.number(
               "snapshot_connections",
@@ -72,6 +82,7 @@ public final class PostgresType implements TargetType {
     List<Setting<?>> all = new ArrayList<>(List.of(URL));
     all.addAll(DatabaseLogin.SETTINGS);
     all.add(SCHEMA);
+    all.add(RECORDS_SCHEMA);
     all.add(SNAPSHOT_CONNECTIONS);
     all.addAll(ColumnOptions.SETTINGS);
     all.addAll(TableOptions.SETTINGS_WITH_COLUMNS);
@@ -90,7 +101,15 @@ public final class PostgresType implements TargetType {
         DatabaseLogin.in(settings, URL.key(), url.reveal()),
         settings.get(SCHEMA),
         TableOptions.in(settings).with(ColumnOptions.in(settings)),
-        settings.get(SNAPSHOT_CONNECTIONS));
+        settings.get(SNAPSHOT_CONNECTIONS),
+        settings.find(RECORDS_SCHEMA).orElse(settings.get(SCHEMA)));
+  }
+
+  /** PostgreSQL would cut a longer name, which would then differ from the one in the marker. */
+  private static Optional<String> schemaName(String text) {
+    return Optional.of(text)
+        .filter(it -> !it.isBlank())
+        .filter(it -> it.getBytes(StandardCharsets.UTF_8).length <= PostgresDialect.NAME_BYTES);
   }
 
   private static Optional<Secret> url(String text) {

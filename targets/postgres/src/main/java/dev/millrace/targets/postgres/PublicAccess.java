@@ -5,10 +5,14 @@ import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.targets.postgres.dialect.SchemaMarkers;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Finds grants that open Millrace's present or future tables to everyone: to {@code PUBLIC}, or to
@@ -17,13 +21,15 @@ import java.util.Optional;
 final class PublicAccess {
   static final String CODE = "MR-POSTGRES-PUBLIC";
 
+  private static final String NO_TABLES = "SELECT ''";
   private static final WarnOnce WARNINGS = new WarnOnce(PublicAccess.class);
 
   private PublicAccess() {}
 
   /**
    * Selects the commands that revoke these grants, given a query for the tables' names. A grant
-   * counts if such a role has or inherits it, and may use the schema.
+   * counts if such a role has or inherits it, and may use the schema. The {@link SchemaMarkers} are
+   * left out, because they hold no data.
    */
   private static String commandsSql(CharSequence names) {
     return """
@@ -34,8 +40,8 @@ final class PublicAccess {
       SELECT 'REVOKE ALL ON ', format('%%s.%%I', relnamespace::regnamespace, relname), acl
       FROM pg_class c, place, LATERAL (
         SELECT relacl UNION ALL SELECT attacl FROM pg_attribute WHERE attrelid = c.oid) acls (acl)
-      WHERE relnamespace = place.oid AND NOT relrowsecurity AND (starts_with(relname, 'millrace_')
-        OR relname IN (%s))
+      WHERE relnamespace = place.oid AND NOT relrowsecurity AND (relname IN (%s)
+        OR starts_with(relname, 'millrace_') AND NOT (relkind = 'v' AND relnatts = 1))
       UNION ALL
       SELECT format('ALTER DEFAULT PRIVILEGES FOR ROLE %%I%%s REVOKE ALL ON ', current_user,
         ' IN SCHEMA ' || nullif(defaclnamespace, 0)::regnamespace), 'TABLES', defaclacl
@@ -54,7 +60,7 @@ final class PublicAccess {
 
   static Optional<Finding> find(Connection connection, PostgresDialect dialect, String database)
       throws SQLException {
-    StringBuilder names = new StringBuilder("SELECT ''");
+    StringBuilder names = new StringBuilder(NO_TABLES);
     for (List<String> it :
         List.of(
             List.of("table_name", dialect.quoted("millrace_collections")),
@@ -64,12 +70,22 @@ final class PublicAccess {
         names.append(" UNION SELECT %s FROM %s".formatted(it.getFirst(), it.getLast()));
       }
     }
-    List<String> commands = Queries.texts(connection, commandsSql(names), dialect.schema());
+    Set<String> commands = new LinkedHashSet<>();
+    List<String> open = new ArrayList<>();
+    for (String schema : dialect.schemas()) {
+      String sql = commandsSql(schema.equals(dialect.schema()) ? names : NO_TABLES);
+      List<String> ofSchema = Queries.texts(connection, sql, schema);
+      if (!ofSchema.isEmpty()) {
+        commands.addAll(ofSchema);
+        open.add(schema);
+      }
+    }
+
     Warning warning =
         Warning.of(
                 CODE,
                 "strangers may be able to read or change Millrace's tables in schema {} of {}, because these are granted to all users or to the roles of a web API, without row-level security",
-                dialect.schema(),
+                String.join(" and ", open),
                 database)
             .advice("To close them, run: {};", String.join("; ", commands))
             .risk(Warning.Risk.EXPOSES);

@@ -14,6 +14,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.targets.postgres.rows.ServerEncoding;
 import dev.millrace.testing.Postgres18;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -42,20 +43,36 @@ final class PostgresSchema implements FreshDatabase {
   private final String name = Lab.freshName("schema");
   private final Supplier<PostgresServer> server;
   private final String searchPath;
+  private final String records;
 
   PostgresSchema() {
+    this(false);
+  }
+
+  private PostgresSchema(boolean hasSeparateRecords) {
     server = Lab::postgres;
-    searchPath = name;
+    records = hasSeparateRecords ? name + "_records" : name;
+    searchPath = hasSeparateRecords ? name + ", " + records : name;
   }
 
   private PostgresSchema(PostgresServer withExtensions) {
     server = () -> withExtensions;
     searchPath = name + ", public";
+    records = name;
   }
 
   /** In {@link Postgres18}, with the types of its extensions on the search path. */
   static PostgresSchema onVersion18() {
     return new PostgresSchema(Postgres18.server());
+  }
+
+  /** With {@code records_schema}. A query of {@code millrace_state} must name that schema. */
+  static PostgresSchema withSeparateRecords() {
+    return new PostgresSchema(true);
+  }
+
+  String records() {
+    return records;
   }
 
   PostgresServer server() {
@@ -67,7 +84,13 @@ final class PostgresSchema implements FreshDatabase {
   }
 
   PostgresTarget config(TableOptions tables) {
-    return new PostgresTarget(new Secret(server().uri()), Optional.empty(), name, tables);
+    return new PostgresTarget(
+        new Secret(server().uri()),
+        Optional.empty(),
+        name,
+        tables,
+        PostgresTarget.USUAL_SNAPSHOT_CONNECTIONS,
+        records);
   }
 
   @Override
@@ -131,7 +154,7 @@ final class PostgresSchema implements FreshDatabase {
 
   @Override
   public Dialect dialect() {
-    return new PostgresDialect(name);
+    return new PostgresDialect(name, records, ServerEncoding.UNICODE);
   }
 
   @Override

@@ -108,7 +108,7 @@ public final class BatchWrite {
         through,
         database.dialect().code("TABLE-SUSPENDED"),
         database.name(),
-        "the table millrace_suspended");
+        "the table " + database.dialect().shown("millrace_suspended"));
     if (suspended.mayWriteToFormerlySuspended(steps)) {
       savepoints = Savepoints.PER_TABLE;
     }

@@ -42,9 +42,9 @@ public final class ReplacedTables {
               "MR-OPTIONAL-REFUSED",
               "{}: Millrace will not notice a table that is restored from a dump, because it cannot create table {table}",
               parts.database(),
-              TableNumbers.NAME)
+              parts.dialect().shown(TableNumbers.NAME))
           .advice(
-              "Grant CREATE on the schema. If other users write to millrace_state, give them access to new tables with ALTER DEFAULT PRIVILEGES")
+              "Grant CREATE on its schema. If other users write to millrace_state, give them access to new tables with ALTER DEFAULT PRIVILEGES")
           .log(ReplacedTables.class);
     }
   }

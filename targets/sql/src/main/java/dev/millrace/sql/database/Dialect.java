@@ -51,6 +51,11 @@ public interface Dialect extends ColumnNames {
   /** Quotes a table's name for use in SQL, and adds the schema if the database has schemas. */
   String quoted(String table);
 
+  /** Names one of Millrace's own tables in a message, with its schema if that is a separate one. */
+  default String shown(String table) {
+    return table;
+  }
+
   /** Whether the database or Millrace reserves this table name. */
   boolean isReserved(String name);
 

@@ -86,6 +86,14 @@ public interface SqlDdl {
   String createIndexSql(Connection connection, String table, String label, List<String> columns)
       throws SQLException;
 
+  /**
+   * Records where Millrace's own tables are, if the database offers a choice. Call it under {@link
+   * SqlLocks#lockSetup}, in the transaction that creates the first of them.
+   *
+   * @throws dev.millrace.model.MillraceException {@code Fatal} if an earlier start chose otherwise
+   */
+  default void claimPlaceOfRecords(Connection connection) throws SQLException {}
+
   /** Renames a table within its schema. */
   String renameTableSql(String table, String name);
 

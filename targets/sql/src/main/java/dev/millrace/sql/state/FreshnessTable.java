@@ -334,6 +334,6 @@ public final class FreshnessTable {
                     dialect.quoted(NAME),
                     dialect.errors().reason(cause))
                 .advice(
-                    "It continues to deliver changes, and tries again. If a privilege is missing, grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on the table"));
+                    "It continues to deliver changes, and tries again. If a privilege is missing, grant CREATE on its schema, or SELECT, INSERT, UPDATE and DELETE on the table"));
   }
 }

@@ -82,6 +82,9 @@ record OwnTable(Dialect dialect, Connection connection, String name) {
   }
 
   String createSql(String columns) {
+    if (!RecordTables.NAMES.contains(name)) {
+      throw new IllegalStateException("RecordTables lacks " + name);
+    }
     return "CREATE TABLE IF NOT EXISTS %s (%s)".formatted(quoted(), columns.strip());
   }
 

@@ -25,6 +25,9 @@ import java.util.stream.Stream;
  * in all pipelines. The column {@code losses} counts the takeovers of a pipeline's tables.
  */
 public final class OwnerTables {
+  static final String CLAIMS = "millrace_owners";
+  static final String WRITERS = "millrace_pipelines";
+
   private static final int ROWS_PER_STATEMENT = 1_000;
   private static final int MOST_LOOKUPS = 100;
 
@@ -36,8 +39,8 @@ public final class OwnerTables {
   public OwnerTables(Dialect dialect, Connection connection) {
     this.dialect = dialect;
     this.connection = connection;
-    this.claims = new OwnTable(dialect, connection, "millrace_owners");
-    this.writers = new OwnTable(dialect, connection, "millrace_pipelines");
+    this.claims = new OwnTable(dialect, connection, CLAIMS);
+    this.writers = new OwnTable(dialect, connection, WRITERS);
   }
 
   /** Creates the tables, and fails if this user may not write them. */

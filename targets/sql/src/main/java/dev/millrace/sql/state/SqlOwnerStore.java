@@ -68,12 +68,17 @@ public final class SqlOwnerStore implements OwnerStore {
     refusal.ifPresent(it ->
         Warning.of(
                 "MR-TABLE-UNCLAIMED",
-                "pipeline {} can neither record nor notice the takeover of a table, because it may not use the tables millrace_owners and millrace_pipelines ({})",
+                "pipeline {} can neither record nor notice the takeover of a table, because it may not use the tables {} ({})",
                 pipeline,
+                shownTables(),
                 it)
             .advice(
-                "Grant CREATE on the schema, or SELECT, INSERT, UPDATE and DELETE on both tables, and restart the pipeline")
+                "Grant CREATE on their schema, or SELECT, INSERT, UPDATE and DELETE on both tables, and restart the pipeline")
             .log(SqlOwnerStore.class));
+  }
+
+  private String shownTables() {
+    return dialect.shown(OwnerTables.CLAIMS) + " and " + dialect.shown(OwnerTables.WRITERS);
   }
 
   private Optional<String> refusalOf(Connection connection, StatementQueue.Task task)
@@ -224,8 +229,8 @@ public final class SqlOwnerStore implements OwnerStore {
         && transfers.stream().anyMatch(it -> it.before() != null && !it.losers().isEmpty())) {
       throw Failure.fatal(
           OwnerMessages.FOREIGN,
-          "pipeline %s cannot take over a table, because it may not write millrace_owners and millrace_pipelines. Grant SELECT, INSERT, UPDATE and DELETE on both, and start it again"
-              .formatted(pipeline));
+          "pipeline %s cannot take over a table, because it may not write %s. Grant SELECT, INSERT, UPDATE and DELETE on both, and start it again"
+              .formatted(pipeline, shownTables()));
     }
     return access != Access.GRANTED
         || database.write(

@@ -99,8 +99,8 @@ final class StateParts {
     if (!all.parts().containsKey(CheckpointDelta.SCOPE)) {
       throw Failure.fatal(
           "MR-STATE-UNREADABLE",
-          "Millrace cannot read the stored checkpoint: table %s lacks the rows of pipeline %s. Restore it together with millrace_state"
-              .formatted(NAME, pipeline));
+          "Millrace cannot read the stored checkpoint: table %s lacks the rows of pipeline %s. Restore it together with %s"
+              .formatted(dialect.shown(NAME), pipeline, dialect.shown(StateTable.NAME)));
     }
     return all.applyTo(all.head());
   }

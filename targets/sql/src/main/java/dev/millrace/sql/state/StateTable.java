@@ -82,6 +82,7 @@ public final class StateTable {
   /** Creates the table. No other process can take over a pipeline until this transaction ends. */
   public void create(Connection connection) throws SQLException {
     dialect.locks().lockSetup(connection);
+    dialect.ddl().claimPlaceOfRecords(connection);
     tableIn(connection)
         .create(
             """

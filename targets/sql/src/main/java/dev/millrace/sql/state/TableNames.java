@@ -290,9 +290,11 @@ public final class TableNames {
   }
 
   private String firstUnused(String wanted, Condition exists) throws SQLException {
-    String name = dialect.fitting(wanted);
+    // No number at its end would free a reserved name, such as millrace_history.
+    String stem = dialect.isReserved(wanted) ? "_" + wanted : wanted;
+    String name = dialect.fitting(stem);
     for (int i = 2; exists.holds(name) || isTaken(name) || former.ownerOf(name).isPresent(); i++) {
-      name = dialect.fitting(wanted + "_" + i);
+      name = dialect.fitting(stem + "_" + i);
     }
     return name;
   }

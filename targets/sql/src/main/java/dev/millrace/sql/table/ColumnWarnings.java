@@ -282,8 +282,9 @@ public final class ColumnWarnings {
                   table.name(),
                   names(substitutes))
               .advice(
-                  "To use the first ones again, stop the pipeline, drop the added ones, and delete the rows of table {table} from millrace_columns. Then start it and run `millrace snapshot`",
-                  table.name()));
+                  "To use the first ones again, stop the pipeline, drop the added ones, and delete the rows of table {table} from {}. Then start it and run `millrace snapshot`",
+                  table.name(),
+                  dialect.shown("millrace_columns")));
     }
   }
 

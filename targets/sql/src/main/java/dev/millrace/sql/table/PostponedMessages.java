@@ -27,7 +27,8 @@ public record PostponedMessages(Dialect dialect, String table) {
                     ". Remove the cause, or run as the table's owner: {statement}",
                     columns.stream().allMatch(PostponedMessages::mayBeNamed)
                         ? String.join("; ", statements)
-                        : "ALTER TABLE … ADD COLUMN for each of its rows in millrace_columns that has is_missing")
+                        : "ALTER TABLE … ADD COLUMN for each of its rows in %s that has is_missing"
+                            .formatted(dialect.shown("millrace_columns")))
                 : "")
         .naming("table", table)
         .finding();

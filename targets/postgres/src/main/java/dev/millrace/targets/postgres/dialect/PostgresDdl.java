@@ -118,6 +118,11 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
   }
 
   @Override
+  public void claimPlaceOfRecords(Connection connection) throws SQLException {
+    SchemaMarkers.read(connection, dialect).claim(connection);
+  }
+
+  @Override
   public String renameTableSql(String table, String name) {
     return "ALTER TABLE %s RENAME TO %s".formatted(dialect.quoted(table), quote(name));
   }

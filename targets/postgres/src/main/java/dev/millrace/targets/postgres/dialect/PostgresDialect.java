@@ -8,25 +8,42 @@ import dev.millrace.sql.database.SqlDml;
 import dev.millrace.sql.database.SqlErrors;
 import dev.millrace.sql.database.SqlLocks;
 import dev.millrace.sql.database.SqlMetadata;
+import dev.millrace.sql.state.RecordTables;
 import dev.millrace.table.RowKey;
 import dev.millrace.targets.postgres.rows.Identifiers;
 import dev.millrace.targets.postgres.rows.PostgresValues;
 import dev.millrace.targets.postgres.rows.ServerEncoding;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Locale;
 
 /**
  * The dialect of PostgreSQL, whose quoted names are case-sensitive and silently cut at 63 bytes.
  *
- * @param schema the schema of all tables
+ * @param schema the schema of the collections' tables
+ * @param recordsSchema the schema of the {@link RecordTables}; by default the same
  * @param encoding the database's encoding
  */
-public record PostgresDialect(String schema, ServerEncoding encoding) implements Dialect {
-  private static final int NAME_BYTES = 63;
+public record PostgresDialect(String schema, String recordsSchema, ServerEncoding encoding)
+    implements Dialect {
+  public static final int NAME_BYTES = 63;
   private static final int HASH_DIGITS = 8;
 
   public PostgresDialect(String schema) {
-    this(schema, ServerEncoding.UNICODE);
+    this(schema, schema, ServerEncoding.UNICODE);
+  }
+
+  /** The schema of the collections' tables, and then that of the records if it is another one. */
+  public List<String> schemas() {
+    return hasSeparateRecords() ? List.of(schema, recordsSchema) : List.of(schema);
+  }
+
+  boolean hasSeparateRecords() {
+    return !recordsSchema.equals(schema);
+  }
+
+  String schemaOf(String table) {
+    return RecordTables.NAMES.contains(table) ? recordsSchema : schema;
   }
 
   @Override
@@ -81,7 +98,12 @@ public record PostgresDialect(String schema, ServerEncoding encoding) implements
 
   @Override
   public String quoted(String table) {
-    return Identifiers.quote(schema) + "." + Identifiers.quote(table);
+    return Identifiers.quote(schemaOf(table)) + "." + Identifiers.quote(table);
+  }
+
+  @Override
+  public String shown(String table) {
+    return hasSeparateRecords() ? quoted(table) : table;
   }
 
   @Override
@@ -130,6 +152,8 @@ public record PostgresDialect(String schema, ServerEncoding encoding) implements
 
   @Override
   public String otherPlace() {
-    return "another `sink.schema`";
+    return hasSeparateRecords()
+        ? "another `sink.schema` and `sink.records_schema`"
+        : "another `sink.schema`";
   }
 }

@@ -54,7 +54,7 @@ record PostgresErrors(PostgresDialect dialect) implements SqlErrors {
               ? "Run GRANT SELECT, INSERT, UPDATE, DELETE ON %s TO %s"
                   .formatted(dialect.quoted(table), user)
               : "Run GRANT USAGE, CREATE ON SCHEMA %s TO %s"
-                  .formatted(quote(dialect.schema()), user);
+                  .formatted(quote(dialect.schemaOf(table)), user);
       case PostgresFailures.LOCK_NOT_AVAILABLE ->
           "To find the session that locks the table, run SELECT pid FROM pg_locks WHERE granted AND relation = '%s'::regclass"
               .formatted(dialect.quoted(table).replace("'", "''"));

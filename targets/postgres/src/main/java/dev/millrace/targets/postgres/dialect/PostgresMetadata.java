@@ -38,7 +38,7 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
         WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p', 'v', 'm', 'f')
         """
             .formatted(SCHEMA),
-        dialect.schema(),
+        dialect.schemaOf(name),
         name);
   }
 
@@ -164,7 +164,7 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
           AND attname = ? AND NOT attisdropped
         """
             .formatted(SCHEMA),
-        dialect.schema(),
+        dialect.schemaOf(table),
         table,
         column);
   }
