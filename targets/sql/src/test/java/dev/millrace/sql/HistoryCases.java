@@ -64,6 +64,13 @@ public abstract class HistoryCases extends ColumnFixture {
   }
 
   @Test
+  void avoidsTheReservedPrefixForACollectionNamedMillrace() {
+    open(settings("{history: true, child_tables: ['items']}"));
+    deliver(put(10, new Namespace("shop", "millrace"), "{_id: 'a', items: [1]}"));
+    assertThat(place().tables()).contains("millrace", "_millrace_history", "_millrace__items");
+  }
+
+  @Test
   void recordsNoTimeTwiceAfterThePositionWasSetBack() {
     open(HISTORY);
     for (int i = 0; i < 2; i++) {
