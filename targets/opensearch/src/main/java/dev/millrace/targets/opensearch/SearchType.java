@@ -90,7 +90,7 @@ public final class SearchType implements TargetType {
   private static final Setting<Boolean> MONSTACHE =
       Setting.truth(
               "monstache",
-              "`true` uses [monstache's index names and ids](docs/guides/from-monstache.md).")
+              "`true` uses [monstache's index names, ids and `.keyword` fields](docs/guides/from-monstache.md).")
           .orElse(false);
 
   private static final Setting<Boolean> NATIVE =

@@ -8,6 +8,7 @@ import dev.millrace.deadletters.DeadLetterStore;
 import dev.millrace.lab.SearchServer.Product;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
+import dev.millrace.model.RawValue;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.opensearch.index.DocumentIds;
@@ -17,7 +18,10 @@ import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.RawBsonDocument;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
 @OnBothServers
@@ -150,6 +154,54 @@ class UserIndexesTest extends SearchFixture {
     assertThat(named()).containsKey("price");
     deliver(source.delete(ORDERS, new BsonString("7")));
     assertThat(live.ids("orders")).containsExactly(uuid, "8");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void givesANewIndexTheKeywordsOfOneThatMonstacheHasFilled(boolean isNative) {
+    String id = "65a000000000000000000001";
+    String document =
+        """
+        {_id: 1, seller: ObjectId('%1$s'), parts: [{maker: ObjectId('%1$s')}], year: 2021,
+         token: UUID('00112233-4455-6677-8899-aabbccddeeff'), labels: {'38': 'Small size'},
+         hash: BinData(0, 'AQID'), signature: BinData(0, '%2$s'), visits: {'2026-05-06': 'one'}}
+        """
+            .formatted(id, "AQID".repeat(30));
+    sample.add(RawValue.of(RawBsonDocument.parse(document)));
+    target = live.target(live.node(), DocumentIds.MONSTACHE);
+    setNative(isNative);
+
+    snapshot(document);
+    insert("{_id: 2, buyer: ObjectId('%s')}".formatted(id));
+
+    Map.of(
+            "seller",
+            id,
+            "parts.maker",
+            id,
+            "token",
+            "00112233-4455-6677-8899-aabbccddeeff",
+            "labels.38",
+            "Small size",
+            "hash",
+            "AQID",
+            "signature",
+            "AQID".repeat(30))
+        .forEach((field, value) ->
+            assertThat(live.find("orders", "{term: {'%s.keyword': '%s'}}".formatted(field, value)))
+                .as(field)
+                .containsExactly("1"));
+    assertThat(live.find("orders", "{term: {'buyer.keyword': '%s'}}".formatted(id)))
+        .containsExactly("2");
+    assertThat(live.find("orders", "{match: {'labels.38': 'small'}}")).containsExactly("1");
+    assertThat(live.fields("orders").at("/year/type").asString()).isEqualTo("double");
+    assertThat(live.fields("orders").at("/visits/type").asString()).startsWith("flat");
+    assertThat(differing(document)).isEmpty();
+    assertThat(named()).isEmpty();
+
+    // A drop deletes an index only if all of its definitions count as Millrace's.
+    deliver(source.drop(ORDERS));
+    assertThat(live.call("GET ~orders*").isEmpty()).isTrue();
   }
 
   @Test

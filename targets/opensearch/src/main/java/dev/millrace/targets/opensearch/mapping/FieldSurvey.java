@@ -201,11 +201,16 @@ public final class FieldSurvey {
    * field would compare those numbers as text.
    */
   boolean hasNumbersUnderFixedKeys() {
+    return hasFixedKeys(KeyUsage.FEW)
+        && descendants().anyMatch(it -> it.votes.containsKey(FieldType.DOUBLE));
+  }
+
+  /** Whether the same keys recur in the objects, and would take at most this many fields. */
+  boolean hasFixedKeys(int maxFields) {
     KeyUsage keys = keys();
     return keys.isFixed()
         && !keys.isMostly(key -> key.contains("."))
-        && descendants().count() <= KeyUsage.FEW
-        && descendants().anyMatch(it -> it.votes.containsKey(FieldType.DOUBLE));
+        && descendants().count() <= maxFields;
   }
 
   private Stream<FieldSurvey> descendants() {

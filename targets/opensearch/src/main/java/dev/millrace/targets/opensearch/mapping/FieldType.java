@@ -45,13 +45,13 @@ public enum FieldType {
   }
 
   /**
-   * @param mayBeText whether MongoDB may have the values as text, which users expect in {@code
-   *     NAME.keyword} whatever it looks like
+   * @param isQueriedAsText whether users expect the values in {@code NAME.keyword}, whatever they
+   *     look like
    */
-  ObjectNode definition(boolean isNative, boolean mayBeText) {
-    int longest = isNative ? NATIVE_KEYWORD_CHARACTERS : MAX_TERM_CHARACTERS;
+  ObjectNode definition(boolean isNative, boolean isQueriedAsText) {
+    int longest = isNative || this == BINARY ? NATIVE_KEYWORD_CHARACTERS : MAX_TERM_CHARACTERS;
     ObjectNode definition = Json.of(format, longest);
-    if (mayBeText && (this == DATE || this == KEYWORD)) {
+    if (isQueriedAsText && (this == DATE || this == KEYWORD || this == BINARY)) {
       definition.putObject("fields").set("keyword", Json.of(KEYWORD.format, longest));
     }
     // With the servers' own limit, only the mark tells these definitions from a user's.

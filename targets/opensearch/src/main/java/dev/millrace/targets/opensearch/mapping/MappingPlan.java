@@ -23,6 +23,8 @@ public final class MappingPlan {
   /**
    * The types that an index may get.
    *
+   * @param replacesMonstache whether the application's queries were written for the mapping that a
+   *     server guesses from JSON, in which each text has {@code NAME.keyword}
    * @param mapType empty if the server has none
    * @param vectorType empty if the server has none
    * @param hasGeoIndex tests a field's path, and may ask MongoDB
@@ -30,6 +32,7 @@ public final class MappingPlan {
    */
   public record Options(
       boolean isNative,
+      boolean replacesMonstache,
       Optional<FieldType> mapType,
       Optional<VectorType> vectorType,
       Predicate<String> hasGeoIndex,
@@ -117,15 +120,17 @@ public final class MappingPlan {
     }
     Optional<ObjectNode> leaf = pointOrVector(survey, path);
     if (leaf.isEmpty() && type != FieldType.OBJECT) {
-      // Text in a map is a keyword, whether the map is one field or many.
-      FieldType chosen = isInMap && type == FieldType.TEXT ? FieldType.KEYWORD : type;
-      leaf = Optional.of(chosen.definition(options.isNative(), survey.mayBeText()));
+      // Text in a map is a keyword, whether the map is one field or many. In monstache's indexes it
+      // is text like any other.
+      boolean isKeyword = isInMap && type == FieldType.TEXT && !options.replacesMonstache();
+      FieldType chosen = isKeyword ? FieldType.KEYWORD : type;
+      leaf = Optional.of(chosen.definition(options.isNative(), isQueriedAsText(chosen, survey)));
     }
     room -= 1 + leaf.map(it -> it.path("fields").size()).orElse(0);
     if (leaf.isPresent()) {
       return leaf;
     }
-    if (survey.isMap() && !survey.hasNumbersUnderFixedKeys() && options.mapType().isPresent()) {
+    if (survey.isMap() && !needsFieldForEachKey(survey) && options.mapType().isPresent()) {
       // OpenSearch adds two hidden fields.
       room -= 2;
       return options.mapType().filter(any -> room >= 0).map(FieldType::definition);
@@ -135,6 +140,20 @@ public final class MappingPlan {
     return properties.isEmpty() && rule == Field.NewFields.MILLRACE && survey.inner.isEmpty()
         ? Optional.empty()
         : Optional.of(type.definition().set("properties", properties));
+  }
+
+  private boolean isQueriedAsText(FieldType type, FieldSurvey survey) {
+    if (!options.replacesMonstache()) {
+      return survey.mayBeText() && type != FieldType.BINARY;
+    }
+    // A server takes ObjectIds, UUIDs and Base64 for text, and dates too if it detects none.
+    return type != FieldType.DATE || survey.mayBeText() || !mapping.detectsDates;
+  }
+
+  /** A map's single field has no {@code KEY.keyword}, and compares numbers as text. */
+  private boolean needsFieldForEachKey(FieldSurvey map) {
+    return map.hasNumbersUnderFixedKeys()
+        || (options.replacesMonstache() && map.hasFixedKeys(MAX_FIELDS_OF_OBJECT));
   }
 
   private Optional<ObjectNode> pointOrVector(FieldSurvey survey, List<String> path) {

@@ -28,13 +28,15 @@ import tools.jackson.databind.node.ObjectNode;
 final class FieldMapper {
   private final Indexes indexes;
   private final DeclaredTypes source;
+  private final boolean replacesMonstache;
   private boolean hasSampled;
   private boolean hasMapType = true;
   private boolean hasVectorType = true;
 
-  FieldMapper(Indexes indexes, DeclaredTypes source) {
+  FieldMapper(Indexes indexes, DeclaredTypes source, boolean replacesMonstache) {
     this.indexes = indexes;
     this.source = source;
+    this.replacesMonstache = replacesMonstache;
   }
 
   /**
@@ -102,6 +104,7 @@ final class FieldMapper {
             && (isElasticsearch || index.settings().path(Index.KNN).asString("").equals("true"));
     return new MappingPlan.Options(
         index.isNative(),
+        replacesMonstache,
         Optional.of(isElasticsearch ? FieldType.ELASTICSEARCH_MAP : FieldType.OPENSEARCH_MAP)
             .filter(any -> hasMapType),
         Optional.of(isElasticsearch ? VectorType.ELASTICSEARCH : VectorType.OPENSEARCH)

@@ -74,7 +74,7 @@ final class IndexWriter {
       Runnable requireLeader) {
     this.indexes = indexes;
     this.ids = found.ids(ids);
-    this.fields = new FieldMapper(indexes, source);
+    this.fields = new FieldMapper(indexes, source, ids.equals(DocumentIds.MONSTACHE));
     this.index = indexes.prepare(found);
     this.mapping = index.mapping();
     this.needsHashes = index.rewritesDocuments();

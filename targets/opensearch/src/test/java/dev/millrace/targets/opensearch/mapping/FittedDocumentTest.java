@@ -55,6 +55,7 @@ class FittedDocumentTest {
               survey,
               new MappingPlan.Options(
                   random.nextBoolean(),
+                  random.nextBoolean(),
                   Optional.of(FieldType.OPENSEARCH_MAP),
                   Optional.empty(),
                   path -> true,
