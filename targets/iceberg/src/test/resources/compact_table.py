@@ -2,21 +2,9 @@
 import json
 import sys
 
-from pyspark.sql import SparkSession
+from spark_session import open_session
 
-settings = {
-    "spark.driver.extraClassPath": sys.argv[2] + "/*",
-    "spark.driver.extraJavaOptions": "-XX:TieredStopAtLevel=1",
-    "spark.driver.host": "127.0.0.1",
-    "spark.driver.bindAddress": "127.0.0.1",
-    "spark.ui.enabled": "false",
-    "spark.sql.shuffle.partitions": "1",
-    "spark.sql.extensions": "org.apache.iceberg.spark.extensions.IcebergSparkSessionExtensions",
-    "spark.sql.catalog.millrace": "org.apache.iceberg.spark.SparkCatalog",
-    "spark.sql.catalog.millrace.cache-enabled": "false",
-}
-settings.update({"spark.sql.catalog.millrace." + key: value for key, value in json.loads(sys.argv[1]).items()})
-spark = SparkSession.builder.master("local[1]").config(map=settings).getOrCreate()
+spark = open_session(json.loads(sys.argv[1]), sys.argv[2])
 
 for _ in range(2):
     # A delete during a compaction makes it fail, so the test updates rows here, and only inserts meanwhile.

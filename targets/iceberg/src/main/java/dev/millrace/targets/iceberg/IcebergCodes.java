@@ -86,10 +86,20 @@ public final class IcebergCodes implements CodeSection {
             "A table has no column that suits `partition_by`. Millrace keeps its present partitioning.",
             "Correct `partition_by` in `sink.layout`. It names columns, not fields."),
         new Code(
+            "MR-ICEBERG-LAYOUT",
+            Reaction.CONTINUES,
+            "A table loses a partition or a part of its sort order, because `partition_by` overrules it or its column has changed. Or a new column needs another name, because a partition has the old one.",
+            "Follow the message. The rows are complete."),
+        new Code(
+            "MR-ICEBERG-RETENTION",
+            Reaction.CONTINUES,
+            "`keep_snapshots` or `erase_within` overrules the retention that another program has set on a table, or a property `history.expire.*` is not a number.",
+            "Change the setting or the table's retention, so that they agree."),
+        new Code(
             "MR-ICEBERG-PRIVATE",
             Reaction.CONTINUES,
             "A table has files from before a field became private.",
-            "Let a snapshot complete, and wait for `keep_snapshots`. Delete the rows that `soft_deletes` or `on_drop: keep` has kept."),
+            "Let a snapshot complete, and wait for `keep_snapshots`, or for the table's own retention if that applies. Delete the rows that `soft_deletes` or `on_drop: keep` has kept."),
         new Code(
             "MR-ICEBERG-ERASE",
             Reaction.CONTINUES,

@@ -11,6 +11,7 @@ import dev.millrace.targets.iceberg.table.CallingThread;
 import dev.millrace.targets.iceberg.table.Cleanup;
 import dev.millrace.targets.iceberg.table.DeleteFiles;
 import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.Retention;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableException;
@@ -97,7 +98,7 @@ final class TrialTable {
           "unused files will stay, because Millrace cannot expire snapshots, or list and delete files",
           "Grant that, or set `sink.maintenance: false` if the catalog maintains its tables",
           () -> {
-            Cleanup.expire(table, Long.MAX_VALUE, 1);
+            Cleanup.expire(table, Snapshots.currentTime(table), Retention.NONE);
             Cleanup.removeOrphans(table, Instant.now());
           });
     }

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.table.ColumnType;
-import dev.millrace.table.TableUpgrade;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.testing.GuardsData;
@@ -23,23 +22,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ColumnChangesTest extends LakeFixture {
   private List<Object> column(String name) {
     return lake.column("orders", name);
-  }
-
-  private void upgrade(String settings) {
-    upgrade(lake.target(settings).upgrade(TestLake.PIPELINE).orElseThrow());
-  }
-
-  private void upgrade(TableUpgrade upgrade) {
-    sink.close();
-    term = term.next();
-    try (upgrade) {
-      for (TableUpgrade.Part part : upgrade.left()) {
-        upgrade.step(term, part);
-        assertThat(upgrade.step(term, part)).isZero();
-      }
-      upgrade.complete(term);
-      assertThat(upgrade.left()).isEmpty();
-    }
   }
 
   private void startWithoutSnapshot(String settings) {

@@ -6,15 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.millrace.model.Change;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.Namespace;
-import dev.millrace.table.ColumnType;
-import dev.millrace.table.DeclaredTypes;
 import dev.millrace.table.MissingValues;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.testing.GuardsData;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.apache.iceberg.TableProperties;
@@ -110,22 +107,7 @@ class ColumnsTest extends LakeFixture {
     start("");
     commit(put("{_id: 1, pin: 1234}"));
     Set<String> clear = Snapshots.files(lake.table("orders")).keySet();
-    IcebergTarget target = lake.target("commit_interval: 1h");
-    DeclaredTypes masked =
-        new DeclaredTypes() {
-          @Override
-          public Map<String, ColumnType> of(Namespace namespace) {
-            return Map.of();
-          }
-
-          @Override
-          public List<String> privatePaths(Namespace namespace) {
-            return List.of("pin");
-          }
-        };
-    start(
-        lake.open(
-            new IcebergTarget(target.catalog(), target.lake(), target.tables().with(masked))));
+    startWithPrivateField("pin");
     lake.advance(Duration.ofHours(4));
 
     snapshot("{_id: 1, pin: '***'}");

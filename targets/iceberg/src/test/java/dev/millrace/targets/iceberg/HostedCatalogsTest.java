@@ -124,6 +124,8 @@ class HostedCatalogsTest extends HostedCatalogFixture {
         "Adding multiple snapshots in a single update is not supported.");
     start("");
     commit(put("{_id: 1, value: 1}"), put("{_id: 2, value: 2}"));
+    // Widening the column then also moves this sort order, in the commit's second part.
+    lake.table("orders").replaceSortOrder().asc("value").commit();
     commit(put("{_id: 2, value: 2.5}"));
     commit(put("{_id: 3, value: 3}"));
 

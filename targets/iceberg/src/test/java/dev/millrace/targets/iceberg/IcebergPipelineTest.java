@@ -12,10 +12,7 @@ import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
-import dev.millrace.lab.Binaries;
 import dev.millrace.lab.Lab;
-import dev.millrace.lab.MavenJars;
-import dev.millrace.lab.PythonProgram;
 import dev.millrace.lab.S3Server;
 import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
@@ -31,7 +28,6 @@ import dev.millrace.source.mongo.Scope;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -56,20 +52,6 @@ import org.junit.jupiter.params.provider.CsvSource;
 @NeedsServers
 @GuardsData
 class IcebergPipelineTest {
-  private static final PythonProgram READERS =
-      new PythonProgram(
-          "pyiceberg", "0.12.0", List.of("pyiceberg[pyarrow,sql-sqlite]", "chdb==4.5.1"), "python");
-  private static final PythonProgram SPARK =
-      new PythonProgram("pyspark", "4.1.3", List.of(), "python");
-  private static final MavenJars SPARK_JARS =
-      new MavenJars(
-          "iceberg-spark",
-          List.of(
-              "org.apache.iceberg:iceberg-spark-runtime-4.1_2.13:1.12.0",
-              "org.apache.iceberg:iceberg-aws-bundle:1.12.0",
-              "org.xerial:sqlite-jdbc:3.54.1.0"),
-          "07a8017cb506c4291560f6fbd9ec52d15fd5d39cb99b5dabeef2e50f07fd0124");
-
   private final String database = Lab.freshName("lake");
   private final MongoCollection<Document> orders =
       Lab.mongo().client().getDatabase(database).getCollection("orders");
@@ -225,12 +207,13 @@ class IcebergPipelineTest {
     IntStream.range(5, 7).forEach(this::updateAndDelete);
     assertReadersSeeTheDocuments();
     Generation before = generation();
+    OtherEngines engines = keep(new OtherEngines(folder));
     Process spark =
-        python(
-            SPARK,
+        engines.start(
+            OtherEngines.SPARK,
             "compact_table.py",
             new Document(forSpark).toJson(),
-            Binaries.system().mavenJars(SPARK_JARS).toString());
+            OtherEngines.sparkJars());
     int round = 10;
     while (spark.isAlive()) {
       if (spark.inputReader().ready() && "next".equals(spark.inputReader().readLine())) {
@@ -239,7 +222,7 @@ class IcebergPipelineTest {
       }
       insertAndAwait();
     }
-    assertSuccess(spark);
+    engines.assertSuccess(spark);
     updateAndDelete(round);
     pipeline.close();
 
@@ -261,8 +244,13 @@ class IcebergPipelineTest {
     assertThat(lake.table("orders").currentSnapshot().summary().get("total-delete-files"))
         .isNotEqualTo("0");
     Path output = folder.resolve("rows.json");
-    assertSuccess(
-        python(READERS, "read_table.py", new Document(forPython).toJson(), output.toString()));
+    OtherEngines engines = keep(new OtherEngines(folder));
+    engines.assertSuccess(
+        engines.start(
+            OtherEngines.READERS,
+            "read_table.py",
+            new Document(forPython).toJson(),
+            output.toString()));
     List<String> expected =
         orders
             .find()
@@ -275,42 +263,5 @@ class IcebergPipelineTest {
           .as(reader)
           .containsExactlyInAnyOrderElementsOf(expected);
     }
-  }
-
-  private Process python(PythonProgram environment, String script, String settings, String path)
-      throws IOException {
-    Path python = Binaries.system().python(environment);
-    ProcessBuilder builder =
-        new ProcessBuilder(
-                python.toString(),
-                Path.of("src/test/resources", script).toAbsolutePath().toString(),
-                settings,
-                path)
-            .directory(folder.toFile())
-            .redirectError(folder.resolve("python.log").toFile());
-    // The libraries get all that they would otherwise ask a metadata service for.
-    builder
-        .environment()
-        .putAll(
-            Map.of(
-                "AWS_EC2_METADATA_DISABLED",
-                "true",
-                "AWS_REGION",
-                "us-east-1",
-                "AWS_REQUEST_CHECKSUM_CALCULATION",
-                "WHEN_REQUIRED",
-                "SPARK_LOCAL_IP",
-                "127.0.0.1",
-                "PYSPARK_PYTHON",
-                python.toString()));
-    // Spark's Hadoop calls Subject.getSubject, which JDK 25 refuses.
-    builder.environment().put("JAVA_HOME", Binaries.system().jdk21().toString());
-    Process process = builder.start();
-    opened.add(process::destroyForcibly);
-    return process;
-  }
-
-  private void assertSuccess(Process process) throws Exception {
-    assertThat(process.waitFor()).as("%s", Files.readString(folder.resolve("python.log"))).isZero();
   }
 }

@@ -10,11 +10,15 @@ import dev.millrace.model.Namespace;
 import dev.millrace.model.Term;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.Sink;
+import dev.millrace.table.ColumnType;
+import dev.millrace.table.DeclaredTypes;
+import dev.millrace.table.TableUpgrade;
 import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -62,6 +66,43 @@ abstract class LakeFixture {
     sink = next;
     term = term.next();
     return sink.fence(term, Optional.empty());
+  }
+
+  final void startWithPrivateField(String path) {
+    IcebergTarget target = lake.target("commit_interval: 1h");
+    DeclaredTypes masked =
+        new DeclaredTypes() {
+          @Override
+          public Map<String, ColumnType> of(Namespace namespace) {
+            return Map.of();
+          }
+
+          @Override
+          public List<String> privatePaths(Namespace namespace) {
+            return List.of(path);
+          }
+        };
+    start(
+        lake.open(
+            new IcebergTarget(target.catalog(), target.lake(), target.tables().with(masked))));
+  }
+
+  /** Stops the sink, and runs {@code tables upgrade}. */
+  final void upgrade(String settings) {
+    upgrade(lake.target(settings).upgrade(TestLake.PIPELINE).orElseThrow());
+  }
+
+  final void upgrade(TableUpgrade upgrade) {
+    sink.close();
+    term = term.next();
+    try (upgrade) {
+      for (TableUpgrade.Part part : upgrade.left()) {
+        upgrade.step(term, part);
+        assertThat(upgrade.step(term, part)).isZero();
+      }
+      upgrade.complete(term);
+      assertThat(upgrade.left()).isEmpty();
+    }
   }
 
   final Checkpoint commit(Change... changes) {

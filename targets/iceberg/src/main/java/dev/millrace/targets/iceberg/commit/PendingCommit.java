@@ -4,14 +4,13 @@ import com.fasterxml.jackson.annotation.JsonInclude;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.internal.rules.ChangeClock;
+import dev.millrace.targets.iceberg.table.DataFileJson;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
-import org.apache.iceberg.ContentFileParser;
 import org.apache.iceberg.DataFile;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.util.JsonUtil;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -70,11 +69,7 @@ public record PendingCommit(
     }
 
     List<DataFile> dataFiles(Table loaded) {
-      return files.stream()
-          .map(json ->
-              (DataFile)
-                  JsonUtil.parse(json, node -> ContentFileParser.fromJson(node, loaded.specs())))
-          .toList();
+      return files.stream().map(json -> DataFileJson.read(json, loaded)).toList();
     }
   }
 

@@ -4,15 +4,17 @@ import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
-import dev.millrace.table.TableStep;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.Arrangement;
 import dev.millrace.targets.iceberg.table.CallingThread;
 import dev.millrace.targets.iceberg.table.DataFileSequence;
+import dev.millrace.targets.iceberg.table.DeclaredRetention;
 import dev.millrace.targets.iceberg.table.IcebergValues;
 import dev.millrace.targets.iceberg.table.Mismatches;
 import dev.millrace.targets.iceberg.table.ParquetFiles;
 import dev.millrace.targets.iceberg.table.RefillColumns;
+import dev.millrace.targets.iceberg.table.RowBatches;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.SchemaEvolution;
 import dev.millrace.targets.iceberg.table.Snapshots;
@@ -23,6 +25,7 @@ import dev.millrace.writer.columns.TableShape;
 import dev.millrace.writer.columns.TextIds;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -72,6 +75,9 @@ final class Refill {
     // unchanged, the result maps its id in the destination to its id in the source.
     Map<Integer, Integer> copied =
         new RefillColumns(transaction, source, rules).apply(!IcebergNames.isTemporary(step.from()));
+    if (TableLabel.COLLECTION.of(table).isEmpty() && !IcebergNames.isTemporary(step.to())) {
+      copyOtherEnginesSettings(source, transaction, copied);
+    }
     if (!tasks.isEmpty() && !IcebergNames.isTemporary(step.to())) {
       new SchemaEvolution(settings, warnings).partition(transaction.table(), step.collection());
     }
@@ -107,15 +113,26 @@ final class Refill {
     transaction.commitTransaction();
   }
 
+  /** A new table stands in for a renamed one, which would have kept these settings. */
+  private static void copyOtherEnginesSettings(
+      Table source, Transaction transaction, Map<Integer, Integer> copied) {
+    Map<Integer, Integer> idsBySource = new HashMap<>();
+    copied.forEach((id, sourceId) -> idsBySource.put(sourceId, id));
+    Arrangement.copy(source, transaction.table(), idsBySource);
+    UpdateProperties properties = transaction.updateProperties();
+    new DeclaredRetention(source).copyTo(properties);
+    properties.commit();
+  }
+
   /**
    * Converts source rows to the destination's columns and writes them. It buffers the rows of a
-   * partitioned table, so that each partition gets a few large files instead of many small ones.
+   * partitioned table, so that each partition gets a few large files instead of many small ones. It
+   * also buffers the rows of a table with a sort order.
    */
   private final class RowCopier {
     private final Table table;
     private final RowFormat format;
     private final FieldRules rules;
-    private final DataFileSequence files;
     private final GenericRecord empty;
     private final boolean idColumnTakesAllIds;
 
@@ -129,8 +146,7 @@ final class Refill {
     private final List<RowFormat.Column> derived;
 
     private final StoredDocument document = new StoredDocument(settings.json());
-    private final List<Record> bufferedRows = new ArrayList<>();
-    private long bufferedBytes;
+    private final RowBatches batches;
 
     RowCopier(
         Schema source,
@@ -141,7 +157,7 @@ final class Refill {
       this.table = table;
       this.format = new RowFormat(table);
       this.rules = rules;
-      this.files = files;
+      this.batches = new RowBatches(rows -> files.write(table, format, rows));
       this.empty = GenericRecord.create(format.schema());
       this.idColumnTakesAllIds =
           TextIds.belongInFirstColumn(
@@ -169,12 +185,8 @@ final class Refill {
       if (!derived.isEmpty()) {
         derive(row);
       }
-      bufferedRows.add(row);
-      bufferedBytes +=
-          TableStep.ROW_BYTES
-              + 8L * sourceIndexes.length
-              + 4L * String.valueOf(row.getField(RowFormat.DOCUMENT)).length();
-      if (bufferedBytes >= DataFileSequence.BUFFER_BYTES || format.spec().isUnpartitioned()) {
+      batches.add(row);
+      if (format.spec().isUnpartitioned() && table.sortOrder().isUnsorted()) {
         flush();
       }
     }
@@ -233,9 +245,7 @@ final class Refill {
     }
 
     void flush() {
-      files.write(table, format, bufferedRows);
-      bufferedRows.clear();
-      bufferedBytes = 0;
+      batches.flush();
     }
   }
 }

@@ -4,13 +4,13 @@ import dev.millrace.json.JsonMode;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sink.internal.sweep.Verdict;
-import dev.millrace.table.TableStep;
 import dev.millrace.targets.iceberg.catalog.CheckedOperations;
 import dev.millrace.targets.iceberg.table.CallingThread;
 import dev.millrace.targets.iceberg.table.ColumnRewrite;
 import dev.millrace.targets.iceberg.table.DataFileSequence;
 import dev.millrace.targets.iceberg.table.DeleteFiles;
 import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.RowBatches;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableException;
@@ -31,7 +31,6 @@ import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
-import org.apache.iceberg.data.Record;
 import org.apache.iceberg.util.ContentFileUtil;
 import org.jspecify.annotations.Nullable;
 import org.roaringbitmap.RoaringBitmap;
@@ -190,9 +189,8 @@ final class TableCommit {
 
   private void markDeleted(Map<String, RoaringBitmap> rows) {
     RowFormat format = new RowFormat(table);
-    List<Record> waiting = new ArrayList<>();
-    long[] bytes = {0};
     try (DataFileSequence marked = new DataFileSequence()) {
+      RowBatches batches = new RowBatches(batch -> marked.write(table, format, batch));
       rows.forEach((location, positions) ->
           ParquetFiles.readAt(
               table,
@@ -206,17 +204,9 @@ final class TableCommit {
                         .deletes()
                         .getOrDefault(row.getField(RowFormat.ID).toString(), change.sweep()),
                     changedAt);
-                waiting.add(row);
-                bytes[0] +=
-                    TableStep.ROW_BYTES
-                        + 4L * String.valueOf(row.getField(RowFormat.DOCUMENT)).length();
-                if (bytes[0] >= DataFileSequence.BUFFER_BYTES) {
-                  marked.write(table, format, waiting);
-                  waiting.clear();
-                  bytes[0] = 0;
-                }
+                batches.add(row);
               }));
-      marked.write(table, format, waiting);
+      batches.flush();
       marked.finish().forEach(this::add);
     }
   }

@@ -9,6 +9,7 @@ import dev.millrace.targets.iceberg.catalog.IcebergFailures;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.StrandedFiles;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import java.util.Set;
@@ -54,6 +55,10 @@ public final class TableCommitter {
       Set<String> spared,
       long changedAt,
       Checkpoint through) {
+    if (!change.widerTypes().isEmpty()) {
+      // Another engine may have set a sort order or partitions on a column that is about to go.
+      table.refresh();
+    }
     long added = change.dataFiles(table).stream().mapToLong(DataFile::recordCount).sum();
     indexes.use(
         change.table().id(),
@@ -73,6 +78,9 @@ public final class TableCommitter {
       long sequence = lastSequence(table);
       try {
         requireCommit(table, change.previousCommit());
+        if (replaceStrandedFiles(table)) {
+          continue;
+        }
         RowIndex index = index(table, file);
         if (!change.beginsSnapshot()) {
           checkRows(table, index);
@@ -88,12 +96,22 @@ public final class TableCommitter {
                 || lastSequence(table) != sequence)) {
           throw e;
         }
-        if (attempt == ATTEMPTS) {
+        if (attempt >= ATTEMPTS) {
           throw IcebergFailures.retry(
               "other programs commit to table %s all the time".formatted(change.table().name()));
         }
       }
     }
+  }
+
+  private boolean replaceStrandedFiles(Table table) {
+    if (!StrandedFiles.exist(table)) {
+      return false;
+    }
+    synchronized (rewriting) {
+      StrandedFiles.replace(table);
+    }
+    return true;
   }
 
   TableMoves moves(Lake lake, PendingCommit commit, Runnable requireFence) {

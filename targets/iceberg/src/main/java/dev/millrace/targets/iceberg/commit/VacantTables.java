@@ -6,11 +6,11 @@ import dev.millrace.targets.iceberg.catalog.TableErrors;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.table.CallingThread;
 import dev.millrace.targets.iceberg.table.Cleanup;
-import dev.millrace.targets.iceberg.table.RefillColumns;
+import dev.millrace.targets.iceberg.table.RetiredColumns;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import java.time.Instant;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -96,8 +96,7 @@ public final class VacantTables {
     try {
       if (table.currentSnapshot() != null) {
         Cleanup.forgetRemovedFiles(table);
-        Cleanup.expireReplaced(
-            table, Instant.ofEpochMilli(table.currentSnapshot().timestampMillis()));
+        Cleanup.expireReplaced(table, Snapshots.currentTime(table), Duration.ZERO);
       }
     } catch (RuntimeException e) {
       if (TableErrors.concernsAllTables(e)) {
@@ -118,9 +117,8 @@ public final class VacantTables {
     removeRows(lake, name, table);
     RowFormat format = new RowFormat(table);
     Transaction transaction = table.newTransaction();
-    RefillColumns.remove(
-        transaction,
-        format.columns().stream().filter(format::exists).map(RowFormat.Column::id).toList());
+    new RetiredColumns(transaction)
+        .retire(format.columns().stream().filter(format::exists).toList());
     UpdateProperties labels =
         TableLabel.handOver(transaction.updateProperties(), table, lake.pipeline())
             .set(TableLabel.NAME.key(), name);

@@ -9,10 +9,12 @@ import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.table.CallingThread;
 import dev.millrace.targets.iceberg.table.Cleanup;
 import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.Retention;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.StoredJson;
 import dev.millrace.targets.iceberg.table.TableException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -144,7 +146,8 @@ public final class ValueTable<T> {
     cachedSnapshot = written.snapshotId();
     if (written.sequenceNumber() % KEPT_SNAPSHOTS == 0) {
       try {
-        Cleanup.expire(table, written.timestampMillis(), KEPT_SNAPSHOTS);
+        Cleanup.expire(
+            table, Snapshots.currentTime(table), new Retention(Duration.ZERO, KEPT_SNAPSHOTS));
       } catch (RuntimeException e) {
         warnings.warn(
             Warning.of(

@@ -16,6 +16,8 @@ import java.util.function.Function;
 /**
  * How Iceberg tables are written and maintained.
  *
+ * @param hasKeepSnapshots whether the user has set {@code keepSnapshots}, which then overrules the
+ *     retention of a table
  * @param layouts by names and patterns of collections
  */
 public record LakeOptions(
@@ -24,6 +26,7 @@ public record LakeOptions(
     long commitBytes,
     boolean maintenance,
     Duration keepSnapshots,
+    boolean hasKeepSnapshots,
     Optional<Duration> eraseWithin,
     Path indexFolder,
     Map<String, TableLayout> layouts) {
@@ -64,7 +67,7 @@ public record LakeOptions(
   private static final Setting<Duration> KEEP_SNAPSHOTS =
       Setting.duration(
               "keep_snapshots",
-              "how long a replaced Iceberg snapshot stays readable. It must exceed your longest query.")
+              "how long a replaced Iceberg snapshot stays readable. It must exceed your longest query. If you set neither this nor `erase_within`, a [table's own retention](#retention) can lengthen the default.")
           .defaultsTo("2h, or a quarter of `erase_within` if that is less");
 
   private static final Duration USUAL_KEEP = Duration.ofHours(2);
@@ -121,6 +124,7 @@ public record LakeOptions(
             settings.get(COMMIT_SIZE),
             settings.get(MAINTENANCE),
             settings.find(KEEP_SNAPSHOTS).orElse(usualKeep),
+            settings.has(KEEP_SNAPSHOTS),
             eraseWithin,
             settings.find(INDEX_FOLDER).orElseGet(() -> defaultIndexFolder(System.getenv())),
             settings.find(LAYOUT).orElse(Map.of()));

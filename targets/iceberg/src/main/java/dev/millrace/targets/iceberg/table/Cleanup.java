@@ -9,15 +9,13 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
-import java.util.stream.StreamSupport;
 import org.apache.avro.AvroRuntimeException;
 import org.apache.avro.file.DataFileStream;
 import org.apache.avro.generic.GenericDatumReader;
 import org.apache.avro.generic.GenericRecord;
 import org.apache.iceberg.ContentFile;
-import org.apache.iceberg.ExpireSnapshots;
+import org.apache.iceberg.HasTableOperations;
 import org.apache.iceberg.ManifestContent;
 import org.apache.iceberg.ManifestFile;
 import org.apache.iceberg.ManifestFiles;
@@ -25,14 +23,17 @@ import org.apache.iceberg.ReachableFileUtil;
 import org.apache.iceberg.Snapshot;
 import org.apache.iceberg.SnapshotUpdate;
 import org.apache.iceberg.Table;
+import org.apache.iceberg.TableMetadata;
+import org.apache.iceberg.TableOperations;
 import org.apache.iceberg.TableProperties;
+import org.apache.iceberg.exceptions.CommitFailedException;
 import org.apache.iceberg.exceptions.NotFoundException;
 import org.apache.iceberg.io.CloseableIterable;
 import org.apache.iceberg.io.FileInfo;
 import org.apache.iceberg.io.SupportsBulkOperations;
 import org.apache.iceberg.io.SupportsPrefixOperations;
 import org.apache.iceberg.util.PropertyUtil;
-import org.apache.iceberg.util.SnapshotUtil;
+import org.apache.iceberg.util.Tasks;
 
 /**
  * Expires Iceberg snapshots and removes orphan files. It deletes no file that any snapshot can
@@ -59,38 +60,25 @@ public final class Cleanup {
   }
 
   /**
-   * Expires the snapshots that were replaced longer ago than this, in steps of a quarter of that
-   * time. Their own age does not count: a query may just have begun on an old snapshot.
+   * As {@link #expire}, but only once the table has a quarter more history than it needs. Each
+   * expiry reads the manifests of all snapshots, so it must not follow each commit.
    */
-  public static void expireIfDue(Table table, Instant now, Duration keep) {
-    Instant limit = now.minus(keep);
-    List<Long> newestFirst = new ArrayList<>();
-    SnapshotUtil.currentAncestors(table).forEach(it -> newestFirst.add(it.timestampMillis()));
-    List<Long> old = newestFirst.stream().filter(it -> it <= limit.toEpochMilli()).toList();
-    if (old.size() > 1
-        && old.get(old.size() - 2) <= limit.minus(keep.dividedBy(4)).toEpochMilli()) {
-      expire(table, old.getFirst(), 1);
+  public static void expireIfDue(Table table, Instant now, Retention retention) {
+    if (!Expiry.of(operations(table).current(), now, retention.plusAQuarter()).isEmpty()) {
+      expire(table, now, retention);
     }
   }
 
-  /** Expires all snapshots that were replaced by this time. Returns false if some must stay. */
-  public static boolean expireReplaced(Table table, Instant limit) {
-    Set<Long> kept = new HashSet<>();
-    for (Snapshot snapshot : SnapshotUtil.currentAncestors(table)) {
-      kept.add(snapshot.snapshotId());
-      if (snapshot.timestampMillis() <= limit.toEpochMilli()) {
-        break;
-      }
+  /**
+   * Expires all snapshots that were replaced at least this long ago, whatever retention the table
+   * has. Returns false if some must stay.
+   */
+  public static boolean expireReplaced(Table table, Instant now, Duration age) {
+    Retention retention = Retention.ofAge(age);
+    if (!Expiry.of(operations(table).current(), now, retention).isEmpty()) {
+      expire(table, now, retention);
     }
-    BooleanSupplier isDone =
-        () ->
-            StreamSupport.stream(table.snapshots().spliterator(), false)
-                .allMatch(it ->
-                    kept.contains(it.snapshotId()) || it.timestampMillis() > limit.toEpochMilli());
-    if (!isDone.getAsBoolean()) {
-      expire(table, limit.toEpochMilli() + 1, Math.max(1, kept.size()));
-    }
-    return isDone.getAsBoolean();
+    return !Expiry.keepsMoreThan(operations(table).current(), now, retention);
   }
 
   /**
@@ -120,18 +108,23 @@ public final class Cleanup {
    * Expires snapshots and deletes their unused files. The library's cleanup is not used, because
    * one Puffin file holds the deletion vectors of many data files.
    */
-  public static void expire(Table table, long olderThanMillis, int retained) {
+  public static void expire(Table table, Instant now, Retention retention) {
     if (!isAllowed(table)) {
       return;
     }
     List<Snapshot> expired = new ArrayList<>();
     table.snapshots().forEach(expired::add);
-    table
-        .expireSnapshots()
-        .expireOlderThan(olderThanMillis)
-        .retainLast(retained)
-        .cleanupLevel(ExpireSnapshots.CleanupLevel.NONE)
-        .commit();
+    Tasks.foreach(operations(table))
+        .retry(TableProperties.COMMIT_NUM_RETRIES_DEFAULT)
+        .onlyRetryOn(CommitFailedException.class)
+        .run(operations -> {
+          // Another engine may just have tagged a snapshot.
+          TableMetadata base = operations.refresh();
+          Expiry expiry = Expiry.of(base, now, retention);
+          if (!expiry.isEmpty()) {
+            operations.commit(base, expiry.applyTo(base));
+          }
+        });
     table.refresh();
     expired.removeIf(it -> table.snapshot(it.snapshotId()) != null);
     if (!expired.isEmpty()) {
@@ -139,6 +132,10 @@ public final class Cleanup {
       newFiles(table, table.snapshots(), seen);
       delete(table, newFiles(table, expired, seen));
     }
+  }
+
+  private static TableOperations operations(Table table) {
+    return ((HasTableOperations) table).operations();
   }
 
   /** Deletes old files that Millrace wrote for this table and never committed. */

@@ -65,15 +65,6 @@ public final class ColumnRewrite {
     this.document = new StoredDocument(json);
   }
 
-  /** Whether partitions or a sort order refer to a column, so that it cannot be dropped. */
-  public static boolean arrangesFiles(Table table, int columnId) {
-    return table.specs().values().stream()
-            .anyMatch(it -> !it.getFieldsBySourceId(columnId).isEmpty())
-        || table.sortOrders().values().stream()
-            .flatMap(it -> it.fields().stream())
-            .anyMatch(it -> it.sourceId() == columnId);
-  }
-
   /**
    * Changes number columns to types that can hold newly arrived numbers. Each column gets the first
    * candidate type that also holds all its existing values, and stays unchanged if there is none.
@@ -87,7 +78,7 @@ public final class ColumnRewrite {
       if (types != null
           && column.widens()
           && before.exists(column)
-          && !arrangesFiles(table, column.id())) {
+          && !Arrangement.partitionsUse(table, column.id())) {
         NumberSurvey.firstHoldingAll(
                 types.stream().<Type>map(Types::fromPrimitiveString).toList(), table, column.id())
             .ifPresent(type ->
@@ -142,8 +133,7 @@ public final class ColumnRewrite {
   private void changeSchema(List<ColumnChange> changes, List<ColumnChange> replaced) {
     UpdateSchema renames = transaction.updateSchema();
     for (ColumnChange it : changes) {
-      renames.renameColumn(
-          before.describe(it.column()).name(), replaced.contains(it) ? retiredName(it) : it.name());
+      renames.renameColumn(formerName(it), replaced.contains(it) ? retiredName(it) : it.name());
     }
     renames.commit();
 
@@ -155,12 +145,6 @@ public final class ColumnRewrite {
     }
     additions.commit();
 
-    UpdateSchema drops = transaction.updateSchema();
-    replaced.stream()
-        .filter(it -> !arrangesFiles(table, it.column().id()))
-        .forEach(it -> drops.deleteColumn(retiredName(it)));
-    drops.commit();
-
     List<RowFormat.Column> columns = new ArrayList<>(before.columns());
     for (ColumnChange it : changes) {
       columns.set(
@@ -171,11 +155,22 @@ public final class ColumnRewrite {
         .updateProperties()
         .set(TableLabel.COLUMNS.key(), StoredJson.write(new RowFormat.Columns(columns)))
         .commit();
+    new RetiredColumns(transaction)
+        .moveToSuccessors(
+            replaced.stream()
+                .map(it ->
+                    new RetiredColumns.Retired(
+                        it.column().id(), it.column().field(), formerName(it), false))
+                .toList());
+  }
+
+  private String formerName(ColumnChange change) {
+    return before.describe(change.column()).name();
   }
 
   /** The name that a replaced column gets, to free its name for the new column. */
-  private static String retiredName(ColumnChange change) {
-    return change.name() + "_replaced_" + change.column().id();
+  private String retiredName(ColumnChange change) {
+    return RetiredColumns.retiredName(formerName(change), change.column().id());
   }
 
   private DataFile rewrite(FileScanTask task, List<ColumnChange> replaced) {

@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Writes rows into data files, of which at most one is open. So the files keep the order of the
- * rows.
+ * calls of {@link #write}.
  */
 public final class DataFileSequence implements AutoCloseable {
   /** The memory for rows that are collected before they are written. */
@@ -35,13 +35,14 @@ public final class DataFileSequence implements AutoCloseable {
   private record OpenFile(
       DataWriter<Record> writer, Table table, int schemaId, int specId, PartitionKey partition) {}
 
-  /** Writes rows of different ids, one partition after the other. */
+  /** Writes rows of different ids, one partition after the other, in the table's sort order. */
   public void write(Table table, RowFormat format, List<Record> records) {
-    records.stream()
-        .collect(
-            Collectors.groupingBy(format::partitionOf, LinkedHashMap::new, Collectors.toList()))
-        .forEach((partition, group) ->
-            group.forEach(row -> write(table, format, partition, row, group)));
+    new RowOrder(table, format.schema())
+        .sorted(records).stream()
+            .collect(
+                Collectors.groupingBy(format::partitionOf, LinkedHashMap::new, Collectors.toList()))
+            .forEach((partition, group) ->
+                group.forEach(row -> write(table, format, partition, row, group)));
   }
 
   private void write(

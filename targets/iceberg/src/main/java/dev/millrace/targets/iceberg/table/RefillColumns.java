@@ -63,7 +63,8 @@ public final class RefillColumns {
         targetFormat.columns().stream()
             .filter(it -> targetFormat.exists(it) && !kept.contains(it))
             .toList();
-    remove(transaction, removed.stream().map(RowFormat.Column::id).toList());
+    RetiredColumns retired = new RetiredColumns(transaction);
+    retired.retire(removed);
 
     Map<Integer, Integer> copied = new HashMap<>();
     for (RowFormat.Column column : kept) {
@@ -90,6 +91,7 @@ public final class RefillColumns {
         .updateProperties()
         .set(TableLabel.COLUMNS.key(), StoredJson.write(new RowFormat.Columns(columns)))
         .commit();
+    retired.moveToSuccessors();
     return copied;
   }
 
@@ -159,20 +161,5 @@ public final class RefillColumns {
       name = wanted + "_" + number;
     }
     return name;
-  }
-
-  /** Frees the names of columns. Those that partitions or a sort order need get another name. */
-  public static void remove(Transaction transaction, List<Integer> ids) {
-    Table table = transaction.table();
-    UpdateSchema update = transaction.updateSchema();
-    for (int id : ids) {
-      String name = table.schema().findColumnName(id);
-      if (ColumnRewrite.arrangesFiles(table, id)) {
-        update.renameColumn(name, name + "_replaced_" + id);
-      } else {
-        update.deleteColumn(name);
-      }
-    }
-    update.commit();
   }
 }

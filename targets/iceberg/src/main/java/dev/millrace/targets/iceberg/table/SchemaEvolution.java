@@ -118,13 +118,11 @@ public final class SchemaEvolution {
         format.columns().stream()
             .filter(it -> filled.contains(format.describe(it)))
             // A column that partitions use must stay, as text.
-            .filter(it -> partitionFields(table).noneMatch(field -> field.sourceId() == it.id()))
+            .filter(it -> !Arrangement.partitionsUse(table, it.id()))
             .toList();
     if (!outdated.isEmpty()) {
       Transaction transaction = table.newTransaction();
-      UpdateSchema update = transaction.updateSchema();
-      outdated.forEach(it -> update.deleteColumn(format.describe(it).name()));
-      update.commit();
+      new RetiredColumns(transaction).retire(outdated);
       commit(transaction, format.columns().stream().filter(it -> !outdated.contains(it)).toList());
     }
   }
@@ -215,23 +213,15 @@ public final class SchemaEvolution {
       return;
     }
     Transaction transaction = table.newTransaction();
-    UpdateSchema update = transaction.updateSchema();
-    for (RowFormat.Column column : format.columns()) {
-      String name = format.describe(column).name();
-      if (kept.contains(column) || !format.exists(column)) {
-        continue;
-      }
-      if (((keepsRows || settings.tables().softDeletes())
-              && !chooser.isPrivate(collection, column.field()))
-          || partitionFields(table).anyMatch(it -> it.sourceId() == column.id())) {
-        // Keep the column: a snapshot cannot refill kept rows, and older files need their
-        // partitions.
-        update.renameColumn(name, name + "_replaced_" + column.id());
-      } else {
-        update.deleteColumn(name);
-      }
-    }
-    update.commit();
+    Map<Boolean, List<RowFormat.Column>> outdated =
+        format.columns().stream()
+            .filter(it -> format.exists(it) && !kept.contains(it))
+            .collect(Collectors.partitioningBy(it -> chooser.isPrivate(collection, it.field())));
+    RetiredColumns retired = new RetiredColumns(transaction);
+    retired.retirePrivate(outdated.getOrDefault(true, List.of()));
+    // A snapshot cannot refill kept rows, so they keep the old column.
+    retired.retire(
+        outdated.getOrDefault(false, List.of()), keepsRows || settings.tables().softDeletes());
     commit(transaction, kept);
   }
 
@@ -240,6 +230,7 @@ public final class SchemaEvolution {
         .updateProperties()
         .set(TableLabel.COLUMNS.key(), StoredJson.write(new RowFormat.Columns(columns)))
         .commit();
+    new RetiredColumns(transaction).moveToSuccessors();
     transaction.commitTransaction();
   }
 
@@ -256,11 +247,12 @@ public final class SchemaEvolution {
   }
 
   /**
-   * Makes new files follow {@code partition_by}. Without that setting, the table keeps its spec.
+   * Makes new files follow {@code partition_by}, also if another engine has set other partitions.
+   * Without that setting, the table keeps its spec.
    */
   public void partition(Table table, Namespace collection) {
     List<TableLayout.Partition> wanted = settings.lake().layout(collection).partitionBy();
-    Map<TableLayout.Partition, String> present = new HashMap<>();
+    Map<TableLayout.Partition, PartitionField> present = new HashMap<>();
     table
         .spec()
         .fields()
@@ -268,29 +260,36 @@ public final class SchemaEvolution {
             present.put(
                 new TableLayout.Partition(
                     it.transform().toString(), table.schema().findColumnName(it.sourceId())),
-                it.name()));
+                it));
     if (wanted.isEmpty() || present.keySet().equals(Set.copyOf(wanted))) {
       return;
     }
     try {
       UpdatePartitionSpec update = table.updateSpec();
-      present.forEach((partition, name) -> {
-        if (!wanted.contains(partition)) {
-          update.removeField(name);
-        }
-      });
+      List<PartitionField> removed =
+          present.entrySet().stream()
+              .filter(it -> !wanted.contains(it.getKey()))
+              .map(Map.Entry::getValue)
+              .toList();
+      removed.forEach(it -> update.removeField(it.name()));
       for (TableLayout.Partition it : wanted) {
         if (!present.containsKey(it)) {
           UnboundTerm<?> term =
               Expressions.transform(it.column(), Transforms.fromString(it.transform()));
-          // With the column's id, the name stays free for a column that replaces this one.
           int columnId = term.bind(table.schema().asStruct(), true).ref().fieldId();
-          update.addField(
-              "%s_%s_%s".formatted(it.column(), it.transform().replaceAll("\\W", ""), columnId),
-              term);
+          update.addField(Arrangement.partitionName(it.column(), it.transform(), columnId), term);
         }
       }
       update.commit();
+      removed.stream()
+          .filter(it -> !Arrangement.isOwn(it))
+          .forEach(it ->
+              Arrangement.warn(
+                  table,
+                  Phrase.of(
+                      "no longer has the partition {} that another program added, because `partition_by` overrules it",
+                      it.name()),
+                  "To keep it, add it to `partition_by` in `sink.layout`, or remove that setting and add the partition again"));
     } catch (ValidationException | IllegalArgumentException e) {
       warnings.warn(
           Warning.of(

@@ -1,6 +1,7 @@
 package dev.millrace.targets.iceberg.table;
 
 import dev.millrace.targets.iceberg.storage.Unchecked;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.Map;
@@ -19,6 +20,11 @@ public final class Snapshots {
   public static long currentId(Table table) {
     Snapshot current = table.currentSnapshot();
     return current == null ? NONE : current.snapshotId();
+  }
+
+  /** When the current snapshot was committed. The table must have one. */
+  public static Instant currentTime(Table table) {
+    return Instant.ofEpochMilli(table.currentSnapshot().timestampMillis());
   }
 
   /** The data files with their deletes, by location. */

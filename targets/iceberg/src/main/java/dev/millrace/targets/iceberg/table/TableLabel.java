@@ -28,6 +28,10 @@ public enum TableLabel {
   /** Which field each column holds; see {@link RowFormat}. */
   COLUMNS,
   /**
+   * The columns that partitions or the sort order have yet to leave; see {@link RetiredColumns}.
+   */
+  RETIRED,
+  /**
    * Set with a column that older rows lack, so that a crash cannot lose the need for a snapshot.
    */
   UNFILLED,

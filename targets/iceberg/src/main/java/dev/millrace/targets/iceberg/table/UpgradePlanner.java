@@ -100,6 +100,8 @@ public final class UpgradePlanner {
   public List<ColumnChange> changes() {
     Map<RowFormat.Column, String> names = names();
     Set<String> lacking = new Mismatches().count(table).keySet();
+    Set<String> taken = new HashSet<>(SchemaEvolution.takenNames(table));
+    taken.addAll(names.values());
     List<ColumnChange> changes = new ArrayList<>();
     for (RowFormat.Column column : columns()) {
       boolean lacksValues = lacking.contains(column.field());
@@ -116,15 +118,18 @@ public final class UpgradePlanner {
               nextSettings(column, type),
               settings.widens(collection, column.field(), type),
               column.untyped() && type == column.type());
+      Type stored =
+          type == ColumnType.NUMBER
+              ? numberType(column, lacksValues)
+              : IcebergValues.type(type, new NumberSurvey());
       String name = names.getOrDefault(column, format.describe(column).name());
-      ColumnChange change =
-          new ColumnChange(
-              column,
-              next,
-              name,
-              type == ColumnType.NUMBER
-                  ? numberType(column, lacksValues)
-                  : IcebergValues.type(type, new NumberSurvey()));
+      ColumnChange change = new ColumnChange(column, next, name, stored);
+      if (change.changesValues(table.schema()) && Arrangement.hasPartitionNamed(table, name)) {
+        // Iceberg lets only the present column share its name with a partition.
+        name = ColumnChooser.name(settings.names(), rules, column.field(), taken);
+        taken.add(name);
+        change = new ColumnChange(column, next, name, stored);
+      }
       if (names.containsKey(column)
           || !next.equals(column)
           || change.changesValues(table.schema())) {

@@ -14,6 +14,7 @@ import dev.millrace.targets.iceberg.commit.PendingCommit;
 import dev.millrace.targets.iceberg.commit.VacantTables;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
+import dev.millrace.targets.iceberg.table.DataFileJson;
 import dev.millrace.targets.iceberg.table.DataFileSequence;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.SchemaEvolution;
@@ -29,7 +30,6 @@ import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
-import org.apache.iceberg.ContentFileParser;
 import org.apache.iceberg.Table;
 import org.jspecify.annotations.Nullable;
 
@@ -271,7 +271,7 @@ final class CollectionTable {
           .warn(
               Warning.of(
                       "MR-ICEBERG-PRIVATE",
-                      "table {table} has clear values of private fields until a snapshot of {collection} completes and `keep_snapshots` has passed. Rows that a dead letter, `soft_deletes`, `operations` or `on_drop: keep` has kept have them until you delete these rows",
+                      "table {table} has clear values of private fields until a snapshot of {collection} completes and the older Iceberg snapshots have expired, after `keep_snapshots` or the table's own retention. Rows that a dead letter, `soft_deletes`, `operations` or `on_drop: keep` has kept have them until you delete these rows",
                       name,
                       collection)
                   .risk(Warning.Risk.EXPOSES));
@@ -429,9 +429,7 @@ final class CollectionTable {
     flush();
     Table table = table();
     List<String> written =
-        files.finish().stream()
-            .map(it -> ContentFileParser.toJson(it, table.specs().get(it.specId())))
-            .toList();
+        files.finish().stream().map(it -> DataFileJson.write(it, table)).toList();
     String previous = commit;
     commit = commitId;
     PendingCommit.TableChange change =

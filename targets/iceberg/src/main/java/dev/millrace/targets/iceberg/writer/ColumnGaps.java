@@ -6,7 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.table.ColumnAdvice;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.MissingValues;
-import dev.millrace.targets.iceberg.table.ColumnRewrite;
+import dev.millrace.targets.iceberg.table.Arrangement;
 import dev.millrace.targets.iceberg.table.Mismatches;
 import dev.millrace.targets.iceberg.table.NumberSurvey;
 import dev.millrace.targets.iceberg.table.RowFormat;
@@ -135,7 +135,7 @@ final class ColumnGaps {
           "If they are numbers, remove the field from `numbers` in `sink.layout`, stop the pipeline and run `millrace tables upgrade`. {}",
           retyping);
     }
-    if (!column.widens() || ColumnRewrite.arrangesFiles(table, column.id())) {
+    if (!column.widens() || Arrangement.partitionsUse(table, column.id())) {
       return Phrase.of(
           "If they are numbers, stop the pipeline and run `millrace tables upgrade`, which widens the column. {}",
           retyping);

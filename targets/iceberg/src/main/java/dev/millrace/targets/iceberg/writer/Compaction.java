@@ -5,7 +5,9 @@ import dev.millrace.targets.iceberg.storage.Unchecked;
 import dev.millrace.targets.iceberg.table.CallingThread;
 import dev.millrace.targets.iceberg.table.DeleteFiles;
 import dev.millrace.targets.iceberg.table.ParquetFiles;
+import dev.millrace.targets.iceberg.table.RowOrder;
 import dev.millrace.targets.iceberg.table.Snapshots;
+import dev.millrace.targets.iceberg.table.StrandedFiles;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import java.util.Comparator;
 import java.util.Iterator;
@@ -47,6 +49,7 @@ final class Compaction {
 
   /** Rewrites at least one group of files, if any needs it, and commits once. */
   static void run(Table table, BooleanSupplier hasTime) {
+    StrandedFiles.replace(table);
     if (mayHaveWork(table)) {
       rewriteGroups(table, groups(table).iterator(), hasTime);
     }
@@ -156,13 +159,16 @@ final class Compaction {
         ParquetFiles.newWriter(
             table, schema, group.getFirst().spec(), group.getFirst().file().partition());
     try {
-      for (FileScanTask task : group) {
-        ParquetFiles.readLive(table, task, schema, writer::write);
-        rewrite.deleteFile(task.file());
-        DeleteFiles.exclusive(task).forEach(rewrite::deleteFile);
-      }
+      new RowOrder(table, schema)
+          .copy(
+              rows -> group.forEach(task -> ParquetFiles.readLive(table, task, schema, rows)),
+              writer::write);
     } finally {
       Unchecked.close(writer);
+    }
+    for (FileScanTask task : group) {
+      rewrite.deleteFile(task.file());
+      DeleteFiles.exclusive(task).forEach(rewrite::deleteFile);
     }
     if (writer.toDataFile().recordCount() > 0) {
       rewrite.addFile(writer.toDataFile());

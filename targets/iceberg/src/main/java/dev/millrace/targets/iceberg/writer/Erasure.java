@@ -12,6 +12,7 @@ import dev.millrace.targets.iceberg.commit.WriterIndex;
 import dev.millrace.targets.iceberg.settings.LakeOptions;
 import dev.millrace.targets.iceberg.table.Cleanup;
 import dev.millrace.targets.iceberg.table.RowFormat;
+import dev.millrace.targets.iceberg.table.StrandedFiles;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -152,8 +153,11 @@ final class Erasure {
       state.pass = null;
     }
     boolean hasDocuments = table.schema().findField(RowFormat.ID) != null;
+    if (hasDocuments) {
+      StrandedFiles.replace(table);
+    }
     // Other threads and instances read the state, however short `keep_snapshots` is.
-    expire(name, table, now.minus(keepSnapshots).minus(hasDocuments ? Duration.ZERO : visitEvery));
+    expire(name, table, now, keepSnapshots.plus(hasDocuments ? Duration.ZERO : visitEvery));
     if (hasDocuments && table.currentSnapshot() != null && !now.isBefore(state.passDue)) {
       continuePass(name, table, state, hasTime);
     }
@@ -174,8 +178,8 @@ final class Erasure {
     }
   }
 
-  private void expire(String name, Table table, Instant limit) {
-    if (!Cleanup.expireReplaced(table, limit)) {
+  private void expire(String name, Table table, Instant now, Duration age) {
+    if (!Cleanup.expireReplaced(table, now, age)) {
       warn(
           "table " + name,
           "a tag, a branch or the property `gc.enabled` keeps its old snapshots. Remove that");

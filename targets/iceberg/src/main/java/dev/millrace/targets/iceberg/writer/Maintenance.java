@@ -34,6 +34,7 @@ final class Maintenance {
   private final Lake lake;
   private final WarnOnce warnings;
   private final InstantSource clock;
+  private final RetentionChoice retention;
 
   /** The last visits, by table id. */
   private final Map<String, Visit> visits = new HashMap<>();
@@ -54,6 +55,7 @@ final class Maintenance {
     this.lake = lake;
     this.warnings = warnings;
     this.clock = clock;
+    this.retention = new RetentionChoice(options, warnings);
   }
 
   /**
@@ -113,7 +115,9 @@ final class Maintenance {
     String compacted =
         succeeded && clock.instant().isBefore(end) ? TableLabel.COMMIT.of(loaded) : "";
     if (options.maintenance()) {
-      attempt(loaded, () -> Cleanup.expireIfDue(loaded, now, options.keepSnapshots()));
+      if (Cleanup.isAllowed(loaded)) {
+        attempt(loaded, () -> Cleanup.expireIfDue(loaded, now, retention.of(loaded)));
+      }
       if (now.isAfter(orphansDue) && table.files().isEmpty()) {
         orphansDue = now.plus(ORPHANS_EVERY);
         attempt(loaded, () -> Cleanup.removeOrphans(loaded, now));
