@@ -21,6 +21,8 @@ public record MissingField(String path, Cause cause) {
     KEPT_MAPPING(".\\="),
     /** The search index cannot map the field at all. */
     UNMAPPED(".\\-"),
+    /** The values cannot be converted to the type that a user has given their column. */
+    NOT_CONVERTIBLE(".\\:"),
     /** The values have their column's type, as NaN does, so another type does not help. */
     RIGHT_TYPE(".\\!");
 

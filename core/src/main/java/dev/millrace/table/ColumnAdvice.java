@@ -41,6 +41,10 @@ public final class ColumnAdvice {
               RETYPE,
               argument(namespace, field));
       case UNKNOWN_TYPE -> Phrase.of("`millrace verify` shows whether another type would help");
+      case NOT_CONVERTIBLE ->
+          Phrase.of(
+              "Millrace cannot convert these values to the type that you gave the column. Correct the documents. Or change the column's type, and run `millrace snapshot {collection}`",
+              collection);
       case RIGHT_TYPE ->
           Phrase.of(
               "The type is right, but the database cannot store some values in the column, such as NaN, very distant dates, text with a NUL character, or those of too wide a row. Read them from the row's whole document");

@@ -1,10 +1,12 @@
 package dev.millrace.table;
 
+import dev.millrace.internal.Internal;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonMode;
 import dev.millrace.settings.IgnoredSetting;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
+import dev.millrace.table.internal.TypeNames;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -111,7 +113,13 @@ public record ColumnOptions(
    * set.
    */
   public static ColumnOptions in(Settings settings) {
-    ColumnOptions options = read(settings, true);
+    return in(settings, TypeNames.MILLRACE_ONLY);
+  }
+
+  /** As {@link #in(Settings)}, for a target whose {@code types} accepts further names. */
+  @Internal
+  public static ColumnOptions in(Settings settings, TypeNames typeNames) {
+    ColumnOptions options = read(settings, true, typeNames);
     if (settings.get(DOCUMENT) == Content.WHOLE) {
       return options;
     }
@@ -131,7 +139,7 @@ public record ColumnOptions(
 
   /** As {@link #in}, but it does not offer child tables and history, and reports them as errors. */
   public static ColumnOptions withoutRelatedTables(Settings settings) {
-    ColumnOptions options = read(settings, false);
+    ColumnOptions options = read(settings, false, TypeNames.MILLRACE_ONLY);
     if (settings.hasUnoffered(DOCUMENT.key())) {
       settings.fault(
           DOCUMENT.key(),
@@ -147,7 +155,8 @@ public record ColumnOptions(
     return options;
   }
 
-  private static ColumnOptions read(Settings settings, boolean offersRelatedTables) {
+  private static ColumnOptions read(
+      Settings settings, boolean offersRelatedTables, TypeNames typeNames) {
     if (settings.find(COLUMNS).equals(Optional.of(Choice.NONE))) {
       IgnoredSetting why =
           IgnoredSetting.because(
@@ -158,6 +167,6 @@ public record ColumnOptions(
     return new ColumnOptions(
         settings.find(COLUMNS),
         !settings.has(TableOptions.JSON),
-        ColumnRules.in(settings, offersRelatedTables));
+        ColumnRules.in(settings, offersRelatedTables, typeNames));
   }
 }

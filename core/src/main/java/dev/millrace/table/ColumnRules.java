@@ -6,6 +6,7 @@ import dev.millrace.model.Namespace;
 import dev.millrace.settings.Setting;
 import dev.millrace.settings.Settings;
 import dev.millrace.settings.Values;
+import dev.millrace.table.internal.TypeNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -121,7 +122,7 @@ public record ColumnRules(
   }
 
   /** Reads {@link #SETTINGS}. */
-  static ColumnRules in(Settings settings, boolean offersRelatedTables) {
+  static ColumnRules in(Settings settings, boolean offersRelatedTables, TypeNames typeNames) {
     FieldRules all =
         new FieldRules(
             settings.get(FLATTEN),
@@ -138,23 +139,38 @@ public record ColumnRules(
         all,
         settings
             .find(offersRelatedTables ? COLLECTIONS : COLUMNS_OF_COLLECTIONS)
-            .map(section -> named(section, all, offersRelatedTables))
+            .map(section -> named(section, all, offersRelatedTables, typeNames))
             .orElse(Map.of()));
   }
 
   private static Map<String, FieldRules> named(
-      Settings section, FieldRules usual, boolean offersRelatedTables) {
+      Settings section, FieldRules usual, boolean offersRelatedTables, TypeNames typeNames) {
     Map<String, FieldRules> named = new HashMap<>();
     for (String name : section.keys()) {
       Settings one = section.section(name);
-      named.put(name, readCollectionRules(one, usual, offersRelatedTables));
+      named.put(name, readCollectionRules(one, usual, offersRelatedTables, typeNames));
       one.finish();
     }
     return named;
   }
 
   private static FieldRules readCollectionRules(
-      Settings section, FieldRules usual, boolean offersRelatedTables) {
+      Settings section, FieldRules usual, boolean offersRelatedTables, TypeNames typeNames) {
+    Map<String, ColumnType> types = new HashMap<>();
+    Map<String, String> sqlTypes = new HashMap<>();
+    byPath(
+            section,
+            "types",
+            text ->
+                Optional.of(text)
+                    .filter(it -> ColumnType.named(it).isPresent() || typeNames.isSqlType(it)),
+            ColumnType.EXPECTED + typeNames.furtherNames())
+        .forEach((path, name) -> {
+          types.put(path, ColumnType.named(name).orElse(ColumnType.JSON));
+          if (ColumnType.named(name).isEmpty()) {
+            sqlTypes.put(path, name);
+          }
+        });
     return new FieldRules(
         section.find(FLATTEN).orElse(usual.flatten()),
         section.find(SNAKE_CASE).orElse(usual.snakeCase()),
@@ -165,14 +181,15 @@ public record ColumnRules(
             "rename",
             text -> Optional.of(text).filter(it -> !it.isBlank()),
             "a column's name"),
-        byPath(section, "types", ColumnType::named, ColumnType.EXPECTED),
+        types,
         paths(section, "key"),
         offersRelatedTables || section.hasUnoffered("child_tables")
             ? childTables(section)
             : List.of(),
         (offersRelatedTables || section.hasUnoffered("history"))
             && section.value("history", Values::truth, Values.TRUTH).orElse(false),
-        section.find(MAX_COLUMNS).orElse(usual.maxColumns()));
+        section.find(MAX_COLUMNS).orElse(usual.maxColumns()),
+        sqlTypes);
   }
 
   private static List<String> paths(Settings section, String key) {

@@ -27,6 +27,8 @@ import java.util.regex.Pattern;
  * @param history whether each state of a document has a row in another table
  * @param maxColumns the limit of fields with columns; further fields are stored only in the
  *     document
+ * @param sqlTypes the configured types that only the database knows, such as {@code vector(384)},
+ *     by path. In {@code types} these paths have JSON, so that their values arrive whole
  */
 @Unlisted
 public record FieldRules(
@@ -39,7 +41,8 @@ public record FieldRules(
     List<String> key,
     List<String> childTables,
     boolean history,
-    int maxColumns) {
+    int maxColumns,
+    Map<String, String> sqlTypes) {
   static final int USUAL_MAX_COLUMNS = 300;
 
   /** The defaults: each top-level field gets a column of the same name. */
@@ -87,7 +90,34 @@ public record FieldRules(
         USUAL_MAX_COLUMNS);
   }
 
+  /** Creates rules without types that only the database knows. */
+  public FieldRules(
+      int flatten,
+      boolean snakeCase,
+      List<String> include,
+      List<String> exclude,
+      Map<String, String> names,
+      Map<String, ColumnType> types,
+      List<String> key,
+      List<String> childTables,
+      boolean history,
+      int maxColumns) {
+    this(
+        flatten,
+        snakeCase,
+        include,
+        exclude,
+        names,
+        types,
+        key,
+        childTables,
+        history,
+        maxColumns,
+        Map.of());
+  }
+
   public FieldRules {
+    sqlTypes = Map.copyOf(sqlTypes);
     include = List.copyOf(include);
     exclude = List.copyOf(exclude);
     names = Map.copyOf(names);
@@ -100,8 +130,20 @@ public record FieldRules(
   public FieldRules withTypes(Map<String, ColumnType> further) {
     Map<String, ColumnType> all = new HashMap<>(types);
     all.putAll(further);
+    Map<String, String> remaining = new HashMap<>(sqlTypes);
+    remaining.keySet().removeAll(further.keySet());
     return new FieldRules(
-        flatten, snakeCase, include, exclude, names, all, key, childTables, history, maxColumns);
+        flatten,
+        snakeCase,
+        include,
+        exclude,
+        names,
+        all,
+        key,
+        childTables,
+        history,
+        maxColumns,
+        remaining);
   }
 
   /** Whether the collection has child tables or a history table. */

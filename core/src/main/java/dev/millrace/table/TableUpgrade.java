@@ -48,6 +48,16 @@ public interface TableUpgrade extends AutoCloseable {
    */
   default void sampleWith(Function<Namespace, List<RawValue>> samples) {}
 
+  /**
+   * Makes the upgrade move fields into the unused columns that users have declared for them.
+   *
+   * @param columns each as {@code TABLE.COLUMN}
+   * @return false if the target has no such columns
+   */
+  default boolean join(List<String> columns) {
+    return false;
+  }
+
   /** Returns the tables that still differ from the configuration. */
   List<Part> left();
 

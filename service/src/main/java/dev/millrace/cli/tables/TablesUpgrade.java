@@ -70,6 +70,13 @@ final class TablesUpgrade implements Callable<Integer> {
           "Give the column of COLLECTION.FIELD the type that all its values have in MongoDB, or with COLLECTION.FIELD=TYPE another type that holds them all. Reads the whole collection. Can be repeated. Default: only `types` changes columns.")
   private List<String> retyped = new ArrayList<>();
 
+  @Option(
+      names = "--join",
+      paramLabel = "COLUMN",
+      description =
+          "Write a field to the unused TABLE.COLUMN that you declared for it, and DROP the column that Millrace added beside it, such as amount_. The next start fills your column with a new snapshot. Can be repeated. Default: each field keeps its column.")
+  private List<String> joined = new ArrayList<>();
+
   TablesUpgrade(Console console) {
     this.console = console;
   }
@@ -93,6 +100,11 @@ final class TablesUpgrade implements Callable<Integer> {
                         + (pipeline.target() instanceof RebuildableTarget
                             ? ". To change a mapping, run `millrace rebuild NAME`"
                             : "")))) {
+      if (!joined.isEmpty() && !upgrade.join(joined)) {
+        throw CommandFailure.usage(
+            "--join does not apply, because the target of pipeline %s has no columns that users declare"
+                .formatted(pipeline.name()));
+      }
       List<Part> parts = upgrade.left();
       List<String> skipped = upgrade.skippedTables();
       skipped.forEach(this::explainSkipped);

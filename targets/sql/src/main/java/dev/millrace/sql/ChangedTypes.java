@@ -16,10 +16,10 @@ import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.table.ChildTables;
 import dev.millrace.sql.table.ColumnWarnings;
+import dev.millrace.sql.table.ConfiguredTypes;
 import dev.millrace.sql.table.DocumentRewrite;
 import dev.millrace.sql.table.TableRows;
 import dev.millrace.table.ColumnRules;
-import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableUpgrade.Part;
 import dev.millrace.writer.columns.FieldColumn;
@@ -33,8 +33,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Changes existing columns to the configured types. Only a new snapshot can fill them again,
- * because the plain JSON in the column {@code document} does not distinguish a date from text.
+ * Changes existing columns to the configured types, and applies {@link ColumnJoins}. Only a new
+ * snapshot can fill them again, because the plain JSON in the column {@code document} does not
+ * distinguish a date from text.
  *
  * <p>Every method works inside the open transaction.
  */
@@ -43,8 +44,10 @@ final class ChangedTypes {
   private final Connection connection;
   private final ColumnRules rules;
   private final ColumnCatalog catalog;
+  private final ColumnJoins joins;
 
-  ChangedTypes(Dialect dialect, Connection connection, ColumnRules rules) {
+  ChangedTypes(Dialect dialect, Connection connection, ColumnRules rules, ColumnJoins joins) {
+    this.joins = joins;
     this.dialect = dialect;
     this.connection = connection;
     this.rules = rules;
@@ -54,9 +57,10 @@ final class ChangedTypes {
   /**
    * A table with columns whose types differ from the configuration.
    *
-   * @param columns the present columns, each with its new type
+   * @param columns the present columns, each with what it becomes. One that becomes a column of
+   *     another name is joined with that
    */
-  private record Changed(String table, Map<FieldColumn, ColumnType> columns) {}
+  private record Changed(String table, Map<FieldColumn, FieldColumn> columns) {}
 
   /** Finds the columns that must change in a collection's table and its child tables. */
   private List<Changed> changed(Namespace namespace, String table) throws SQLException {
@@ -76,15 +80,12 @@ final class ChangedTypes {
   private void add(List<Changed> all, Namespace namespace, String table, String prefix)
       throws SQLException {
     FieldRules its = rules.of(namespace);
-    Map<FieldColumn, ColumnType> columns = new LinkedHashMap<>();
-    for (FieldColumn column :
-        dialect.metadata().exists(connection, table)
-            ? catalog.present(table)
-            : List.<FieldColumn>of()) {
-      ColumnType type = its.type(prefix + column.field(), column.type());
-      if (type != column.type()) {
-        columns.put(column, type);
-      }
+    List<FieldColumn> present =
+        dialect.metadata().exists(connection, table) ? catalog.present(table) : List.of();
+    Map<FieldColumn, FieldColumn> columns =
+        new ConfiguredTypes(dialect, connection).differing(present, its, prefix);
+    if (prefix.isEmpty()) {
+      columns.putAll(joins.in(table, present, its));
     }
     if (!columns.isEmpty()) {
       all.add(new Changed(table, columns));
@@ -144,7 +145,19 @@ final class ChangedTypes {
   }
 
   private List<String> statements(Changed changed) throws SQLException {
-    return dialect.ddl().changeColumnTypesSql(connection, changed.table(), changed.columns());
+    List<String> statements = new ArrayList<>();
+    Map<FieldColumn, FieldColumn> retyped = new LinkedHashMap<>();
+    for (Map.Entry<FieldColumn, FieldColumn> each : changed.columns().entrySet()) {
+      if (each.getKey().name().equals(each.getValue().name())) {
+        retyped.put(each.getKey(), each.getValue());
+      } else {
+        statements.add(joins.dropSql(changed.table(), each.getKey()));
+      }
+    }
+    if (!retyped.isEmpty()) {
+      statements.addAll(dialect.ddl().changeColumnTypesSql(connection, changed.table(), retyped));
+    }
+    return statements;
   }
 
   private void change(Changed changed) throws SQLException {
@@ -179,8 +192,8 @@ final class ChangedTypes {
                   attached.isEmpty() ? "" : ". The table has: " + String.join(", ", attached)),
           e);
     }
-    for (Map.Entry<FieldColumn, ColumnType> entry : changed.columns().entrySet()) {
-      catalog.retype(changed.table(), entry.getKey().field(), entry.getValue());
+    for (FieldColumn next : changed.columns().values()) {
+      catalog.replace(changed.table(), next);
     }
   }
 

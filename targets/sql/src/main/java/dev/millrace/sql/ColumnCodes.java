@@ -31,7 +31,7 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "TABLE",
                     Reaction.STOPS,
-                    "The only collection needs a table whose name another program's table has, without the columns `id` (unique) and `document`. Millrace has not changed it. Or Millrace lost its records, and a column has values that fit no field.",
+                    "The only collection needs a table whose name another program's table has, without the columns `id` (unique) and `document`. Or its `id` or `version` is not text. Millrace has not changed it. Or Millrace lost its records, and a column has values that fit no field.",
                     "For a column, follow the message. Otherwise rename that table, or choose other names with `sink.table`. Then run `millrace restart`."),
                 new Code(
                     prefix + "OVER",
@@ -61,13 +61,23 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "MISMATCH",
                     Reaction.CONTINUES,
-                    "Values have another type than their column, for example the hashes of a number that became private; or the row has no room for them. The column is NULL, or has numbers as text. `document` has the values.",
-                    "If the field has a new type, stop the pipeline and run `millrace tables upgrade --retype COLLECTION.FIELD`."),
+                    "Values have another type than their column, for example the hashes of a number that became private. Or they cannot be converted to a type that you chose, or the row has no room for them. The column is NULL, or has numbers as text. `document` has the values.",
+                    "If the field has a new type, stop the pipeline and run `millrace tables upgrade --retype COLLECTION.FIELD`. For a type that you chose, correct the documents or the type."),
                 new Code(
                     prefix + "COLUMN-STALE",
                     Reaction.CONTINUES,
                     "A column or table does not follow the documents, because the settings or the table changed, or the tables `millrace_…` were lost.",
                     "Undo the change, or drop what no query needs. After a change of `types`, run `millrace tables upgrade`."),
+                new Code(
+                    prefix + "COLUMN-UNUSED",
+                    Reaction.CONTINUES,
+                    "A column that you declared gets no values. Either its field is in another column, such as `amount_` beside `amount`, or `check` found no field for a column that needs a value.",
+                    "To move the field, stop the pipeline and run `millrace tables upgrade --join TABLE.COLUMN`. To give a column a field of another name, set `rename` or `snake_case`."),
+                new Code(
+                    prefix + "TABLE-REPLACED",
+                    Reaction.CONTINUES,
+                    "You created an empty table with no other columns than Millrace needs, and with nothing attached. Millrace replaces it by its own table.",
+                    "Nothing. To keep your table, give `id` and `version` a text type, and declare at least one column for a field."),
                 new Code(
                     prefix + "COLUMN-UNFILLED",
                     Reaction.CONTINUES,

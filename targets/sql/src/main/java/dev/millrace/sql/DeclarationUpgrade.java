@@ -59,8 +59,9 @@ record DeclarationUpgrade(Dialect dialect, Connection connection, Map<Namespace,
     List.of(TableShape.CHANGED_AT, "deleted_at", "valid_from", "valid_to")
         .forEach(own -> columns.put(own, ColumnType.TIMESTAMP));
     new ColumnCatalog(dialect, connection)
-        .of(table)
-        .forEach(it -> columns.put(it.name(), it.type()));
+        .of(table).stream()
+            .filter(it -> !it.isDeclared())
+            .forEach(it -> columns.put(it.name(), it.type()));
     return dialect.ddl().upgradeDeclarationsSql(connection, table, columns);
   }
 }

@@ -86,7 +86,9 @@ final class EmptyTables {
     places.add(dialect.dml().hasElementsSql("document", FieldRules.steps(child.path())));
     if (config.columns().storesRest() && dialect.metadata().exists(connection, child.table())) {
       for (FieldColumn column : new ColumnCatalog(dialect, connection).present(child.table())) {
-        if (column.type() == ColumnType.JSON && child.path().startsWith(column.field() + ".")) {
+        if (column.type() == ColumnType.JSON
+            && !column.isUsers()
+            && child.path().startsWith(column.field() + ".")) {
           List<String> inside =
               FieldRules.steps(child.path().substring(column.field().length() + 1));
           places.add(dialect.dml().hasElementsSql(dialect.quotedColumn(column.name()), inside));

@@ -156,6 +156,7 @@ final class RestUpgrade {
             : entries.stream()
                 .anyMatch(it ->
                     !it.isMissing()
+                        && !it.column().isDeclared()
                         && !dialect
                             .columnValues()
                             .isDeclaredAs(it.column().type(), types.get(it.column().name())));

@@ -27,6 +27,7 @@ import dev.millrace.sql.state.StateTable;
 import dev.millrace.sql.state.SuspendedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.table.ColumnWarnings;
+import dev.millrace.sql.table.DeclaredTables;
 import dev.millrace.sql.table.TableRows;
 import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.CellReader;
@@ -102,6 +103,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   /** The last id that was read from each table. */
   private final Map<String, String> lastIds = new HashMap<>();
 
+  private List<String> joined = List.of();
   private Predicate<Namespace> isReplicated = any -> true;
   private BiPredicate<Namespace, CopyState.Edits> getsSnapshots = (any, edits) -> true;
 
@@ -132,6 +134,24 @@ public final class SqlTableUpgrade implements TableUpgrade {
   @Override
   public void limitSnapshotsTo(BiPredicate<Namespace, CopyState.Edits> collections) {
     getsSnapshots = collections;
+  }
+
+  @Override
+  public boolean join(List<String> columns) {
+    joined = List.copyOf(columns);
+    return database.read(
+        "reading tables in",
+        connection -> {
+          TableNames tables = new TableNames(dialect(), connection, config.name());
+          boolean isTyped = tables.exists() && changesOnlyTypes(state.layout(connection));
+          joins(connection)
+              .requireKnown(isTyped ? own(connection, tables) : Map.of(), config.columns().rules());
+          return true;
+        });
+  }
+
+  private ColumnJoins joins(Connection connection) {
+    return new ColumnJoins(new DeclaredTables(dialect(), connection, pipeline), joined);
   }
 
   @Override
@@ -263,7 +283,7 @@ public final class SqlTableUpgrade implements TableUpgrade {
   }
 
   private ChangedTypes changedTypes(Connection connection) {
-    return new ChangedTypes(dialect(), connection, config.columns().rules());
+    return new ChangedTypes(dialect(), connection, config.columns().rules(), joins(connection));
   }
 
   private Part part(Connection connection, Namespace namespace, String table) throws SQLException {
@@ -283,7 +303,8 @@ public final class SqlTableUpgrade implements TableUpgrade {
             new TableNames(dialect(), connection, config.name()),
             new ColumnWarnings(database, (collection, reason) -> {}),
             new PostponedChanges(dialect(), connection, pipeline),
-            new SkippedWrites(connection, database.dialect()));
+            new SkippedWrites(connection, database.dialect()),
+            pipeline);
     return new Part(
         namespace,
         table,

@@ -9,6 +9,7 @@ import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.TrialDatabase;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.table.DeclaredTables;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.TableOptions;
 import dev.millrace.targets.Trial;
@@ -56,13 +57,9 @@ public final class SqlTrial {
           Map<String, List<FieldColumn>> before = columns(within);
           try (SqlSink sink = new SqlSink(within, config.with(samples), key, trial.pipeline())) {
             use.accept(sink);
-            columns(within)
-                .forEach((table, columns) -> {
-                  columns.removeAll(before.getOrDefault(table, List.of()));
-                  report(table, columns);
-                });
             Set<Namespace> collections =
                 trial.documents().stream().map(Change.Read::namespace).collect(Collectors.toSet());
+            report(within, before, collections);
             // Reading the foreign keys again also warns of those between tables that a user has
             // prepared.
             sink.parents(collections);
@@ -95,14 +92,29 @@ public final class SqlTrial {
         connection -> new ColumnCatalog(database.dialect(), connection).all());
   }
 
-  private void report(String table, List<FieldColumn> added) {
-    if (!added.isEmpty()) {
-      String columns =
-          added.stream()
-              .map(it -> "%s (%s)".formatted(it.name(), it.type().word()))
-              .collect(Collectors.joining(", "));
-      findings.add(Finding.ok("table %s will get columns: %s".formatted(table, columns)));
-    }
+  private void report(
+      Database database, Map<String, List<FieldColumn>> before, Set<Namespace> collections) {
+    Map<String, List<FieldColumn>> added = columns(database);
+    added.forEach((table, columns) -> columns.removeAll(before.getOrDefault(table, List.of())));
+    added.values().removeIf(List::isEmpty);
+    database.read(
+        "reading the columns of tables in",
+        connection -> {
+          Map<Namespace, String> tables =
+              new TableNames(database.dialect(), connection, config.name()).knownIfAny();
+          tables.keySet().retainAll(collections);
+          DeclaredTables users =
+              new DeclaredTables(database.dialect(), connection, trial.pipeline());
+          if (users.layout().hasColumns()) {
+            tables.values().forEach(it -> added.putIfAbsent(it, List.of()));
+          }
+          for (Map.Entry<String, List<FieldColumn>> each : added.entrySet()) {
+            findings.addAll(
+                new ColumnFindings(users)
+                    .of(each.getKey(), tables.containsValue(each.getKey()), each.getValue()));
+          }
+          return true;
+        });
   }
 
   /** The columns that tables would get, and the problems of columns and policies. */

@@ -35,6 +35,7 @@ import dev.millrace.writer.columns.StoredRules;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -274,14 +275,15 @@ final class Takeover {
     Optional<ColumnRules> before =
         new ColumnSettings(database.dialect(), state.pipeline())
             .replace(connection, config.columns().rules());
-    Set<String> withMissingColumns =
-        new ColumnCatalog(database.dialect(), connection).tablesWithMissingColumns();
+    Set<String> doubtful =
+        new HashSet<>(new ColumnCatalog(database.dialect(), connection).tablesWithMissingColumns());
+    doubtful.addAll(tables.settings().tablesWithSubstitutes());
     // Check all tables if the settings have changed, and always with `document: rest`. That
     // setting stores a value only in its column, so the values are lost if a user has dropped a
     // column while the pipeline was stopped.
     boolean reviewsAll = before.isPresent() || config.columns().storesRest();
     if (inTarget.isEmpty()
-        || (!reviewsAll && withMissingColumns.isEmpty() && !tables.settings().hasRelatedTables())) {
+        || (!reviewsAll && doubtful.isEmpty() && !tables.settings().hasRelatedTables())) {
       return;
     }
     Map<Namespace, String> ownTables = tables.parts().names().ofPipeline(inTarget.get());
@@ -305,7 +307,7 @@ final class Takeover {
     // user may have added a dropped column again, and that column lacks its values.
     Map<Namespace, String> toReview = new HashMap<>(ownTables);
     if (!reviewsAll) {
-      toReview.values().retainAll(withMissingColumns);
+      toReview.values().retainAll(doubtful);
     }
     tables.settings().settingsChanged(before.orElse(config.columns().rules()), toReview);
     tables.settings().createRelatedTables(ownTables);

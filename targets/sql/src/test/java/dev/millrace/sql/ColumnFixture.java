@@ -57,7 +57,7 @@ public abstract class ColumnFixture {
   }
 
   @AfterEach
-  void close() {
+  protected final void close() {
     if (sink != null) {
       sink.close();
     }
@@ -101,14 +101,39 @@ public abstract class ColumnFixture {
     open(options);
   }
 
-  protected final void upgradeAll(TableOptions options) {
+  /**
+   * @param joined the arguments of {@code --join}
+   */
+  protected final void upgradeAll(TableOptions options, String... joined) {
     try (TableUpgrade upgrade = place().upgrade(options, "orders")) {
+      if (joined.length > 0) {
+        assertThat(upgrade.join(List.of(joined))).isTrue();
+      }
       for (TableUpgrade.Part part : upgrade.left()) {
         while (upgrade.step(TERM, part) > 0) {
           // Until there are no more.
         }
       }
       upgrade.complete(TERM);
+    }
+  }
+
+  /**
+   * Creates the table of the orders as a user does, with these columns besides the required ones.
+   */
+  protected final void declare(String columns) {
+    execute(
+        "CREATE TABLE orders (id TEXT PRIMARY KEY, document %s, version TEXT, %s)"
+            .formatted(place().documentType(), columns));
+  }
+
+  /** As {@code verify} finds, the rows equal these orders, whose ids are numbers. */
+  protected final void assertAllSame(TableOptions options, String... orders) {
+    try (TableView view = place().view(options, "orders")) {
+      for (String json : orders) {
+        BsonDocument document = BsonDocument.parse(json);
+        assertSame(view, Integer.toString(document.getInt32("_id").getValue()), document);
+      }
     }
   }
 

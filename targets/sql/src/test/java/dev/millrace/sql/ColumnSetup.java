@@ -13,6 +13,7 @@ import dev.millrace.table.TableOptions;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -27,9 +28,16 @@ public final class ColumnSetup {
   public static TableOptions settings(String json) {
     Document given = Document.parse(json);
     Map<String, ColumnType> types = new HashMap<>();
+    Map<String, String> sqlTypes = new HashMap<>();
     given
         .get("types", new Document())
-        .forEach((path, type) -> types.put(path, ColumnType.of((String) type)));
+        .forEach((path, type) -> {
+          Optional<ColumnType> own = ColumnType.named((String) type);
+          types.put(path, own.orElse(ColumnType.JSON));
+          if (own.isEmpty()) {
+            sqlTypes.put(path, (String) type);
+          }
+        });
     Map<String, String> names = new HashMap<>();
     given.get("rename", new Document()).forEach((path, name) -> names.put(path, (String) name));
     Function<String, List<String>> paths = key -> given.getList(key, String.class, List.of());
@@ -44,7 +52,8 @@ public final class ColumnSetup {
             List.of(),
             paths.apply("child_tables"),
             given.getBoolean("history", false),
-            given.getInteger("max_columns", 300));
+            given.getInteger("max_columns", 300),
+            sqlTypes);
     ColumnOptions columns = ColumnOptions.USUAL.with(new ColumnRules(rules, Map.of()));
     return new TableOptions(
             JsonMode.RELAXED,

@@ -211,7 +211,7 @@ public abstract class FieldColumnCases extends ColumnFixture {
             .formatted(place().documentType()));
     open(ColumnOptions.USUAL);
     deliver(order("{_id: 'a', total: 6, note: 'x'}"));
-    assertThat(lines("SELECT total, note FROM orders")).containsExactly("6|null");
+    assertThat(lines("SELECT total, note FROM orders")).containsExactly("6|x");
     assertSame("a", BsonDocument.parse("{_id: 'a', total: 6, note: 'x'}"));
   }
 

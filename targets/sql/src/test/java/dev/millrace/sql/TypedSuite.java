@@ -132,6 +132,14 @@ public abstract class TypedSuite {
   }
 
   @Nested
+  class DeclaredColumns extends DeclaredColumnCases {
+    @Override
+    protected FreshDatabase place() {
+      return TypedSuite.this.place();
+    }
+  }
+
+  @Nested
   class Names extends NameCases {
     @Override
     protected FreshDatabase place() {

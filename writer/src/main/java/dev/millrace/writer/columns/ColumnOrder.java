@@ -2,6 +2,7 @@ package dev.millrace.writer.columns;
 
 import dev.millrace.internal.Unlisted;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -54,17 +55,23 @@ public record ColumnOrder(Kind kind, List<String> original, List<String> appende
     if (!before.containsAll(List.of("id", "document", TableShape.CHANGED_AT))) {
       return Optional.empty();
     }
-    // A table that had columns for fields from the start has the order: id, the fields, document,
-    // changed_at, _mismatches, version.
-    boolean wasCreatedWithFieldColumns =
-        startsWith(before, "id")
-            && before.indexOf("document") == mismatchesIndex - 2
-            && startsWith(after, "version");
     return Optional.of(
         new ColumnOrder(
             Kind.COLLECTION,
-            wasCreatedWithFieldColumns ? before.subList(1, mismatchesIndex - 2) : List.of(),
+            isMillraces(names) ? before.subList(1, mismatchesIndex - 2) : List.of(),
             after.stream().filter(it -> !it.equals("version")).toList()));
+  }
+
+  /**
+   * Whether these are the columns of a collection's table as Millrace creates it for fields: id,
+   * the fields, document, changed_at, _mismatches, version, and any that were added later.
+   */
+  public static boolean isMillraces(Collection<String> columns) {
+    List<String> names = columns.stream().filter(it -> !it.equals("deleted_at")).toList();
+    return startsWith(names, "id")
+        && Collections.indexOfSubList(
+                names, List.of("document", TableShape.CHANGED_AT, TableShape.MISMATCHES, "version"))
+            > 0;
   }
 
   private static boolean startsWith(List<String> names, String... first) {

@@ -151,7 +151,7 @@ public final class ColumnPlanner {
     for (FieldColumn column : table.untyped()) {
       Optional<FieldColumn> typed = source.column(column.field()).filter(it -> !it.isUntyped());
       if (typed.isPresent() || source.hasColumnsInside(column.field())) {
-        types.put(column, typed.map(FieldColumn::type));
+        types.put(column, typed.map(FieldColumn::valueType));
       }
     }
     return types;
@@ -337,7 +337,7 @@ public final class ColumnPlanner {
         continue;
       }
       if (field.equals(FieldRules.ID_AS_TEXT) || room-- > 0) {
-        fields.put(field, column.type());
+        fields.put(field, column.valueType());
       } else {
         warnOfTooManyFields(table);
       }

@@ -36,7 +36,7 @@ public final class FieldPaths {
   /**
    * Returns the paths of all enclosing objects: {@code a.b} and then {@code a} for {@code a.b.c}.
    */
-  static List<String> parents(String path) {
+  public static List<String> parents(String path) {
     List<String> parents = new ArrayList<>();
     for (String each = parent(path); each != null; each = parent(each)) {
       parents.add(each);

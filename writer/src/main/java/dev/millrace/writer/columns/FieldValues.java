@@ -1,5 +1,6 @@
 package dev.millrace.writer.columns;
 
+import dev.millrace.internal.MissingField.Cause;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.json.JsonBuffer;
 import dev.millrace.table.Cell;
@@ -9,6 +10,7 @@ import dev.millrace.table.MissingValues;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.table.internal.FlattenedObject;
 import dev.millrace.table.internal.NullValue;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -42,6 +44,9 @@ public final class FieldValues {
 
   private final boolean firstColumnTakesAllIds;
 
+  /** The column values of a document without fields. */
+  private final @Nullable Object[] defaults;
+
   private final Map<String, Integer> indexes = new HashMap<>();
   private final FieldLookupCache indexCache =
       new FieldLookupCache(field -> indexes.getOrDefault(field, NO_COLUMN));
@@ -64,8 +69,12 @@ public final class FieldValues {
     this.columns =
         waiting.isEmpty() ? present : Stream.concat(present.stream(), waiting.stream()).toList();
     this.firstColumnTakesAllIds = TextIds.belongInFirstColumn(columns);
+    this.defaults = new Object[columns.size()];
     for (int i = 0; i < columns.size(); i++) {
       indexes.put(columns.get(i).field(), i);
+      UserType type = columns.get(i).userType();
+      UserType.Default given = type == null ? null : type.constantDefault();
+      defaults[i] = given == null ? null : given.value();
     }
   }
 
@@ -93,26 +102,25 @@ public final class FieldValues {
    *
    * @param stored the results of {@link ColumnStorage#stored}, in column order
    * @param mismatches the fields whose values did not fit, as a JSON array; null if all fit
-   * @param ofRightType the fields in {@code mismatches} whose values have the right type for the
-   *     column, but still cannot be stored, for example because they are out of range
+   * @param causes why the fields in {@code mismatches} did not fit. A field without an entry has a
+   *     value of another type than its column
    */
   @SuppressWarnings("ArrayRecordComponent") // never compared
   public record Fitted(
-      @Nullable Object[] stored, @Nullable String mismatches, List<String> ofRightType) {
+      @Nullable Object[] stored, @Nullable String mismatches, Map<String, Cause> causes) {
     public Fitted(@Nullable Object[] stored, @Nullable String mismatches) {
-      this(stored, mismatches, List.of());
+      this(stored, mismatches, Map.of());
     }
 
     /**
-     * Returns the fields that did not fit. The names that are also in {@code ofRightType} get a
-     * suffix, so that the statistics in {@link MissingValues} can distinguish them from fields
-     * whose values had the wrong type.
+     * Returns the fields that did not fit, each with the mark of its cause, as {@link
+     * MissingValues} counts them.
      */
     public List<String> missingFields() {
       return mismatches == null
           ? List.of()
           : fieldNames(mismatches).stream()
-              .map(it -> ofRightType.contains(it) ? MissingValues.ofRightType(it) : it)
+              .map(it -> causes.getOrDefault(it, Cause.OTHER_TYPE).keyOf(it))
               .toList();
     }
   }
@@ -125,7 +133,7 @@ public final class FieldValues {
    */
   public record OtherType(FieldColumn column, ColumnType found) implements Problem {}
 
-  /** The column accepts the value's type, but cannot store this value. */
+  /** The column cannot store the value, although it accepts its type or has a {@link UserType}. */
   public record NotStorable(FieldColumn column) implements Problem {}
 
   /** The value was left out, because the row would exceed the target's size limit. */
@@ -170,35 +178,38 @@ public final class FieldValues {
   }
 
   private Fitted convert(List<Cell> cells) {
-    @Nullable Object[] stored = new Object[columns.size()];
+    @Nullable Object[] stored = defaults.clone();
     List<String> missingFields = null;
-    List<String> ofRightType = List.of();
+    Map<String, Cause> causes = Map.of();
     for (int i = 0; i < cells.size(); i++) {
       Cell cell = cells.get(i);
       int index = indexCache.of(cell, i);
-      if (index == NO_COLUMN || cell.value() instanceof NullValue) {
+      if (index == NO_COLUMN) {
         continue;
       }
       FieldColumn column = columns.get(index);
+      if (cell.value() instanceof NullValue) {
+        if (defaults[index] != null) {
+          stored[index] = null;
+        }
+        continue;
+      }
+      if (cell.value() instanceof FlattenedObject object && column.isDeclared()) {
+        cell = new Cell(cell.field(), ColumnType.JSON, object.json());
+      }
       if (cell.value() instanceof FlattenedObject object) {
         // A map, such as an object with user ids as keys, is stored as JSON in this column.
         // For other objects it stays null, because their fields have their own columns.
         stored[index] =
             column.isMap() && column.type() == ColumnType.JSON
-                ? storage.stored(column, object.json())
+                ? stored(column, new Cell(cell.field(), ColumnType.JSON, object.json()))
                 : null;
         continue;
       }
       stored[index] = stored(column, cell);
       if (stored[index] == null) {
         missingFields = withMissingValue(missingFields, column);
-        // A cell's value is null if no column can hold it: a distant date, or text with a NUL.
-        if ((cell.value() != null
-                || cell.type() == ColumnType.TIMESTAMP
-                || cell.type() == ColumnType.TEXT)
-            && column.type().accepts(cell.type())) {
-          ofRightType = withField(ofRightType, column);
-        }
+        causes = withCause(causes, column, causeOfMissing(column, cell));
       }
     }
     // Clear the last columns if the row would exceed the target's size limit.
@@ -206,21 +217,44 @@ public final class FieldValues {
       if (stored[i] != null) {
         stored[i] = null;
         missingFields = withMissingValue(missingFields, columns.get(i));
-        ofRightType = withField(ofRightType, columns.get(i));
+        causes = withCause(causes, columns.get(i), Cause.RIGHT_TYPE);
         problems.add(new TooWide());
       }
     }
     return new Fitted(
         stored.length == presentCount ? stored : Arrays.copyOf(stored, presentCount),
         missingFields == null ? null : array(missingFields),
-        ofRightType);
+        causes);
   }
 
-  private static List<String> withField(List<String> fields, FieldColumn column) {
-    return Stream.concat(fields.stream(), Stream.of(column.field())).toList();
+  private static Cause causeOfMissing(FieldColumn column, Cell cell) {
+    if (column.userType() != null) {
+      return Cause.NOT_CONVERTIBLE;
+    }
+    // A cell's value is null if no column can hold it: a distant date, or text with a NUL.
+    boolean hasKnownType =
+        cell.value() != null
+            || cell.type() == ColumnType.TIMESTAMP
+            || cell.type() == ColumnType.TEXT;
+    return hasKnownType && column.type().accepts(cell.type()) ? Cause.RIGHT_TYPE : Cause.OTHER_TYPE;
+  }
+
+  private static Map<String, Cause> withCause(
+      Map<String, Cause> causes, FieldColumn column, Cause cause) {
+    Map<String, Cause> more = causes.isEmpty() ? new HashMap<>() : causes;
+    more.put(column.field(), cause);
+    return more;
   }
 
   private @Nullable Object stored(FieldColumn column, Cell cell) {
+    UserType userType = column.userType();
+    if (userType != null) {
+      Object converted = cell.value() == null ? null : userType.conversion().stored(cell);
+      if (converted == null) {
+        problems.add(new NotStorable(column));
+      }
+      return converted;
+    }
     ColumnType type = column.type();
     Object value = type.fitted(cell);
     Object stored = value == null ? null : storage.stored(column, value);
@@ -284,7 +318,7 @@ public final class FieldValues {
       Object value = row.stored()[i];
       if (value != null) {
         json.ascii(separator).quoted(columns.get(i).name()).ascii(": ");
-        appendValue(columns.get(i).type(), storage.comparable(value), json);
+        appendValue(columns.get(i).valueType(), comparable(columns.get(i), value), json);
         separator = ", ";
       }
     }
@@ -294,6 +328,12 @@ public final class FieldValues {
       json.raw(mismatches.getBytes(StandardCharsets.UTF_8));
     }
     json.ascii('}');
+  }
+
+  /** Gives a value for the column, and what the database returns for it, the same form. */
+  public Object comparable(FieldColumn column, Object value) {
+    UserType type = column.userType();
+    return type == null ? storage.comparable(value) : type.conversion().comparable(value);
   }
 
   private static void appendValue(ColumnType type, Object value, JsonBuffer out) {

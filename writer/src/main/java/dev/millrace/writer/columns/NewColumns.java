@@ -96,10 +96,21 @@ public final class NewColumns {
     boolean isTextId = column.field().equals(FieldRules.ID_AS_TEXT);
     String wanted = shortened(rules.columnName(isTextId ? FieldRules.ID : column.field(), prefix));
     return column.name().equals(names.fitting(wanted))
+        || (column.isDeclared() && names.isSameName(column.name(), plainName(column.field())))
         || (!rules.names().containsKey(prefix + column.field())
             && Stream.of(
                     "", isTextId ? "text" : RowKey.sha256(column.field()).substring(0, HASH_DIGITS))
                 .anyMatch(suffix -> column.name().equals(names.fitting(wanted + "_" + suffix))));
+  }
+
+  /** Returns the name that a field's column gets if no other column has that name. */
+  public String plainName(String field) {
+    return columns(Map.of(field, ColumnType.TEXT), List.of()).getFirst().name();
+  }
+
+  /** Whether Millrace needs this name for a column that stores no field. */
+  public static boolean isMillraces(String name) {
+    return MILLRACE_COLUMNS.contains(name);
   }
 
   private boolean isTaken(String name, Set<String> taken) {

@@ -23,14 +23,19 @@ public final class StoredRules {
   private StoredRules() {}
 
   public static BsonDocument write(FieldRules rules) {
-    return new BsonDocument("flatten", new BsonInt32(rules.flatten()))
-        .append("include", writeList(rules.include()))
-        .append("exclude", writeList(rules.exclude()))
-        .append("rename", writeMap(rules.names(), BsonString::new))
-        .append("types", writeMap(rules.types(), type -> new BsonString(type.word())))
-        .append("key", writeList(rules.key()))
-        .append("child_tables", writeList(rules.childTables()))
-        .append("max_columns", new BsonInt32(rules.maxColumns()));
+    BsonDocument written =
+        new BsonDocument("flatten", new BsonInt32(rules.flatten()))
+            .append("include", writeList(rules.include()))
+            .append("exclude", writeList(rules.exclude()))
+            .append("rename", writeMap(rules.names(), BsonString::new))
+            .append("types", writeMap(rules.types(), type -> new BsonString(type.word())))
+            .append("key", writeList(rules.key()))
+            .append("child_tables", writeList(rules.childTables()))
+            .append("max_columns", new BsonInt32(rules.maxColumns()));
+    // An empty entry would make the settings of an earlier release look changed.
+    return rules.sqlTypes().isEmpty()
+        ? written
+        : written.append("sql_types", writeMap(rules.sqlTypes(), BsonString::new));
   }
 
   /**
@@ -48,7 +53,8 @@ public final class StoredRules {
         readList(rules.getArray("key")),
         readList(rules.getArray("child_tables")),
         /* history= */ false,
-        rules.getInt32("max_columns").getValue());
+        rules.getInt32("max_columns").getValue(),
+        readMap(rules.getArray("sql_types", new BsonArray()), StoredRules::text));
   }
 
   private static BsonArray writeList(List<String> texts) {

@@ -27,6 +27,7 @@ public final class ValuesAsText {
       FieldColumn column, ColumnType valueType, FieldRules rules, String path) {
     return isNumberDateOrBoolean(valueType)
         && column.type() == ColumnType.TEXT
+        && !column.isUsers()
         && !column.field().equals(FieldRules.ID_AS_TEXT)
         && !rules.types().containsKey(path);
   }

@@ -58,13 +58,15 @@ public final class RowSettings {
   }
 
   private static String text(FieldRules it) {
+    Map<String, Object> types = new TreeMap<>(it.types());
+    types.putAll(it.sqlTypes());
     return List.of(
             it.flatten(),
             it.snakeCase(),
             new TreeSet<>(it.include()),
             new TreeSet<>(it.exclude()),
             new TreeMap<>(it.names()),
-            new TreeMap<>(it.types()),
+            types,
             it.key(),
             new TreeSet<>(it.childTables()),
             it.history(),

@@ -75,6 +75,11 @@ public final class PostgresCodes implements CodeSection {
             "`sink.records_schema` differs from what the schema's first pipeline chose, or one of the two schemas has another use. Millrace has written nothing.",
             "Set `sink.records_schema` or `sink.schema` as the message says."),
         new Code(
+            "MR-POSTGRES-TYPE",
+            Reaction.STOPS,
+            "`types` names a type that the database does not have, or gives it invalid modifiers.",
+            "Run the `CREATE EXTENSION` of the message, create the type, or correct the setting."),
+        new Code(
             "MR-POSTGRES-PRIVILEGE",
             Reaction.RETRIES,
             "The user lacks a privilege, or row-level security can hide rows from it.",

@@ -14,6 +14,7 @@ import dev.millrace.targets.TargetType;
 import dev.millrace.targets.postgres.connection.IgnoredUrlParts;
 import dev.millrace.targets.postgres.connection.UrlOptions;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
+import dev.millrace.targets.postgres.types.NamedTypes;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.nio.charset.StandardCharsets;
@@ -100,7 +101,7 @@ public final class PostgresType implements TargetType {
         url,
         DatabaseLogin.in(settings, URL.key(), url.reveal()),
         settings.get(SCHEMA),
-        TableOptions.in(settings).with(ColumnOptions.in(settings)),
+        TableOptions.in(settings).with(ColumnOptions.in(settings, NamedTypes.ACCEPTED)),
         settings.get(SNAPSHOT_CONNECTIONS),
         settings.find(RECORDS_SCHEMA).orElse(settings.get(SCHEMA)));
   }

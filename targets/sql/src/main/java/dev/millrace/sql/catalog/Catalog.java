@@ -140,7 +140,14 @@ public final class Catalog {
         typed
             ? Optional.of(
                 new TypedTables(
-                    database, connection, config, names, warnings, postponed, skippedWrites))
+                    database,
+                    connection,
+                    config,
+                    names,
+                    warnings,
+                    postponed,
+                    skippedWrites,
+                    pipeline))
             : Optional.empty();
     this.parts =
         new CatalogParts(
@@ -372,6 +379,10 @@ public final class Catalog {
   public Table table(Namespace namespace, Collection<Row> rows) throws SQLException {
     Table table = tableFor(rows, namespace);
     if (typed.isPresent()) {
+      if (!typed.get().hasCurrentTypes(table.columns())) {
+        close(namespace);
+        table = table(namespace);
+      }
       // Warn if the collection has a history table, but MongoDB records no post-images for it.
       typed.get().reviewImages(table.columns());
       List<List<Cell>> cells = RowCells.of(rows);

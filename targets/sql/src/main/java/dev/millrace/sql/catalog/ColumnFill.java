@@ -249,7 +249,7 @@ final class ColumnFill {
   /** Never replaces the only copy of a value, which a batch has written since the column exists. */
   private String assignment(FieldColumn column) {
     String name = dialect.quotedColumn(column.name());
-    String value = dialect.columnValues().parameter(column.type());
+    String value = dialect.columnValues().parameter(column);
     return name + " = " + (fillsOnlyCopies() ? "coalesce(%s, %s)".formatted(name, value) : value);
   }
 
@@ -287,7 +287,7 @@ final class ColumnFill {
             .dml()
             .areSame(
                 columns.stream().map(it -> dialect.quotedColumn(it.name())).toList(),
-                columns.stream().map(it -> dialect.columnValues().parameter(it.type())).toList());
+                columns.stream().map(it -> dialect.columnValues().parameter(it)).toList());
     String sql =
         "SELECT 1 FROM %s WHERE NOT %s AND %s"
             .formatted(dialect.quoted(owner.table()), isFilled, condition);

@@ -14,6 +14,7 @@ import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.sql.table.ChildTables;
+import dev.millrace.sql.table.OriginalValues;
 import dev.millrace.sql.table.PrivateRows;
 import dev.millrace.sql.table.RelatedRows;
 import dev.millrace.sql.table.RowsOneByOne;
@@ -25,6 +26,7 @@ import dev.millrace.table.TableStep;
 import dev.millrace.table.internal.rules.DropAction;
 import dev.millrace.writer.columns.ColumnPlan;
 import dev.millrace.writer.columns.ColumnPlanner;
+import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
@@ -127,6 +129,16 @@ public final class DropsAndRenames {
         && hasOlderNames(namespace, name.get())
         && tables.hasOwnColumns(namespace)) {
       attached.add("its names, which queries use");
+    }
+    if (isReplacedByRename
+        && attached.isEmpty()
+        && typed.isPresent()
+        && tables.hasOwnColumns(namespace)) {
+      if (typed.get().columns(name.get()).stream().anyMatch(FieldColumn::isUsers)) {
+        attached.add("the types of its columns");
+      } else {
+        typed.get().replacing(name.get());
+      }
     }
     if (attached.isEmpty()) {
       Optional<Refusal> refusal =
@@ -352,8 +364,12 @@ public final class DropsAndRenames {
         target = withColumnsOf(source.columns(), target, to);
         source.review().copied(source.columns(), target.columns());
       }
+      Optional<OriginalValues> originals =
+          typed.isPresent()
+              ? Optional.of(typed.get().originalValues(to, arrived, target.shape()))
+              : Optional.empty();
       new TableRows(connection, dialect, arrived, tables.skippedWrites())
-          .copy(to, target.shape(), oneByOne);
+          .copy(to, target.shape(), originals, oneByOne);
       if (keepsChildRows(from, to)) {
         copyChildRows(from, arrived, to, target.shape());
       }

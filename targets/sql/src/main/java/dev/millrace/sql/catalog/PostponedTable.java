@@ -11,6 +11,7 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.UnfilledRows;
+import dev.millrace.sql.state.UserTypes;
 import dev.millrace.sql.table.PostponedMessages;
 import dev.millrace.sql.table.TypedTables;
 import dev.millrace.table.FieldRules;
@@ -21,6 +22,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -165,8 +167,11 @@ final class PostponedTable {
   }
 
   private Outcome complete(TableOwner owner, List<FieldColumn> late) throws SQLException {
-    Set<String> names = Set.copyOf(dialect.metadata().columnNames(connection, name));
-    List<FieldColumn> present = late.stream().filter(it -> names.contains(it.name())).toList();
+    Map<String, String> types = dialect.metadata().columnTypes(connection, name);
+    Set<String> names = types.keySet();
+    List<FieldColumn> present =
+        new UserTypes(dialect, connection)
+            .add(name, late.stream().filter(it -> names.contains(it.name())).toList(), types);
     List<FieldColumn> waiting = late.stream().filter(it -> !names.contains(it.name())).toList();
     if (owner.isHistory() && !postponed.fields(owner.parent()).isEmpty()) {
       Refusal why = new Refusal("table %s must get them first".formatted(owner.parent()), false);

@@ -18,6 +18,7 @@ import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
 import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.NewColumns;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -134,6 +135,20 @@ public final class SettingsReview {
                     .settingsChanged(entry.getKey(), entry.getValue(), before.of(entry.getKey()));
               }
             });
+  }
+
+  /** Returns the tables in which a field may have got another name because of a user's column. */
+  public Set<String> tablesWithSubstitutes() throws SQLException {
+    Map<String, List<FieldColumn>> all = new ColumnCatalog(dialect, connection).all();
+    all.values().removeIf(columns -> columns.stream().noneMatch(SettingsReview::mayBeSubstitute));
+    return all.keySet();
+  }
+
+  private static boolean mayBeSubstitute(FieldColumn column) {
+    String name = column.name();
+    return name.endsWith("_")
+        && !column.field().endsWith("_")
+        && !NewColumns.isMillraces(name.substring(0, name.length() - 1));
   }
 
   /** Warns of rows from before a field became private. */

@@ -118,10 +118,14 @@ final class TableDefinitions {
     return typed.isPresent() ? typed.get().ownColumns(name) : List.of();
   }
 
-  /** Whether the table has all these columns, with the types that Millrace gave them. */
+  /**
+   * Whether the table has those of these columns that Millrace chose, with the types it gave them.
+   */
   boolean hasUnaltered(String name, List<FieldColumn> columns) throws SQLException {
     Map<String, String> types = dialect.metadata().columnTypes(connection, name);
     return columns.stream()
-        .allMatch(it -> dialect.columnValues().isDeclaredAs(it.type(), types.get(it.name())));
+        .allMatch(it ->
+            it.isDeclared()
+                || dialect.columnValues().isDeclaredAs(it.type(), types.get(it.name())));
   }
 }

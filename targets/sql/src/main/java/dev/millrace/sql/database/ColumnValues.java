@@ -3,8 +3,11 @@ package dev.millrace.sql.database;
 import dev.millrace.table.ColumnType;
 import dev.millrace.writer.columns.ColumnStorage;
 import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.internal.types.Conversion;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** How a database stores the values of fields in columns of their own. Has no state. */
@@ -17,6 +20,12 @@ public interface ColumnValues extends ColumnStorage {
     return definition(type);
   }
 
+  /** As {@link #definition(ColumnType, Object)}, but prefers the type that a user has chosen. */
+  default String definition(FieldColumn column, @Nullable Object number) {
+    UserType type = column.userType();
+    return type == null ? definition(column.type(), number) : type.sql();
+  }
+
   /** Returns the SQL type without a collation. */
   default String typeName(ColumnType type) {
     return definition(type).split(" ", 2)[0];
@@ -26,6 +35,38 @@ public interface ColumnValues extends ColumnStorage {
   default boolean isDeclaredAs(ColumnType type, @Nullable String sqlType) {
     return typeName(type).equalsIgnoreCase(sqlType);
   }
+
+  /**
+   * Returns how values reach a column that a user has declared or altered. Empty if they are
+   * written as for a column of Millrace's type.
+   */
+  Optional<Conversion> conversion(FieldColumn column, ColumnDefinition definition);
+
+  /** Whether the column accepts text, as {@code id} and {@code version} must. */
+  default boolean acceptsText(ColumnDefinition column) {
+    return true;
+  }
+
+  /** Whether the database can round the values that a column of a user's type gets. */
+  default boolean mayRound(FieldColumn column) {
+    return true;
+  }
+
+  /**
+   * Returns an expression that a column of the {@linkplain FieldColumn#valueType value type}
+   * accepts.
+   *
+   * @param value the SQL for this column's value
+   */
+  default String asValueType(FieldColumn column, String value) {
+    return value;
+  }
+
+  /**
+   * Returns the SQL for a constant as a column of this type would return it, in the form that
+   * {@link #read} gives.
+   */
+  String constant(String sqlType, String expression);
 
   /** Whether the name belongs to a system column, or is not allowed for a column. */
   boolean isReserved(String name);
@@ -43,8 +84,8 @@ public interface ColumnValues extends ColumnStorage {
     return stored(column.type(), value);
   }
 
-  /** Returns the SQL placeholder for a value of this type. JSON is bound as text. */
-  String parameter(ColumnType type);
+  /** Returns the SQL placeholder for a value of this column. JSON is bound as text. */
+  String parameter(FieldColumn column);
 
   /** Returns the expression that a query must select for {@link #read}. */
   String selected(FieldColumn column);
@@ -53,7 +94,7 @@ public interface ColumnValues extends ColumnStorage {
    * Reads column {@code at} of the row, in the form that {@link #stored} returns; null for SQL
    * NULL. A value that a user wrote can have another form.
    */
-  @Nullable Object read(ResultSet row, int at, ColumnType type) throws SQLException;
+  @Nullable Object read(ResultSet row, int at, FieldColumn column) throws SQLException;
 
   /** Converts a stored value back to a cell's value. The result may be only an approximation. */
   Object original(ColumnType type, Object stored);

@@ -40,10 +40,10 @@ public interface SqlDdl {
    * Changes the types of columns, and may set their values to NULL. The statements keep indexes,
    * constraints and privileges, or fail.
    *
-   * @param columns the current columns, each with its new type
+   * @param columns the current columns, each with what it becomes
    */
   List<String> changeColumnTypesSql(
-      Connection connection, String table, Map<FieldColumn, ColumnType> columns)
+      Connection connection, String table, Map<FieldColumn, FieldColumn> columns)
       throws SQLException;
 
   /**

@@ -3,6 +3,7 @@ package dev.millrace.sql.database;
 import dev.millrace.model.Namespace;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.OptionalColumns;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -43,6 +44,24 @@ public interface SqlMetadata {
 
   /** Returns each column's {@link ColumnValues#typeName} by its name, in the table's order. */
   Map<String, String> columnTypes(Connection connection, String table) throws SQLException;
+
+  /** Describes each column by its name, in the table's order. */
+  Map<String, ColumnDefinition> columnDefinitions(Connection connection, String table)
+      throws SQLException;
+
+  /**
+   * Looks up a type that the setting {@code types} names. Use the result only to create a column.
+   *
+   * @throws dev.millrace.model.MillraceException {@code Fatal} if the database has no such type
+   */
+  default UserType namedType(Connection connection, String name) throws SQLException {
+    throw new IllegalArgumentException("the settings of this database accept no type " + name);
+  }
+
+  /** Whether both are spellings of one SQL type. */
+  default boolean isSameType(Connection connection, String one, String other) throws SQLException {
+    return one.equalsIgnoreCase(other);
+  }
 
   /** Returns a column's type and collation, as in {@code CREATE TABLE}. */
   String declaredType(Connection connection, String table, String column) throws SQLException;

@@ -75,7 +75,22 @@ public final class ColumnCatalog {
     String type = row.getString(3);
     FieldColumn column =
         new FieldColumn(dialect.original(row.getString(1)), row.getString(2), ColumnType.of(type));
-    return type.equals(UNTYPED) ? column.asUntyped() : column;
+    if (type.equals(UNTYPED)) {
+      return column.asUntyped();
+    }
+    return type.equals(word(column.asDeclared())) ? column.asDeclared() : column;
+  }
+
+  /**
+   * Returns the recorded type. That of a declared column begins with a capital, which the versions
+   * without such columns ignore. They can share these records with this one.
+   */
+  private static String word(FieldColumn column) {
+    String word = column.type().word();
+    if (column.isDeclared()) {
+      return Character.toUpperCase(word.charAt(0)) + word.substring(1);
+    }
+    return column.isUntyped() ? UNTYPED : word;
   }
 
   /** The columns of all tables, by table; empty before the first start. */
@@ -157,12 +172,7 @@ public final class ColumnCatalog {
     int next = position;
     for (FieldColumn column : columns) {
       Collections.addAll(
-          values,
-          table,
-          dialect.storable(column.field()),
-          column.name(),
-          column.isUntyped() ? UNTYPED : column.type().word(),
-          next++);
+          values, table, dialect.storable(column.field()), column.name(), word(column), next++);
     }
     own.enqueue(
         "INSERT INTO %s (table_name, field_path, column_name, type, position, private_paths) VALUES "
@@ -173,6 +183,12 @@ public final class ColumnCatalog {
   /** Records a column's new type. */
   public void retype(String table, String field, ColumnType type) throws SQLException {
     set(table, field, "type", type.word());
+  }
+
+  /** Records the name and type of the column that has replaced the field's former one. */
+  public void replace(String table, FieldColumn column) throws SQLException {
+    set(table, column.field(), "type", word(column));
+    renameColumn(table, column.field(), column.name());
   }
 
   public void renameColumn(String table, String field, String name) throws SQLException {
@@ -189,18 +205,25 @@ public final class ColumnCatalog {
     own.enqueue("DELETE FROM %s WHERE table_name = ?", table);
   }
 
-  /** Like {@link #of}, without the columns that the table lacks, such as dropped ones. */
+  /**
+   * Like {@link #of}, without the columns that the table lacks, such as dropped ones. Sets {@link
+   * FieldColumn#userType}.
+   */
   public List<FieldColumn> present(String table) throws SQLException {
-    Set<String> present = new HashSet<>(dialect.metadata().columnNames(connection, table));
-    return of(table).stream().filter(it -> present.contains(it.name())).toList();
+    return present(table, of(table));
+  }
+
+  private List<FieldColumn> present(String table, List<FieldColumn> recorded) throws SQLException {
+    Map<String, String> types = dialect.metadata().columnTypes(connection, table);
+    return new UserTypes(dialect, connection)
+        .add(table, recorded.stream().filter(it -> types.containsKey(it.name())).toList(), types);
   }
 
   /**
    * Like {@link #present}, and sets {@link FieldColumn#isMap}. Works before {@link #create} too.
    */
   public List<FieldColumn> presentWithMaps(String table) throws SQLException {
-    Set<String> present = new HashSet<>(dialect.metadata().columnNames(connection, table));
-    return withMaps(table).stream().filter(it -> present.contains(it.name())).toList();
+    return present(table, withMaps(table));
   }
 
   /** Like {@link #of}, and sets {@link FieldColumn#isMap}. Works before {@link #create} too. */
@@ -225,7 +248,7 @@ public final class ColumnCatalog {
   public String definition(FieldColumn column) {
     return dialect.quotedColumn(column.name())
         + " "
-        + dialect.columnValues().definition(column.type());
+        + dialect.columnValues().definition(column, null);
   }
 
   /** Forgets the columns of these fields. The table stays as it is. */

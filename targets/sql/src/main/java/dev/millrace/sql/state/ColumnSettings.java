@@ -86,7 +86,8 @@ public final class ColumnSettings {
         it.key(),
         it.childTables(),
         history,
-        it.maxColumns());
+        it.maxColumns(),
+        it.sqlTypes());
   }
 
   private Optional<BsonDocument> stored(OwnTable own) throws SQLException {

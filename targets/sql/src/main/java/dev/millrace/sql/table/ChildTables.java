@@ -13,6 +13,7 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TableNumbers;
+import dev.millrace.sql.state.UserTypes;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
@@ -392,6 +393,9 @@ public final class ChildTables implements RelatedRows {
               .map(Item::cells)
               .filter(it -> !it.isEmpty())
               .toList();
+      if (!new UserTypes(dialect, connection).areCurrent(name, columns)) {
+        reloadColumns();
+      }
       settle(planner.firstTypes(table, cells));
       addColumns(planner.plan(table, cells, table.isEmpty()));
     }
@@ -402,7 +406,9 @@ public final class ChildTables implements RelatedRows {
       Map<String, String> copies = new LinkedHashMap<>();
       for (FieldColumn column : columns) {
         for (FieldColumn same : source.columns) {
-          if (same.field().equals(column.field()) && same.type() == column.type()) {
+          if (same.field().equals(column.field())
+              && same.type() == column.type()
+              && Objects.equals(same.userType(), column.userType())) {
             copies.put(same.name(), column.name());
           }
         }
@@ -461,7 +467,12 @@ public final class ChildTables implements RelatedRows {
 
       List<FieldColumn> added =
           plan.marked(
-              new NewColumns(dialect, rules, path + ".").columns(fields, catalog.takenNames(name)));
+              new ConfiguredTypes(dialect, connection)
+                  .apply(
+                      new NewColumns(dialect, rules, path + ".")
+                          .columns(fields, catalog.takenNames(name)),
+                      rules,
+                      path + "."));
       if (table.isEmpty()
           && !TableRows.hasRowWhere(connection, dialect.quoted(name), PARENT + " IS NOT NULL")
           && dialect.metadata().attachments(connection, name, OWN).isEmpty()

@@ -1,5 +1,6 @@
 package dev.millrace.sql.table;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
@@ -19,12 +20,14 @@ import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.json.JsonParseException;
 import org.jspecify.annotations.Nullable;
@@ -89,6 +92,56 @@ final class ColumnEvidence {
     return new Found(tally.rows > 0, tally.fields, equal);
   }
 
+  /**
+   * Whether a declared column of a collection's table has its field's values.
+   *
+   * @param hasValue the condition for the rows to compare
+   */
+  boolean hasValuesOf(TableColumns table, FieldColumn column, String hasValue) throws SQLException {
+    String page = new KeyRanges(connection, dialect, table.name()).forPage(hasValue, null, ROWS);
+    List<Boolean> areEqual = new ArrayList<>();
+    Queries.select(
+        connection,
+        "SELECT id, document, %s FROM %s WHERE %s AND %s LIMIT %s"
+            .formatted(
+                dialect.columnValues().selected(column),
+                dialect.quoted(table.name()),
+                hasValue,
+                page,
+                ROWS),
+        row -> {
+          String json = Objects.requireNonNullElse(row.getString(2), "{}");
+          Object stored = dialect.columnValues().read(row, 3, column);
+          areEqual.add(
+              readings(table.namespace(), row.getString(1), json, column)
+                  .anyMatch(cell -> gives(column, cell, stored)));
+        });
+    return !areEqual.isEmpty() && !areEqual.contains(false);
+  }
+
+  /**
+   * Returns what a field's value in a stored document can have been. Binary data looks like text.
+   */
+  private Stream<Cell> readings(Namespace namespace, String id, String json, FieldColumn column) {
+    return readers.stream()
+        .flatMap(reader ->
+            reader.read(namespace, id, json).cells().stream()
+                .filter(cell -> cell.field().equals(column.field()))
+                .flatMap(
+                    cell -> Stream.of(cell, reader.typed(namespace, cell, ColumnType.BINARY))));
+  }
+
+  private boolean gives(FieldColumn column, Cell cell, @Nullable Object stored) {
+    FieldValues values = new FieldValues(dialect.columnValues(), List.of(column.asMap()));
+    Object wanted = values.of(List.of(cell)).stored()[0];
+    return wanted != null
+        && stored != null
+        && isSame(
+            column.valueType(),
+            values.comparable(column, wanted),
+            values.comparable(column, stored));
+  }
+
   /** Counts, for each field and type, the rows in which it gives the column's value. */
   private final class Tally {
     private final TableColumns table;
@@ -111,7 +164,7 @@ final class ColumnEvidence {
         return;
       }
       rows++;
-      Object stored = dialect.columnValues().read(row, 4, read.type());
+      Object stored = dialect.columnValues().read(row, 4, read);
       Set<FieldColumn> equal = new LinkedHashSet<>();
       for (DocumentCells reader : readers) {
         RowFields document = reader.read(table.namespace(), row.getString(1), json);
@@ -126,17 +179,6 @@ final class ColumnEvidence {
         }
       }
       equal.forEach(it -> equalRows.merge(it, 1, Integer::sum));
-    }
-
-    private boolean gives(FieldColumn column, Cell cell, @Nullable Object stored) {
-      FieldValues values = new FieldValues(dialect.columnValues(), List.of(column.asMap()));
-      Object wanted = values.of(List.of(cell)).stored()[0];
-      return wanted != null
-          && stored != null
-          && isSame(
-              column.type(),
-              dialect.columnValues().comparable(wanted),
-              dialect.columnValues().comparable(stored));
     }
   }
 

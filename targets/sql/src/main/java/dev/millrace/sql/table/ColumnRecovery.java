@@ -358,14 +358,14 @@ final class ColumnRecovery {
     for (FieldColumn column : wanted) {
       Optional<Candidate> last =
           free.reversed().stream()
-              .filter(it -> it.types().contains(column.type()))
+              .filter(it -> it.types().contains(column.valueType()))
               .filter(it ->
                   it.name().equals(column.name())
                       || (it.name().replaceFirst("_\\d+$", "").equals(column.name())
                           && wanted.stream().noneMatch(other -> other.name().equals(it.name()))))
               .findFirst();
       if (last.isPresent()) {
-        tryClaim(history, last.get(), column.field(), column.type(), claimed);
+        tryClaim(history, last.get(), column.field(), column.valueType(), claimed);
       }
     }
     return register(history.name(), claimed);

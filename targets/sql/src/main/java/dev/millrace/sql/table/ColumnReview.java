@@ -6,6 +6,7 @@ import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.ColumnNumbers;
+import dev.millrace.sql.state.UserTypes;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.FieldRules;
@@ -30,6 +31,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Finds and reports columns whose values can differ from the documents. It runs when a table is
@@ -45,6 +48,7 @@ public final class ColumnReview {
   private final ColumnWarnings warnings;
   private final LateColumns late;
   private final ColumnRecovery recovery;
+  private final DeclaredColumns declared;
 
   /** The tables that were already searched for ids that a join on {@code id} would miss. */
   private final Set<String> reviewedIds = new HashSet<>();
@@ -55,7 +59,9 @@ public final class ColumnReview {
       ColumnOptions options,
       ColumnWarnings warnings,
       LateColumns late,
-      ColumnRecovery recovery) {
+      ColumnRecovery recovery,
+      DeclaredColumns declared) {
+    this.declared = declared;
     this.recovery = recovery;
     this.dialect = dialect;
     this.connection = connection;
@@ -97,6 +103,7 @@ public final class ColumnReview {
         warnings.unfilled(none, "millrace_columns had no record of its columns");
       }
     }
+    entries = withUserTypes(name, entries, types);
     Set<String> lateFields =
         entries.stream().anyMatch(ColumnEntry::isMissing)
             ? late.postponed().claimFields(name)
@@ -115,6 +122,12 @@ public final class ColumnReview {
             it ->
                 it.name().endsWith("_")
                     && unrecorded.contains(rules.columnName(it.field(), prefix))));
+    if (!table.isChildTable()) {
+      List<String> others = new ArrayList<>(types.keySet());
+      others.removeAll(unrecorded);
+      table.present().forEach(it -> others.remove(it.name()));
+      declared.reviewUnused(table, others);
+    }
     warnings.unused(
         table, having(table, it -> !rules.hasColumn(table.path(it.field()))), hasOnlyCopies(table));
     warnings.flattened(
@@ -124,14 +137,40 @@ public final class ColumnReview {
             it ->
                 it.type() == ColumnType.JSON
                     && !it.isMap()
+                    && !it.isDeclared()
                     && table.hasColumnsInside(it.field())
                     && rules.flattens(table.path(it.field()))));
     warnings.notUpgraded(
-        table, having(table, it -> rules.type(table.path(it.field()), it.type()) != it.type()));
+        table,
+        List.copyOf(
+            new ConfiguredTypes(dialect, connection)
+                .differing(table.present(), rules, prefix)
+                .keySet()));
     warnings.altered(
         table,
-        having(table, it -> !dialect.columnValues().isDeclaredAs(it.type(), types.get(it.name()))));
+        having(
+            table,
+            it -> isAltered(it, types.get(it.name())) && dialect.columnValues().mayRound(it)));
     return table;
+  }
+
+  private List<ColumnEntry> withUserTypes(
+      String table, List<ColumnEntry> entries, Map<String, String> types) throws SQLException {
+    List<FieldColumn> columns =
+        new UserTypes(dialect, connection)
+            .add(table, entries.stream().map(ColumnEntry::column).toList(), types);
+    return IntStream.range(0, entries.size())
+        .mapToObj(i ->
+            new ColumnEntry(
+                columns.get(i), entries.get(i).isMissing(), entries.get(i).privatePaths()))
+        .toList();
+  }
+
+  /** Whether another program has changed the type of a column that Millrace chose. */
+  private boolean isAltered(FieldColumn column, @Nullable String type) {
+    return type != null
+        && !column.isDeclared()
+        && !dialect.columnValues().isDeclaredAs(column.type(), type);
   }
 
   private static List<FieldColumn> having(TableColumns table, Predicate<FieldColumn> condition) {
@@ -158,10 +197,7 @@ public final class ColumnReview {
       }
       String type = types.get(column.name());
       // A column of another type may have rounded its values, which is as bad as losing them.
-      boolean isAltered =
-          hasOnlyCopies
-              && type != null
-              && !dialect.columnValues().isDeclaredAs(column.type(), type);
+      boolean isAltered = hasOnlyCopies && isAltered(column, type);
       boolean isMissing = type == null || isAltered;
       if (hasOnlyCopies && isMissing && !entry.isMissing() && !lost.contains(column)) {
         lost.add(column);
@@ -175,6 +211,7 @@ public final class ColumnReview {
         (isMissing ? missing : restored).add(column);
       }
     }
+    lost.removeIf(FieldColumn::isDeclared);
     warnings.missing(table, missing);
     if (!restored.isEmpty()) {
       warnings.unfilled(
@@ -208,7 +245,7 @@ public final class ColumnReview {
         .added(table, columns);
     for (FieldColumn column : columns) {
       plan.found().getOrDefault(column.field(), Set.of()).stream()
-          .filter(type -> type != column.type())
+          .filter(type -> type != column.type() && !column.isDeclared())
           .forEach(type -> otherType(table, column, type));
       if (column.field().equals(FieldRules.ID) && !ColumnType.TEXT.accepts(column.type())) {
         table
@@ -230,6 +267,8 @@ public final class ColumnReview {
     for (FieldValues.Problem problem : values.takeProblems()) {
       switch (problem) {
         case FieldValues.OtherType it -> otherType(table, it.column(), it.found());
+        case FieldValues.NotStorable it when it.column().userType() != null ->
+            warnings.notConvertible(table, it.column());
         case FieldValues.NotStorable it ->
             warnings.mismatch(table, it.column(), it.column().type());
         case FieldValues.TooWide it -> warnings.tooWide(table);
@@ -258,7 +297,7 @@ public final class ColumnReview {
 
   /**
    * Requests a snapshot if rows that were copied between these tables can lack values. Only the
-   * columns of {@code from} are copied; no values are read from the documents.
+   * columns of {@code from} are copied; the documents supply only the values that are converted.
    */
   public void copied(TableColumns from, TableColumns to) throws SQLException {
     late.copied(from, to);
@@ -271,13 +310,16 @@ public final class ColumnReview {
         having(
             to,
             it ->
-                (!sourceTypes.containsKey(it.field()) && from.documentsMayContain(it.field()))
+                isConvertedIn(from, it.field())
+                    || (!sourceTypes.containsKey(it.field())
+                        && from.documentsMayContain(it.field()))
                     || (it.field().equals(FieldRules.ID) && lacksIds)
                     || (it.isMap()
                         && !from.maps().contains(it.field())
                         && from.hasColumnsInside(it.field())));
     List<FieldColumn> converted =
         to.presentAndWaiting().stream()
+            .filter(it -> it.userType() == null)
             .filter(it -> sourceTypes.getOrDefault(it.field(), it.type()) != it.type())
             .filter(it -> from.column(it.field()).filter(FieldColumn::isUntyped).isEmpty())
             .toList();
@@ -298,6 +340,11 @@ public final class ColumnReview {
           "its rows come from a table with other columns (%s)"
               .formatted(ColumnWarnings.names(lacking)));
     }
+  }
+
+  /** Neither a converted column nor the document shows which BSON type a value had. */
+  private static boolean isConvertedIn(TableColumns table, String field) {
+    return table.column(field).map(FieldColumn::userType).isPresent();
   }
 
   /** Whether a join on {@code id} would miss a stored row. Reads ranges of the primary key. */

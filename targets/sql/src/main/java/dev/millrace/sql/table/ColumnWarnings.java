@@ -1,7 +1,9 @@
 package dev.millrace.sql.table;
 
+import dev.millrace.internal.MissingField;
 import dev.millrace.internal.Mongosh;
 import dev.millrace.internal.Reason;
+import dev.millrace.internal.advice.Shell;
 import dev.millrace.internal.log.Phrase;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
@@ -128,6 +130,51 @@ public final class ColumnWarnings {
     warn(table, warning.risk(Warning.Risk.MISSES_VALUES));
   }
 
+  void notConvertible(TableColumns table, FieldColumn column) {
+    if (mismatched.add(List.of(table.name(), column.name()))) {
+      warn(
+          table,
+          Warning.of(
+                  dialect.code("MISMATCH"),
+                  "column {column} of table {table} is NULL in the rows that list its field in `_mismatches`: their values do not fit its type {type}",
+                  inSentence(column),
+                  table.name(),
+                  dialect.columnValues().definition(column, null))
+              .advice(
+                  "`document` has the values. {}",
+                  ColumnAdvice.phrase(
+                      table.namespace(),
+                      MissingField.Cause.NOT_CONVERTIBLE.keyOf(table.path(column.field()))))
+              .risk(Warning.Risk.MISSES_VALUES));
+    }
+  }
+
+  void unusedBeside(TableColumns table, String unused, FieldColumn used) {
+    warn(
+        table,
+        Warning.of(
+                dialect.code("COLUMN-UNUSED"),
+                "column {column} of table {table} has no values, because Millrace writes field {field} to column {column}",
+                unused,
+                table.name(),
+                used.field(),
+                used.name())
+            .advice(
+                "To write the field to the first column and DROP the second, run `millrace stop`, and then `millrace tables upgrade --join {name}`. If the column is for your own values, do nothing",
+                Shell.name(table.name() + "." + unused))
+            .risk(Warning.Risk.MISSES_VALUES));
+  }
+
+  void tableReplaced(String table) {
+    warn(
+        Warning.of(
+                dialect.code("TABLE-REPLACED"),
+                "Millrace replaces the empty table {table}, which it did not create, by a table of its own. The columns id and version get the type text",
+                table)
+            .advice(
+                "To keep a table of yours, give id and version a text type, and declare at least one column for a field"));
+  }
+
   void idsMoved(TableColumns table, FieldColumn text, FieldColumn added) {
     warn(
         table,
@@ -226,8 +273,8 @@ public final class ColumnWarnings {
         table,
         columns,
         Warning.Risk.NONE,
-        "another program changed their types, so the database may round or convert values",
-        "Restore the types and run `millrace snapshot`");
+        "another program changed their types, so the database may round values",
+        "If you want these types, do nothing. Otherwise restore them and run `millrace snapshot`");
   }
 
   void notUpgraded(TableColumns table, List<FieldColumn> columns) {

@@ -43,7 +43,7 @@ public final class DocumentParts {
     this.values = dialect.columnValues();
     for (int i = 0; i < columns.size(); i++) {
       FieldColumn column = columns.get(i);
-      if (!column.field().equals(FieldRules.ID_AS_TEXT)) {
+      if (!column.field().equals(FieldRules.ID_AS_TEXT) && !column.isUsers()) {
         columnPaths.add(new ColumnPath(FieldRules.steps(column.field()), column.type(), i));
       }
     }

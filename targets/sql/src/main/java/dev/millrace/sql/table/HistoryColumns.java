@@ -132,10 +132,10 @@ final class HistoryColumns {
     List<FieldColumn> added = new ArrayList<>();
     for (FieldColumn column : wanted) {
       FieldColumn here = known.get(column.field());
-      if (here == null || here.type() != column.type()) {
+      if (here == null || here.type() != column.valueType()) {
         String free = HistoryTable.freeColumn(dialect, column.name(), taken);
         taken.add(free);
-        added.add(new FieldColumn(column.field(), free, column.type()));
+        added.add(new FieldColumn(column.field(), free, column.valueType()));
       }
     }
     return added;

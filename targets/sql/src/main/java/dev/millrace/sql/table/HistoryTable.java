@@ -62,7 +62,10 @@ public final class HistoryTable implements RelatedRows {
   /** Whether the history is new, or was switched off for a time. */
   private final boolean isBehind;
 
-  /** Columns of the collection's table. {@code historyColumns} has their names in the history. */
+  /**
+   * The SQL for the values in the row {@code held} of the collection's table. {@code
+   * historyColumns} has the names of their columns in the history.
+   */
   private final List<String> sourceColumns = new ArrayList<>();
 
   private final List<String> historyColumns = new ArrayList<>();
@@ -162,7 +165,13 @@ public final class HistoryTable implements RelatedRows {
   }
 
   private void copy(String from, String to) {
-    sourceColumns.add(dialect.quotedColumn(from));
+    String value = "held." + dialect.quotedColumn(from);
+    sourceColumns.add(
+        source.fields().orElse(List.of()).stream()
+            .filter(it -> it.name().equals(from))
+            .findFirst()
+            .map(it -> dialect.columnValues().asValueType(it, value))
+            .orElse(value));
     historyColumns.add(dialect.quotedColumn(to));
   }
 
@@ -242,9 +251,7 @@ public final class HistoryTable implements RelatedRows {
             table(),
             dialect
                 .dml()
-                .areSame(
-                    sourceColumns.stream().map(it -> "held." + it).toList(),
-                    historyColumns.stream().map(it -> "past." + it).toList()));
+                .areSame(sourceColumns, historyColumns.stream().map(it -> "past." + it).toList()));
   }
 
   /**

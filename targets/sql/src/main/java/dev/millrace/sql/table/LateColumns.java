@@ -61,6 +61,18 @@ public final class LateColumns {
    * @param mustWait whether to postpone it without an attempt
    */
   boolean add(String table, List<FieldColumn> columns, boolean mustWait) throws SQLException {
+    List<FieldColumn> declared = columns.stream().filter(FieldColumn::isDeclared).toList();
+    if (!declared.isEmpty()) {
+      // Only the existing column shows which values fit an SQL type, so the rows must wait for it.
+      postponed.exclusive().require(table, catalog.addSql(table, declared));
+      catalog.append(table, declared);
+    }
+    List<FieldColumn> others = columns.stream().filter(it -> !it.isDeclared()).toList();
+    return others.isEmpty() || addOrPostpone(table, others, mustWait);
+  }
+
+  private boolean addOrPostpone(String table, List<FieldColumn> columns, boolean mustWait)
+      throws SQLException {
     List<String> statements = catalog.addSql(table, columns);
     // The statements need an exclusive lock. If they cannot run, the Refusal has the reason.
     Optional<Refusal> refusal =

@@ -44,7 +44,7 @@ public final class StoredCells {
       Dialect dialect, List<FieldColumn> fields, ResultSet row, int at) throws SQLException {
     @Nullable Object[] stored = new Object[fields.size()];
     for (int i = 0; i < stored.length; i++) {
-      stored[i] = dialect.columnValues().read(row, at + i, fields.get(i).type());
+      stored[i] = dialect.columnValues().read(row, at + i, fields.get(i));
     }
     return new FieldValues.Fitted(stored, mismatchesOf(fields, row.getString(at + stored.length)));
   }
@@ -69,7 +69,10 @@ public final class StoredCells {
     }
   }
 
-  /** Converts a stored row back to cells. A field that did not fit gets a cell without a value. */
+  /**
+   * Converts a stored row back to cells. A field that did not fit gets a cell without a value. A
+   * converted value gets no cell, because only {@code document} has the original.
+   */
   static List<Cell> cells(
       Dialect dialect, Optional<List<FieldColumn>> fields, ResultSet row, int at)
       throws SQLException {
@@ -83,7 +86,7 @@ public final class StoredCells {
       FieldColumn column = fields.get().get(i);
       types.put(column.field(), column.type());
       Object stored = values.stored()[i];
-      if (stored != null) {
+      if (stored != null && column.userType() == null) {
         cells.add(
             new Cell(
                 column.field(),

@@ -81,7 +81,8 @@ public final class TableRows {
   /** Converts a stored row to the change to write, or to null to skip it. */
   @FunctionalInterface
   private interface RowConverter {
-    @Nullable Row of(String version, byte @Nullable [] document, boolean marked, RowFields fields);
+    @Nullable Row of(
+        String id, String version, byte @Nullable [] document, boolean marked, RowFields fields);
   }
 
   @FunctionalInterface
@@ -123,7 +124,7 @@ public final class TableRows {
                       NO_DOCUMENT,
                       range + " AND " + condition,
                       rows(namespace, oneByOne),
-                      (stored, document, marked, fields) ->
+                      (id, stored, document, marked, fields) ->
                           new Row.Gone(stored.compareTo(version) > 0 ? stored : version)));
     }
   }
@@ -158,12 +159,17 @@ public final class TableRows {
    * Copies all rows to the table {@code to}, replacing its rows with the same id regardless of
    * their versions. A row without a version gets the empty one, which counts as the oldest.
    * Soft-deleted rows are left out if {@code to} has no {@code deleted_at}.
+   *
+   * @param originals empty if the tables have no columns for fields
    */
-  public void copy(Namespace namespace, TableShape to, RowsOneByOne oneByOne) throws SQLException {
+  public void copy(
+      Namespace namespace, TableShape to, Optional<OriginalValues> originals, RowsOneByOne oneByOne)
+      throws SQLException {
     Map<String, FieldColumn> stored = byField();
     Map<String, String> copies = new HashMap<>();
     for (FieldColumn column : to.fields().orElse(List.of())) {
       Optional.ofNullable(stored.get(column.field()))
+          .filter(any -> !column.isDeclared())
           .ifPresent(it -> copies.put(it.name(), column.name()));
     }
     dialect.ddl().widenForCopy(connection, name, to.name(), copies);
@@ -171,6 +177,7 @@ public final class TableRows {
         !to.columns().hasUniqueId() && hasRowWhere(connection, dialect.quoted(to.name()), ALL);
     if (mayDuplicate
         || !hasSameTypes(to)
+        || originals.filter(OriginalValues::areNeeded).isPresent()
         || needsWholeDocuments(to)
         || !isAccepted(ranges -> copyAll(to, ranges))) {
       boolean marks = to.columns().hasDeletedAt();
@@ -184,13 +191,14 @@ public final class TableRows {
               oneByOne.write(
                   new TableStep.Rows(
                       Map.of(namespace, rows), Map.of(namespace, rows.keySet()), false)),
-          (version, document, marked, fields) -> {
+          (id, version, document, marked, cells) -> {
             if (document == null || (marked && !marks)) {
               return null;
             }
+            RowFields all = originals.map(it -> it.complete(id, document, cells)).orElse(cells);
             return marked
-                ? new Row.Marked(version, document, fields)
-                : new Row.Put(version, document, fields);
+                ? new Row.Marked(version, document, all)
+                : new Row.Put(version, document, all);
           });
     }
   }
@@ -411,6 +419,7 @@ public final class TableRows {
           }
           Row next =
               converter.of(
+                  last,
                   row.getString(3),
                   json,
                   row.getString(4) != null,

@@ -14,6 +14,7 @@ import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.RelatedTables;
 import dev.millrace.sql.state.TableNames;
 import dev.millrace.sql.state.TableNumbers;
+import dev.millrace.sql.state.UserTypes;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnOptions;
 import dev.millrace.table.ColumnRules;
@@ -23,7 +24,9 @@ import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
 import dev.millrace.writer.columns.ColumnPlan;
 import dev.millrace.writer.columns.ColumnPlanner;
+import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.Layout;
 import dev.millrace.writer.columns.NewColumns;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
@@ -59,6 +62,9 @@ public final class TypedTables {
   private final ColumnReview review;
   private final LateColumns late;
   private final ColumnRecovery recovery;
+  private final TableOptions config;
+  private final DeclaredTables declaredTables;
+  private final DeclaredColumns declaredColumns;
 
   /** The collections that were already checked for post-images. */
   private final Set<Namespace> askedForImages = new HashSet<>();
@@ -76,7 +82,9 @@ public final class TypedTables {
       TableNames names,
       ColumnWarnings warnings,
       PostponedChanges postponed,
-      SkippedWrites skipped) {
+      SkippedWrites skipped,
+      String pipeline) {
+    this.config = config;
     this.skipped = skipped;
     ColumnOptions options = config.columns();
     this.dialect = database.dialect();
@@ -90,11 +98,15 @@ public final class TypedTables {
     this.planner = new ColumnPlanner(dialect, options, warnings::fieldsWithoutColumns);
     this.late = new LateColumns(dialect, connection, postponed, warnings);
     this.recovery = new ColumnRecovery(database, connection, config, warnings);
-    this.review = new ColumnReview(dialect, connection, options, warnings, late, recovery);
+    this.declaredTables = new DeclaredTables(dialect, connection, pipeline);
+    this.declaredColumns = new DeclaredColumns(declaredTables, config, warnings);
+    this.review =
+        new ColumnReview(dialect, connection, options, warnings, late, recovery, declaredColumns);
   }
 
   /** Creates {@code millrace_columns} and {@code millrace_related_tables}. */
   public void create() throws SQLException {
+    new ConfiguredTypes(dialect, connection).requireKnown(rules);
     catalog.create();
     if (review.storesRest()) {
       new ColumnNumbers(dialect, connection).create();
@@ -112,9 +124,10 @@ public final class TypedTables {
     return rules(namespace).history() && !PrivateFields.isTemporary(namespace);
   }
 
-  /** Whether the settings name the columns of both collections in the same way. */
+  /** Whether the settings give the columns of both collections the same names and SQL types. */
   public boolean haveSameNames(Namespace one, Namespace other) {
     return rules(one).snakeCase() == rules(other).snakeCase()
+        && rules(one).sqlTypes().equals(rules(other).sqlTypes())
         && rules(one).names().equals(rules(other).names());
   }
 
@@ -131,13 +144,46 @@ public final class TypedTables {
   }
 
   /**
-   * Returns the names of the table's recorded columns for fields, and {@code changed_at} and {@code
-   * _mismatches}.
+   * Returns the names of the columns that Millrace has added to the table: {@code changed_at},
+   * {@code _mismatches}, and those for fields, unless a user has declared them in a table of
+   * theirs.
    */
   public List<String> ownColumns(String table) throws SQLException {
     List<String> own = new ArrayList<>(List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES));
-    catalog.of(table).forEach(column -> own.add(column.name()));
+    List<FieldColumn> recorded = catalog.of(table);
+    boolean hasUsersColumns = recorded.stream().anyMatch(FieldColumn::isDeclared) && isUsers(table);
+    recorded.stream()
+        .filter(it -> !(hasUsersColumns && it.isDeclared()))
+        .forEach(it -> own.add(it.name()));
     return own;
+  }
+
+  private boolean isUsers(String table) throws SQLException {
+    return dialect.metadata().exists(connection, table)
+        && declaredTables.isUsers(dialect.metadata().columnNames(connection, table));
+  }
+
+  /**
+   * Call it when a table is dropped for another one of its name. Warns if a user has created it.
+   */
+  public void replacing(String table) throws SQLException {
+    if (isUsers(table)) {
+      warnings.tableReplaced(table);
+    }
+  }
+
+  /** Whether the columns still have the types that they had when the table was opened. */
+  public boolean hasCurrentTypes(TableColumns table) throws SQLException {
+    return new UserTypes(dialect, connection).areCurrent(table.name(), table.present());
+  }
+
+  /** Returns the reader for the values that a copy of rows cannot take from their columns. */
+  public OriginalValues originalValues(Namespace namespace, TableShape from, TableShape to)
+      throws SQLException {
+    Set<String> fields = OriginalValues.fields(from, to);
+    // The format of the documents matters only if one of them is read.
+    Layout layout = fields.isEmpty() ? Layout.TYPED : declaredTables.layout();
+    return new OriginalValues(namespace, fields, to, new DocumentCells(config, layout));
   }
 
   /** Creates a collection's table, with columns for the fields of these rows and of a sample. */
@@ -158,10 +204,14 @@ public final class TypedTables {
    * @param taken the names of the table's existing columns
    */
   private List<FieldColumn> columns(
-      Namespace namespace, Map<String, ColumnType> fields, Collection<String> taken) {
-
-    return new NewColumns(dialect, rules(namespace), "")
-        .columns(fields, declared.of(namespace), taken);
+      Namespace namespace, Map<String, ColumnType> fields, Collection<String> taken)
+      throws SQLException {
+    FieldRules its = rules(namespace);
+    return new ConfiguredTypes(dialect, connection)
+        .apply(
+            new NewColumns(dialect, its, "").columns(fields, declared.of(namespace), taken),
+            its,
+            "");
   }
 
   private void createTable(String table, List<FieldColumn> columns, ColumnPlan plan)
@@ -169,8 +219,7 @@ public final class TypedTables {
     List<String> definitions = new ArrayList<>();
     definitions.add(dialect.ddl().keyColumn());
     for (FieldColumn column : columns) {
-      String type =
-          dialect.columnValues().definition(column.type(), plan.fractions().get(column.field()));
+      String type = dialect.columnValues().definition(column, plan.fractions().get(column.field()));
       definitions.add(dialect.quotedColumn(column.name()) + " " + type);
     }
     definitions.add(dialect.ddl().documentColumn());
@@ -210,9 +259,10 @@ public final class TypedTables {
       return;
     }
     if (!dialect.metadata().hasColumn(connection, table, TableShape.CHANGED_AT)) {
-      if (columns(table).isEmpty()) {
-        // The table has none of the recorded columns. Delete any such records: they belong to an
-        // earlier table, which a user has replaced.
+      if (columns(table).isEmpty()
+          || !TableRows.hasRowWhere(connection, dialect.quoted(table), "1 = 1")) {
+        // The table is empty, or has none of the recorded columns. Delete any such records: they
+        // belong to an earlier table, which a user has replaced.
         catalog.remove(table);
       }
       addOwnColumn(table, changeTimeColumn());
@@ -305,7 +355,7 @@ public final class TypedTables {
     String name = table.name();
     if (plan.fields().isEmpty()) {
       review.added(table, plan, List.of());
-    } else if (isUnused && table.isEmpty() && late.dropUnused(name)) {
+    } else if (isUnused && table.isEmpty() && dropUnused(name)) {
       List<FieldColumn> columns = plan.marked(columns(table.namespace(), plan.fields(), List.of()));
       createTable(name, columns, plan);
       indexKey(name, table.rules(), columns);
@@ -313,6 +363,15 @@ public final class TypedTables {
     } else {
       review.added(table, plan, extend(table, plan, !table.waiting().isEmpty()));
     }
+  }
+
+  private boolean dropUnused(String table) throws SQLException {
+    boolean isUsers = declaredTables.isUsers(dialect.metadata().columnNames(connection, table));
+    boolean isDropped = late.dropUnused(table);
+    if (isDropped && isUsers) {
+      warnings.tableReplaced(table);
+    }
+    return isDropped;
   }
 
   /**
@@ -340,13 +399,16 @@ public final class TypedTables {
     claimed.forEach(it -> fields.remove(it.field()));
     List<String> taken = catalog.takenNames(table);
     NewColumns naming = new NewColumns(dialect, rules(namespace), "");
-    List<FieldColumn> prepared = new ArrayList<>();
+    List<FieldColumn> prepared =
+        new ArrayList<>(
+            declaredColumns.claim(
+                present, fields.keySet(), dialect.metadata().columnNames(connection, table)));
+    prepared.forEach(it -> fields.remove(it.field()));
     List<FieldColumn> added = new ArrayList<>();
     for (FieldColumn column : plan.marked(columns(namespace, fields, taken))) {
-      String name =
-          naming.columns(Map.of(column.field(), column.type()), List.of()).getFirst().name();
+      String name = naming.plainName(column.field());
       FieldColumn chosen =
-          taken.contains(name) && !ownColumns(table).contains(name)
+          taken.contains(name) && catalog.of(table).stream().noneMatch(it -> it.name().equals(name))
               ? dialect.metadata().preparedColumn(connection, table, name, column)
               : column;
       if (chosen.equals(column)) {
@@ -391,8 +453,11 @@ public final class TypedTables {
     List<String> columns = new ArrayList<>(List.of(changeTimeColumn(), mismatchesColumn()));
     List<String> taken = new ArrayList<>(dialect.metadata().columnNames(connection, table));
     taken.addAll(dialect.fixedColumnNames());
-    new NewColumns(dialect, rules(namespace), "")
-        .columns(fields, taken)
+    new ConfiguredTypes(dialect, connection)
+        .apply(
+            new NewColumns(dialect, rules(namespace), "").columns(fields, taken),
+            rules(namespace),
+            "")
         .forEach(column -> columns.add(catalog.definition(column)));
     List<String> statements = new ArrayList<>(dialect.ddl().addColumnsSql(table, columns));
     statements.add(dialect.ddl().createIndexSql(connection, table, List.of(TableShape.CHANGED_AT)));

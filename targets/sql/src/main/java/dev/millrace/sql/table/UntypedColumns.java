@@ -79,14 +79,14 @@ record UntypedColumns(
     if (type.isEmpty()) {
       return statements;
     }
+    FieldColumn typed = new FieldColumn(column.field(), column.name(), type.get());
     if (!statements.isEmpty() && dialect.locks().ddlBlocksReaders()) {
       // Replace the column, because readers would wait while a change of type rewrites the table.
-      FieldColumn typed = new FieldColumn(column.field(), column.name(), type.get());
       statements.addAll(new ColumnCatalog(dialect, connection).addSql(table, List.of(typed)));
       return statements;
     }
     try {
-      return dialect.ddl().changeColumnTypesSql(connection, table, Map.of(column, type.get()));
+      return dialect.ddl().changeColumnTypesSql(connection, table, Map.of(column, typed));
     } catch (MillraceException e) {
       if (e.failure() instanceof Failure.Fatal) {
         return List.of();

@@ -54,7 +54,7 @@ final class SqliteDdl implements SqlDdl {
 
   @Override
   public List<String> changeColumnTypesSql(
-      Connection connection, String table, Map<FieldColumn, ColumnType> columns)
+      Connection connection, String table, Map<FieldColumn, FieldColumn> columns)
       throws SQLException {
     return SqliteRetyping.statements(connection, table, columns);
   }
@@ -69,7 +69,7 @@ final class SqliteDdl implements SqlDdl {
       for (@Nullable Object[] row : rows) {
         need = need.with(NumberDeclaration.of(row[i]));
       }
-      if (need != NumberDeclaration.INTEGER) {
+      if (need != NumberDeclaration.INTEGER && !columns.get(i).isDeclared()) {
         needed.put(columns.get(i).name(), need);
       }
     }

@@ -27,7 +27,7 @@ final class SqliteElements implements ElementWriter {
     this.columns = columns;
     for (FieldColumn column : columns) {
       names.add(SqliteDialect.quote(column.name()));
-      parameters.add(SqliteValues.INSTANCE.parameter(column.type()));
+      parameters.add(SqliteValues.INSTANCE.parameter(column));
     }
     names.add(TableShape.MISMATCHES);
     parameters.add("?");

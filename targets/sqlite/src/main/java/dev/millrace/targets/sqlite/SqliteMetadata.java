@@ -1,5 +1,6 @@
 package dev.millrace.targets.sqlite;
 
+import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlMetadata;
 import dev.millrace.sql.database.TableNumbering;
@@ -8,13 +9,19 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.regex.Pattern;
 
 /** Reads SQLite's catalog. */
 final class SqliteMetadata implements SqlMetadata {
+  /** Matches a default that is a text, a number or a boolean. */
+  private static final Pattern CONSTANT =
+      Pattern.compile("(?i)'(?:[^']|'')*+'|[-+]?[\\d.]+|true|false");
+
   @Override
   public boolean exists(Connection connection, String name) throws SQLException {
     return mayExist(connection, name)
@@ -90,7 +97,7 @@ final class SqliteMetadata implements SqlMetadata {
 
   @Override
   public List<String> columnNames(Connection connection, String table) throws SQLException {
-    return Queries.texts(connection, "SELECT name FROM pragma_table_info(?)", table);
+    return Queries.texts(connection, "SELECT name FROM pragma_table_xinfo(?)", table);
   }
 
   @Override
@@ -123,6 +130,28 @@ final class SqliteMetadata implements SqlMetadata {
         connection,
         "SELECT name FROM pragma_table_xinfo(?) WHERE dflt_value IS NOT NULL OR hidden > 0",
         table);
+  }
+
+  @Override
+  public Map<String, ColumnDefinition> columnDefinitions(Connection connection, String table)
+      throws SQLException {
+    Map<String, ColumnDefinition> columns = new LinkedHashMap<>();
+    Queries.select(
+        connection,
+        "SELECT name, type, hidden = 0, \"notnull\" AND dflt_value IS NULL, dflt_value FROM pragma_table_xinfo(?)",
+        row ->
+            columns.put(
+                row.getString(1),
+                new ColumnDefinition(
+                    row.getString(1),
+                    row.getString(2),
+                    SqliteConversion.of(row.getString(2)),
+                    row.getBoolean(3),
+                    row.getBoolean(4),
+                    Optional.ofNullable(row.getString(5))
+                        .filter(it -> CONSTANT.matcher(it).matches()))),
+        table);
+    return columns;
   }
 
   @Override

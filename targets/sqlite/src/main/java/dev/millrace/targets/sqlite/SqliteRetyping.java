@@ -2,7 +2,6 @@ package dev.millrace.targets.sqlite;
 
 import dev.millrace.model.Failure;
 import dev.millrace.sql.database.Queries;
-import dev.millrace.table.ColumnType;
 import dev.millrace.writer.columns.FieldColumn;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -33,7 +32,7 @@ final class SqliteRetyping {
 
   /** Returns the statements that give these columns their new types. */
   static List<String> statements(
-      Connection connection, String table, Map<FieldColumn, ColumnType> columns)
+      Connection connection, String table, Map<FieldColumn, FieldColumn> columns)
       throws SQLException {
     Map<String, String> indexes = new LinkedHashMap<>();
     for (FieldColumn column : columns.keySet()) {
@@ -42,13 +41,14 @@ final class SqliteRetyping {
     }
     List<String> statements = new ArrayList<>();
     indexes.keySet().forEach(name -> statements.add("DROP INDEX " + SqliteDialect.quote(name)));
-    columns.forEach((column, type) -> {
+    columns.forEach((column, next) -> {
       String name = SqliteDialect.quote(column.name());
       statements.add("ALTER TABLE %s DROP COLUMN %s".formatted(SqliteDialect.quote(table), name));
       statements.addAll(
           SqliteDialect.INSTANCE
               .ddl()
-              .addColumnsSql(table, List.of(name + " " + SqliteValues.INSTANCE.definition(type))));
+              .addColumnsSql(
+                  table, List.of(name + " " + SqliteValues.INSTANCE.definition(next.type()))));
     });
     statements.addAll(indexes.values());
     return statements;

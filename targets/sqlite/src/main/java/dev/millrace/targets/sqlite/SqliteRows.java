@@ -98,7 +98,7 @@ final class SqliteRows implements RowWriter {
     }
     if (fields.isPresent()) {
       for (FieldColumn field : fields.get()) {
-        all.put(SqliteDialect.quote(field.name()), SqliteValues.INSTANCE.parameter(field.type()));
+        all.put(SqliteDialect.quote(field.name()), SqliteValues.INSTANCE.parameter(field));
       }
       all.put(TableShape.CHANGED_AT, "?");
       all.put(TableShape.MISMATCHES, "?");

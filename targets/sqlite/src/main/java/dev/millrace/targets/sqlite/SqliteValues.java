@@ -1,15 +1,18 @@
 package dev.millrace.targets.sqlite;
 
+import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Utf8Text;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.internal.types.Conversion;
 import java.math.BigInteger;
 import java.nio.charset.StandardCharsets;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -55,6 +58,27 @@ enum SqliteValues implements ColumnValues {
     return definition(type).equalsIgnoreCase(sqlType)
         || (type == ColumnType.NUMBER && NumberDeclaration.named(sqlType).isPresent())
         || (type == ColumnType.TIMESTAMP && "TEXT".equalsIgnoreCase(sqlType));
+  }
+
+  /** SQLite cannot alter a type, so only a declared column has a user's. */
+  @Override
+  public Optional<Conversion> conversion(FieldColumn column, ColumnDefinition definition) {
+    return column.isDeclared() ? Optional.of(definition.conversion()) : Optional.empty();
+  }
+
+  /**
+   * A cast differs from a column's affinity for a time, for example, which it would cut to its
+   * year.
+   */
+  @Override
+  public String constant(String sqlType, String expression) {
+    return switch (SqliteConversion.of(sqlType)) {
+      case TEXT -> "CAST(%s AS TEXT)".formatted(expression);
+      case INTEGER, REAL, NUMERIC, BOOLEAN ->
+          "CASE WHEN CAST(%1$s AS NUMERIC) = %1$s THEN CAST(%1$s AS NUMERIC) ELSE %1$s END"
+              .formatted(expression);
+      default -> expression;
+    };
   }
 
   @Override
@@ -106,8 +130,11 @@ enum SqliteValues implements ColumnValues {
   }
 
   @Override
-  public String parameter(ColumnType type) {
-    return switch (type) {
+  public String parameter(FieldColumn column) {
+    if (column.userType() != null) {
+      return "?";
+    }
+    return switch (column.type()) {
       // The cast turns UTF-8 bytes into text, so no String is needed.
       case TEXT, OBJECT_ID, JSON -> "CAST(? AS TEXT)";
       case NUMBER, BOOLEAN, TIMESTAMP, UUID, BINARY -> "?";
@@ -130,7 +157,7 @@ enum SqliteValues implements ColumnValues {
   }
 
   @Override
-  public @Nullable Object read(ResultSet row, int at, ColumnType type) throws SQLException {
+  public @Nullable Object read(ResultSet row, int at, FieldColumn column) throws SQLException {
     return row.getObject(at);
   }
 

@@ -70,7 +70,7 @@ public final class RestWriter {
     this.storesRest = table.storesRest();
     this.columns = storesRest ? table.fields().orElseThrow() : List.of();
     for (int i = 0; i < columns.size(); i++) {
-      if (!columns.get(i).field().equals(FieldRules.ID_AS_TEXT)) {
+      if (!columns.get(i).field().equals(FieldRules.ID_AS_TEXT) && !columns.get(i).isUsers()) {
         Field field = root;
         for (String name : FieldRules.steps(columns.get(i).field())) {
           field = field.add(name);

@@ -1,5 +1,6 @@
 package dev.millrace.targets.opensearch.mapping;
 
+import dev.millrace.writer.columns.internal.types.BsonVectors;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.ArrayList;
@@ -15,10 +16,6 @@ import java.util.Optional;
  * @param numbers eight packed bits are one signed byte, as the servers expect them
  */
 record BsonVector(short header, List<Value> numbers) {
-  private static final short FLOAT32 = 0x27;
-  private static final short INT8 = 0x03;
-  private static final short PACKED_BIT = 0x10;
-
   /** A shorter text, such as "EACH", is more probably a word. */
   private static final int MIN_CHARACTERS = 8;
 
@@ -30,38 +27,33 @@ record BsonVector(short header, List<Value> numbers) {
       return Optional.empty();
     }
     try {
-      return read(ByteBuffer.wrap(Base64.getDecoder().decode(text)).order(ByteOrder.LITTLE_ENDIAN))
-          .filter(it -> it.toText().equals(value));
+      return read(Base64.getDecoder().decode(text)).filter(it -> it.toText().equals(value));
     } catch (IllegalArgumentException notBase64) {
       return Optional.empty();
     }
   }
 
-  private static Optional<BsonVector> read(ByteBuffer bytes) {
-    short header = bytes.getShort();
+  private static Optional<BsonVector> read(byte[] data) {
     List<Value> numbers = new ArrayList<>();
-    if (header == INT8 || header == PACKED_BIT) {
-      while (bytes.hasRemaining()) {
-        numbers.add(new Value.Numeral(Byte.toString(bytes.get())));
+    for (Number number : BsonVectors.numbers(data)) {
+      if (!Double.isFinite(number.doubleValue())) {
+        return Optional.empty();
       }
-    } else if (header == FLOAT32) {
-      while (bytes.remaining() >= Float.BYTES) {
-        double number = bytes.getFloat();
-        if (!Double.isFinite(number)) {
-          return Optional.empty();
-        }
-        numbers.add(new Value.Numeral(Double.toString(number)));
-      }
+      numbers.add(
+          new Value.Numeral(
+              number instanceof Float ? Double.toString(number.doubleValue()) : number.toString()));
     }
-    return numbers.isEmpty() ? Optional.empty() : Optional.of(new BsonVector(header, numbers));
+    return numbers.isEmpty()
+        ? Optional.empty()
+        : Optional.of(new BsonVector(BsonVectors.header(data), numbers));
   }
 
   boolean hasBits() {
-    return header == PACKED_BIT;
+    return header == BsonVectors.PACKED_BIT;
   }
 
   boolean hasFloats() {
-    return header == FLOAT32;
+    return header == BsonVectors.FLOAT32;
   }
 
   Value toText() {

@@ -56,15 +56,15 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
   /** All in one statement, which rewrites the table once. */
   @Override
   public List<String> changeColumnTypesSql(
-      Connection connection, String table, Map<FieldColumn, ColumnType> columns) {
+      Connection connection, String table, Map<FieldColumn, FieldColumn> columns) {
     List<String> changes = new ArrayList<>();
-    columns.forEach((column, type) ->
+    columns.forEach((column, next) ->
         changes.add(
             "ALTER COLUMN %s TYPE %s USING %s"
                 .formatted(
                     quote(column.name()),
-                    dialect.columnValues().definition(type),
-                    converted(column, type))));
+                    dialect.columnValues().definition(next, null),
+                    converted(column, next))));
     return List.of(
         "ALTER TABLE %s %s".formatted(dialect.quoted(table), String.join(", ", changes)));
   }
@@ -74,8 +74,12 @@ record PostgresDdl(PostgresDialect dialect) implements SqlDdl {
    * values if the new type accepts them, and is NULL otherwise. The converted values serve readers
    * and NOT NULL constraints until a snapshot has written the rows again.
    */
-  private String converted(FieldColumn column, ColumnType type) {
-    if (column.type().isBytes() || !type.accepts(column.type())) {
+  private String converted(FieldColumn column, FieldColumn next) {
+    ColumnType type = next.type();
+    if (column.isUsers()
+        || next.isUsers()
+        || column.type().isBytes()
+        || !type.accepts(column.type())) {
       return "NULL";
     }
     String text = dialect.columnValues().selected(column);

@@ -2,13 +2,17 @@ package dev.millrace.targets.postgres.dialect;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlMetadata;
 import dev.millrace.sql.database.TableNumbering;
 import dev.millrace.targets.postgres.rows.Identifiers;
 import dev.millrace.targets.postgres.rows.PartitionedTables;
+import dev.millrace.targets.postgres.types.NamedTypes;
+import dev.millrace.targets.postgres.types.TypeCatalog;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.OptionalColumns;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -110,7 +114,9 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
   /**
    * Returns which of Millrace's optional columns the table has. Empty if it is missing or unusable.
    * It needs the columns {@code id} and {@code document}, and must either have a unique index on
-   * {@code id} alone, or be partitioned and have the column {@code version}.
+   * {@code id} alone, or have the column {@code version} and be partitioned. A table counts as
+   * partitioned if a unique index has further columns beside {@code id}, because the catalog shows
+   * no other sign of the partitions that an extension manages.
    */
   @Override
   public Optional<OptionalColumns> optionalColumns(Connection connection, String table)
@@ -125,7 +131,9 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
           EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
             AND i.indisvalid AND i.indpred IS NULL AND i.indnkeyatts = 1
             AND i.indkey[0] = a.attnum),
-          EXISTS (SELECT 1 FROM pg_partitioned_table WHERE partrelid = a.attrelid)
+          a.attname = 'id' AND (EXISTS (SELECT 1 FROM pg_partitioned_table WHERE partrelid = a.attrelid)
+            OR EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
+              AND i.indisvalid AND i.indpred IS NULL AND a.attnum = ANY (i.indkey)))
         FROM pg_attribute a
         WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid = (
           SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p'))
@@ -133,7 +141,7 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
             .formatted(SCHEMA),
         row -> {
           types.put(row.getString(1), row.getString(2));
-          isPartitioned.set(row.getBoolean(4));
+          isPartitioned.compareAndSet(false, row.getBoolean(4));
           if (row.getBoolean(3)) {
             unique.add(row.getString(1));
           }
@@ -222,6 +230,22 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
         connection,
         "SELECT attname FROM pg_attribute WHERE attrelid = ?::regclass AND atthasdef",
         dialect.quoted(table));
+  }
+
+  @Override
+  public Map<String, ColumnDefinition> columnDefinitions(Connection connection, String table)
+      throws SQLException {
+    return TypeCatalog.columns(connection, dialect.quoted(table));
+  }
+
+  @Override
+  public UserType namedType(Connection connection, String name) throws SQLException {
+    return NamedTypes.resolve(connection, Identifiers.quote(dialect.schema()), name);
+  }
+
+  @Override
+  public boolean isSameType(Connection connection, String one, String other) throws SQLException {
+    return NamedTypes.areSame(connection, one, other);
   }
 
   @Override

@@ -30,7 +30,9 @@ public final class ArrayParameters {
     @Nullable Object[][] values = new Object[columns.size()][];
     for (int column = 0; column < values.length; column++) {
       values[column] =
-          columns.get(column).type().isBytes() ? new byte[rows.size()][] : new String[rows.size()];
+          PostgresValues.travelsAs(columns.get(column)).isBytes()
+              ? new byte[rows.size()][]
+              : new String[rows.size()];
     }
     // Visit each row only once, because a batch does not fit into the processor's cache.
     for (int row = 0; row < rows.size(); row++) {

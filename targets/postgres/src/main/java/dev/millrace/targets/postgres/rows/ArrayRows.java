@@ -43,8 +43,8 @@ final class ArrayRows {
     for (FieldColumn field : fields) {
       add(
           Identifiers.quote(field.name()),
-          field.type().isBytes() ? "bytea" : "text",
-          it -> PostgresValues.cast(field.type(), it));
+          PostgresValues.travelsAs(field).isBytes() ? "bytea" : "text",
+          it -> PostgresValues.cast(field, it));
     }
   }
 

@@ -11,8 +11,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Tables that a user has partitioned. Their unique indexes must include the partition key, so none
- * keeps {@code id} unique. Millrace does that itself, as fencing leaves only one writer.
+ * Tables that a user has partitioned, also through an extension. Their unique indexes must include
+ * the partition key, so none keeps {@code id} unique. Millrace does that itself, as fencing leaves
+ * only one writer.
  */
 public final class PartitionedTables {
   private static final Set<String> TIMES =
@@ -52,9 +53,9 @@ public final class PartitionedTables {
   }
 
   /**
-   * Decides whether a field uses a column that the user has declared. Users declare the columns of
-   * a partitioned table, because its key must exist before the first row. A field uses the column
-   * of its name if that is in the partition key, or is empty and has the right type.
+   * Decides whether a field uses a column of a partitioned table that {@code DeclaredColumns}
+   * leaves alone, such as one in a copy of Millrace's table. A field uses the column of its name if
+   * that is in the partition key, or is empty and has the right type.
    *
    * @param found the type of the field's values
    * @return the type to write; empty if the field needs a new column

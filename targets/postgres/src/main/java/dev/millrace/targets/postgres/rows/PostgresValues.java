@@ -1,13 +1,19 @@
 package dev.millrace.targets.postgres.rows;
 
+import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.table.ColumnType;
 import dev.millrace.table.Utf8Text;
+import dev.millrace.targets.postgres.types.PostgresConversion;
+import dev.millrace.targets.postgres.types.PostgresJson;
+import dev.millrace.targets.postgres.types.TypeCatalog;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.internal.types.Conversion;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
@@ -38,6 +44,31 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   }
 
   @Override
+  public Optional<Conversion> conversion(FieldColumn column, ColumnDefinition definition) {
+    return TypeCatalog.conversion(column, definition);
+  }
+
+  @Override
+  public boolean acceptsText(ColumnDefinition column) {
+    return column.conversion().valueType() == ColumnType.TEXT;
+  }
+
+  @Override
+  public boolean mayRound(FieldColumn column) {
+    return PostgresConversion.of(column).map(PostgresConversion::mayRound).orElse(true);
+  }
+
+  @Override
+  public String asValueType(FieldColumn column, String value) {
+    return PostgresConversion.of(column).map(it -> it.asValueType(value)).orElse(value);
+  }
+
+  @Override
+  public String constant(String sqlType, String expression) {
+    return "CAST(CAST(%s AS %s) AS TEXT)".formatted(expression, sqlType);
+  }
+
+  @Override
   public boolean isReserved(String name) {
     return name.isEmpty() || SYSTEM.contains(name);
   }
@@ -60,15 +91,18 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   }
 
   @Override
-  public String parameter(ColumnType type) {
+  public String parameter(FieldColumn column) {
     return "CAST(? AS %s)"
-        .formatted(definition(type == ColumnType.OBJECT_ID ? ColumnType.TEXT : type));
+        .formatted(
+            PostgresConversion.of(column)
+                .map(PostgresConversion::castType)
+                .orElse(typeName(column.type())));
   }
 
   @Override
   public String selected(FieldColumn column) {
     String name = Identifiers.quote(column.name());
-    return switch (column.type()) {
+    return switch (travelsAs(column)) {
       // Select the same text that Millrace writes for a date, also for years after 9999 and BC.
       case TIMESTAMP ->
           "to_char(%1$s AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') || CASE WHEN %1$s < '0001-01-01 00:00:00+00' THEN ' BC' ELSE '' END"
@@ -79,7 +113,11 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
   }
 
   @Override
-  public @Nullable Object read(ResultSet row, int at, ColumnType type) throws SQLException {
+  public @Nullable Object read(ResultSet row, int at, FieldColumn column) throws SQLException {
+    if (column.userType() != null) {
+      return row.getString(at);
+    }
+    ColumnType type = column.type();
     if (type == ColumnType.TEXT) {
       // The server sends UTF-8 whatever the database's encoding is.
       byte[] text = row.getBytes(at);
@@ -108,10 +146,21 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
     return "CAST(? AS TIMESTAMPTZ)";
   }
 
+  /** Returns the type whose form the column's stored values have. Converted values are text. */
+  static ColumnType travelsAs(FieldColumn column) {
+    return column.userType() == null ? column.type() : ColumnType.TEXT;
+  }
+
   /**
    * Returns the expression that casts a {@code text} or {@code bytea} value to the column's type.
    */
-  static String cast(ColumnType type, String parameter) {
+  static String cast(FieldColumn column, String parameter) {
+    return PostgresConversion.of(column)
+        .map(it -> parameter + "::" + it.castType())
+        .orElseGet(() -> cast(column.type(), parameter));
+  }
+
+  private static String cast(ColumnType type, String parameter) {
     return switch (type) {
       case NUMBER -> parameter + "::numeric";
       case TEXT, OBJECT_ID, BINARY -> parameter;

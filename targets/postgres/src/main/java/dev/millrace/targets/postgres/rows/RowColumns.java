@@ -2,6 +2,7 @@ package dev.millrace.targets.postgres.rows;
 
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.internal.rules.ChangeClock;
+import dev.millrace.targets.postgres.types.PostgresJson;
 import dev.millrace.writer.columns.FieldValues;
 import java.util.ArrayList;
 import java.util.List;

@@ -47,7 +47,7 @@ final class RowWidth {
     for (int i = 0; i < stored.length; i++) {
       Object value = stored[i];
       if (value != null) {
-        ColumnType type = columns.get(i).type();
+        ColumnType type = PostgresValues.travelsAs(columns.get(i));
         bytes += bytes(type, value, isAligned);
         isAligned = type == ColumnType.TIMESTAMP;
         if (bytes > ROOM) {

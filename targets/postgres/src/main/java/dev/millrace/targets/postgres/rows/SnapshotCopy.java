@@ -8,6 +8,7 @@ import dev.millrace.table.RowVersion;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.TableShape;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.BitSet;
@@ -81,7 +82,19 @@ final class SnapshotCopy {
    * @param columns the name in {@code pg_type} of each column's type
    */
   boolean fits(Map<String, String> columns) {
-    return columns.entrySet().containsAll(types.entrySet());
+    return columns.entrySet().containsAll(types.entrySet())
+        && fields.stream().allMatch(SnapshotCopy::hasUsualValues);
+  }
+
+  /**
+   * Whether a column of Millrace's type gets values in the notation that {@link BinaryValues}
+   * reads.
+   */
+  private static boolean hasUsualValues(FieldColumn column) {
+    UserType type = column.userType();
+    return type == null
+        || (!column.type().isBytes()
+            && (column.type() != ColumnType.TIMESTAMP || type.constantDefault() == null));
   }
 
   /**

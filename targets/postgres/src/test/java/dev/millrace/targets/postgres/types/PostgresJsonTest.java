@@ -1,4 +1,4 @@
-package dev.millrace.targets.postgres.rows;
+package dev.millrace.targets.postgres.types;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

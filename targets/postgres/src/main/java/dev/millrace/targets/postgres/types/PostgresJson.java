@@ -1,4 +1,4 @@
-package dev.millrace.targets.postgres.rows;
+package dev.millrace.targets.postgres.types;
 
 import java.io.ByteArrayOutputStream;
 import java.nio.charset.StandardCharsets;
@@ -11,7 +11,7 @@ import java.util.Arrays;
  * <p>Such a string becomes an object whose field {@code $escaped} holds the string's JSON notation.
  * For example, {@code a}, U+0000, {@code b} becomes <code>{"$escaped": "a\\u0000b"}</code>.
  */
-final class PostgresJson {
+public final class PostgresJson {
   private static final byte[] NUL = "\\u0000".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] OPEN = "{\"$escaped\": \"".getBytes(StandardCharsets.US_ASCII);
   private static final byte[] CLOSE = "\"}".getBytes(StandardCharsets.US_ASCII);
@@ -19,7 +19,7 @@ final class PostgresJson {
   private PostgresJson() {}
 
   /** Returns UTF-8 JSON that PostgreSQL accepts; the same array if nothing needs escaping. */
-  static byte[] escapeNul(byte[] json) {
+  public static byte[] escapeNul(byte[] json) {
     return containsNulEscape(json, 0, json.length) ? escaped(json) : json;
   }
 

@@ -1,0 +1,69 @@
+package dev.millrace.targets.postgres.types;
+
+import dev.millrace.json.JsonBuffer;
+import dev.millrace.table.Cell;
+import dev.millrace.table.ColumnType;
+import java.util.List;
+import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Converts GeoJSON, or a pair of longitude and latitude, to a {@code geometry} or {@code geography}
+ * of PostGIS. The text is hexadecimal EWKB, which PostGIS also prints. So neither a write nor a
+ * comparison needs one of its functions, whose errors do not show that a value caused them.
+ *
+ * @param schema that of PostGIS, quoted
+ * @param modifier the column's type modifier; negative if it accepts any shape
+ */
+record GeometryOf(String schema, boolean isGeography, int modifier) implements PostgresConversion {
+  @Override
+  public ColumnType valueType() {
+    return ColumnType.JSON;
+  }
+
+  @Override
+  public @Nullable String stored(Cell cell) {
+    BsonValue value = cell.type() == ColumnType.JSON ? JsonCells.parse(cell) : null;
+    Shape shape = value == null ? null : GeoJson.read(value).orElse(null);
+    if (shape == null || (isGeography && !shape.points().allMatch(GeometryOf::isOnEarth))) {
+      return null;
+    }
+    if (modifier < 0) {
+      return shape.toHex();
+    }
+    // The bits are those of the TYPMOD_GET macros in liblwgeom.h.
+    int kind = (modifier & 0xFC) >> 2;
+    int srid = (modifier & 0x1FFFFF00) >> 8;
+    boolean hasZ = (modifier & 2) != 0;
+    boolean hasM = (modifier & 1) != 0;
+    Shape fitted =
+        shape.kind().multiple().filter(it -> it.code() == kind).map(shape::inside).orElse(shape);
+    return (kind == 0 || kind == fitted.kind().code())
+            && (srid == 0 || srid == Shape.WGS_84)
+            && hasZ == shape.hasZ()
+            && !hasM
+        ? fitted.toHex()
+        : null;
+  }
+
+  /** PostGIS would move any other point of a geography into this range. */
+  private static boolean isOnEarth(List<Double> point) {
+    return Math.abs(point.get(0)) <= 180 && Math.abs(point.get(1)) <= 90;
+  }
+
+  @Override
+  public Object comparable(Object value) {
+    return new JsonBuffer().quoted(value.toString()).toByteArray();
+  }
+
+  @Override
+  public String castType() {
+    return schema + (isGeography ? ".geography" : ".geometry");
+  }
+
+  @Override
+  public String asValueType(String value) {
+    return "CAST(%1$s.st_asgeojson(CAST(%2$s AS %1$s.geometry), 15, 0) AS JSONB)"
+        .formatted(schema, value);
+  }
+}

@@ -1,0 +1,157 @@
+package dev.millrace.targets.postgres;
+
+import static dev.millrace.sql.ColumnSetup.settings;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.FreshDatabase;
+import dev.millrace.table.TableOptions;
+import dev.millrace.testing.GuardsData;
+import dev.millrace.testing.NeedsServers;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonNull;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The conversions for pgvector and PostGIS. */
+@NeedsServers
+@GuardsData
+class ExtensionTypesTest extends ConversionFixture {
+  private static final String RING = "[[0, 0], [1, 0], [1, 1], [0, 0]]";
+  private final PostgresSchema place = PostgresSchema.onVersion18();
+
+  @Override
+  protected FreshDatabase place() {
+    return place;
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          vector(2)  | [0.1, -2]                                               | [0.1,-2]
+          vector(2)  | {$binary: {base64: 'JwAAAAA/AADAvw==', subType: '09'}}  | [0.5,-1.5]
+          vector     | {$binary: {base64: 'AwAB/w==', subType: '09'}}          | [1,-1]
+          vector     | []                                                      | misfit
+          vector(2)  | [1, 2, 3]                                               | misfit
+          vector(2)  | [1, null]                                               | misfit
+          vector(2)  | [1, NaN]                                                | misfit
+          halfvec(1) | [0.1]                                                   | [0.099975586]
+          halfvec(1) | [70000]                                                 | misfit
+          """)
+  void convertsAnEmbedding(String type, String value, String expected) {
+    assertConverts(type, value, "v", expected);
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {
+        "geometry(Point, 4326) | {type: 'Point', coordinates: [7.5, 46.25]} | SRID=4326;POINT(7.5 46.25)",
+        "geography(Point) | [7.5, 46] | SRID=4326;POINT(7.5 46)",
+        "geography | {lat: 46, lng: 7.5} | SRID=4326;POINT(7.5 46)",
+        "geometry(PointZ) | {type: 'Point', coordinates: [1, 2, 3]} | SRID=4326;POINT(1 2 3)",
+        "geometry(MultiPolygon, 4326) | {type: 'Polygon', coordinates: ["
+            + RING
+            + "]} | SRID=4326;MULTIPOLYGON(((0 0,1 0,1 1,0 0)))",
+        "geometry | {type: 'GeometryCollection', geometries: [{type: 'LineString', coordinates: [[0, 0], [1, 1]]}]} | SRID=4326;GEOMETRYCOLLECTION(LINESTRING(0 0,1 1))",
+        "geometry | {type: 'Point', coordinates: []} | misfit",
+        "geometry | {coordinates: []} | misfit",
+        "geometry | {type: 'Polygon', coordinates: [[[0, 0], [1, 0], [1, 1], [0, 1]]]} | misfit",
+        "geography | {type: 'Point', coordinates: [46, 120]} | misfit",
+        "geometry(Point, 3857) | {type: 'Point', coordinates: [1, 2]} | misfit",
+        "geometry(Point, 4326) | {type: 'MultiPoint', coordinates: [[1, 2]]} | misfit"
+      })
+  void convertsAPlace(String type, String value, String expected) {
+    assertConverts(type, value, "st_asewkt(v)", expected);
+  }
+
+  @Test
+  void noValueCostsMoreThanItsField() {
+    assertAnyValueFitsOrIsListed(
+        List.of(
+            "vector",
+            "vector(2)",
+            "halfvec(3)",
+            "vector(2)[]",
+            "geometry",
+            "geography",
+            "geometry(Point, 4326)",
+            "geography(MultiLineString)",
+            "geometry(GeometryZ)"),
+        ExtensionTypesTest::anyValue);
+  }
+
+  private static BsonValue anyValue(Random random) {
+    List<String> kinds =
+        List.of("Point", "MultiPoint", "LineString", "MultiLineString", "Polygon", "MultiPolygon");
+    int kind = random.nextInt(kinds.size());
+    BsonValue coordinates = numbers(random, kind / 2 + 1 + kind % 2, random.nextInt(2, 4));
+    BsonDocument shape =
+        new BsonDocument("type", new BsonString(kinds.get(kind)))
+            .append("coordinates", coordinates);
+    return switch (random.nextInt(4)) {
+      case 0 -> coordinates;
+      case 1 ->
+          new BsonDocument("type", new BsonString("GeometryCollection"))
+              .append("geometries", new BsonArray(List.of(shape, shape)));
+      default -> shape;
+    };
+  }
+
+  /** Mostly valid coordinates, nested to this depth. */
+  private static BsonValue numbers(Random random, int depth, int dimensions) {
+    if (depth == 0) {
+      return random.nextInt(60) == 0
+          ? List.of(
+                  BsonNull.VALUE,
+                  new BsonDouble(1e39),
+                  new BsonDouble(1e-50),
+                  new BsonDouble(-0.0),
+                  new BsonString("1"))
+              .get(random.nextInt(5))
+          : new BsonDouble(random.nextGaussian() * 35);
+    }
+    int length =
+        depth == 1 && random.nextInt(30) > 0 ? dimensions : random.nextInt(depth == 2 ? 6 : 3);
+    BsonArray array =
+        new BsonArray(
+            Stream.generate(() -> numbers(random, depth - 1, dimensions)).limit(length).toList());
+    if (depth == 2 && !array.isEmpty() && random.nextInt(5) > 0) {
+      array.add(array.getFirst());
+    }
+    return array;
+  }
+
+  @Test
+  void createsTheTypesOfTheSettingsAndKeepsThemThroughARefill() {
+    TableOptions options =
+        settings("{flatten: 1, types: {e: 'vector(2)', at: 'geography(point)'}}");
+    String order =
+        "{_id: %d, e: {$binary: {base64: 'JwAAAAA/AADAvw==', subType: '09'}}, at: {type: 'Point', coordinates: [1, 2]}}";
+    open(options);
+    snapshot(order.formatted(1));
+    Namespace temporary = new Namespace("shop", "tmp.agg_out.1");
+    deliver(
+        source.insert(temporary, BsonDocument.parse(order.formatted(2))),
+        source.rename(temporary, ORDERS));
+    restart(options);
+    snapshot(order.formatted(2));
+
+    assertThat(lines("SELECT id, e, st_astext(at) FROM orders"))
+        .containsExactly("2|[0.5,-1.5]|POINT(1 2)");
+    assertThat(warnings("COLUMN-STALE")).isEmpty();
+    assertAllSame(options, order.formatted(2));
+  }
+}
