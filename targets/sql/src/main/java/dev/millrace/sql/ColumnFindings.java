@@ -26,9 +26,7 @@ record ColumnFindings(DeclaredTables tables) {
     if (!tables.dialect().metadata().exists(connection, table)) {
       return findings;
     }
-    boolean isUsers =
-        isOfCollection
-            && tables.isUsers(tables.dialect().metadata().columnNames(connection, table));
+    boolean isUsers = isOfCollection && tables.isUsers(table);
     List<String> created = new ArrayList<>();
     List<String> declared = new ArrayList<>();
     for (FieldColumn column : new ColumnCatalog(tables.dialect(), connection).present(table)) {

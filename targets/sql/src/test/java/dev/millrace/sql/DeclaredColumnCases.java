@@ -163,7 +163,12 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
     snapshot("{_id: 1, amount: 'free'}", "{_id: 2, amount: 2}");
 
     assertThat(lines("SELECT id FROM orders")).containsExactly("2");
-    assertThat(lines("SELECT id FROM millrace_dead_letters")).containsExactly("1");
+    assertThat(lines("SELECT id, reason FROM millrace_dead_letters"))
+        .singleElement()
+        .asString()
+        .startsWith("1|")
+        .contains("Column amount would be NULL")
+        .doesNotContain("free");
   }
 
   @Test

@@ -5,9 +5,11 @@ import dev.millrace.deadletters.MisfitPolicy;
 import dev.millrace.model.Failure;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.catalog.Catalog;
+import dev.millrace.sql.database.ColumnValues;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.state.DeadLetters;
 import dev.millrace.table.Row;
+import dev.millrace.writer.columns.TableShape;
 import dev.millrace.writer.columns.internal.RestWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,7 +31,7 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
     rejected.forEach((row, error) ->
         rejectedRows
             .computeIfAbsent(row.collection(), any -> new LinkedHashMap<>())
-            .put(row, rejection(row, error)));
+            .put(row, rejection(row, error, tables)));
     for (Map<RowChange, Row.Misfit> ofCollection : rejectedRows.values()) {
       storeDeadLetters(connection, tables, ofCollection);
     }
@@ -66,9 +68,14 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
                         Collectors.mapping(RowChange::id, Collectors.toList()))));
   }
 
-  private Row.Misfit rejection(RowChange change, SQLException why) {
+  private Row.Misfit rejection(RowChange change, SQLException why, Catalog tables) {
     String code = database.dialect().code("MISFIT");
-    String reason = database.dialect().errors().reason(why);
+    String reason =
+        database.dialect().errors().reason(why)
+            + tables
+                .shapeIfOpen(change.collection())
+                .map(it -> unconverted(it, change.row()))
+                .orElse("");
     if (policy == MisfitPolicy.STOP) {
       throw Failure.fatal(
           code,
@@ -77,6 +84,21 @@ record Rejections(Database database, DeadLetters deadLetters, MisfitPolicy polic
           why);
     }
     return new Row.Misfit(change.row().version(), code, reason, json(change.row()));
+  }
+
+  /** The database sees only the NULL that stands for a value which could not be converted. */
+  private String unconverted(TableShape table, Row row) {
+    if (!(row instanceof Row.Put put)) {
+      return "";
+    }
+    ColumnValues values = database.dialect().columnValues();
+    Set<String> missing = table.newValues(values).of(put.fields().cells()).causes().keySet();
+    return table.fields().orElse(List.of()).stream()
+        .filter(it -> it.userType() != null && missing.contains(it.field()))
+        .map(it ->
+            ". Column %s would be NULL, because the value does not fit its type %s"
+                .formatted(it.name(), values.definition(it, null)))
+        .collect(Collectors.joining());
   }
 
   private static byte @Nullable [] json(Row row) {

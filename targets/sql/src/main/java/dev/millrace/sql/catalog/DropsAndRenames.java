@@ -137,7 +137,7 @@ public final class DropsAndRenames {
       if (typed.get().columns(name.get()).stream().anyMatch(FieldColumn::isUsers)) {
         attached.add("the types of its columns");
       } else {
-        typed.get().replacing(name.get());
+        typed.get().declaredColumns().replacing(name.get());
       }
     }
     if (attached.isEmpty()) {
@@ -366,7 +366,8 @@ public final class DropsAndRenames {
       }
       Optional<OriginalValues> originals =
           typed.isPresent()
-              ? Optional.of(typed.get().originalValues(to, arrived, target.shape()))
+              ? Optional.of(
+                  typed.get().declaredColumns().originalValues(to, arrived, target.shape()))
               : Optional.empty();
       new TableRows(connection, dialect, arrived, tables.skippedWrites())
           .copy(to, target.shape(), originals, oneByOne);
@@ -450,7 +451,7 @@ public final class DropsAndRenames {
       return true;
     }
     if (!dialect.metadata().exists(connection, next)
-        && typed.map(it -> it.haveSameNames(from, to)).orElse(true)
+        && typed.map(it -> it.haveSameColumns(from, to)).orElse(true)
         && definitions.attachments(name).isEmpty()
         && !keepsChildRows(from, to)
         && tryRenameTable(name, next, from, version)) {

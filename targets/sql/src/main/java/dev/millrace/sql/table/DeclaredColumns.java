@@ -1,13 +1,16 @@
 package dev.millrace.sql.table;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.UserTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
+import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldPaths;
+import dev.millrace.writer.columns.Layout;
 import dev.millrace.writer.columns.NewColumns;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
@@ -33,6 +36,7 @@ public final class DeclaredColumns {
   private final ColumnCatalog catalog;
   private final ColumnEvidence evidence;
   private final ColumnWarnings warnings;
+  private final TableOptions config;
 
   DeclaredColumns(DeclaredTables tables, TableOptions config, ColumnWarnings warnings) {
     this.dialect = tables.dialect();
@@ -41,17 +45,16 @@ public final class DeclaredColumns {
     this.catalog = new ColumnCatalog(dialect, connection);
     this.evidence = new ColumnEvidence(dialect, connection, config);
     this.warnings = warnings;
+    this.config = config;
   }
 
   /**
    * Records and returns the declared columns of new fields.
    *
    * @param fields the fields that have no column yet
-   * @param columns the names of the table's columns, in their order
    */
-  List<FieldColumn> claim(TableColumns table, Set<String> fields, List<String> columns)
-      throws SQLException {
-    boolean isUsers = tables.isUsers(columns);
+  List<FieldColumn> claim(TableColumns table, Set<String> fields) throws SQLException {
+    boolean isUsers = tables.isUsers(table.name());
     if (isUsers) {
       tables.requireTextKey(table.name());
     }
@@ -130,6 +133,42 @@ public final class DeclaredColumns {
 
   private boolean hasRowWhere(TableColumns table, String condition) throws SQLException {
     return TableRows.hasRowWhere(connection, dialect.quoted(table.name()), condition);
+  }
+
+  /** Returns the recorded columns for fields, without those that a user's table has declared. */
+  List<FieldColumn> addedByMillrace(String table) throws SQLException {
+    List<FieldColumn> recorded = catalog.of(table);
+    return recorded.stream().anyMatch(FieldColumn::isDeclared) && tables.isUsers(table)
+        ? recorded.stream().filter(it -> !it.isDeclared()).toList()
+        : recorded;
+  }
+
+  /**
+   * Call it before a table is dropped for another one of its name. Warns if a user has created it.
+   */
+  public void replacing(String table) throws SQLException {
+    if (tables.isUsers(table)) {
+      warnings.tableReplaced(table);
+    }
+  }
+
+  /** As {@link LateColumns#dropUnused}, and warns if a user had created the table. */
+  boolean replace(String table, LateColumns late) throws SQLException {
+    boolean isUsers = tables.isUsers(table);
+    boolean isDropped = late.dropUnused(table);
+    if (isDropped && isUsers) {
+      warnings.tableReplaced(table);
+    }
+    return isDropped;
+  }
+
+  /** Returns the reader for the values that a copy of rows cannot take from their columns. */
+  public OriginalValues originalValues(Namespace namespace, TableShape from, TableShape to)
+      throws SQLException {
+    Set<String> fields = OriginalValues.fields(from, to);
+    // The format of the documents matters only if one of them is read.
+    Layout layout = fields.isEmpty() ? Layout.TYPED : tables.layout();
+    return new OriginalValues(namespace, fields, to, new DocumentCells(config, layout));
   }
 
   /**

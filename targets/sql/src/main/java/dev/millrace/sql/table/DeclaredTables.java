@@ -13,7 +13,6 @@ import dev.millrace.writer.columns.NewColumns;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
@@ -28,12 +27,12 @@ public record DeclaredTables(Dialect dialect, Connection connection, String pipe
   /** How many rows {@link #looksUnused} reads. */
   private static final int SAMPLE_ROWS = 1_000;
 
-  /**
-   * Whether a user has created this table of a collection.
-   *
-   * @param columns the names of its columns, in their order
-   */
-  public boolean isUsers(Collection<String> columns) throws SQLException {
+  /** Whether a user has created this table of a collection. False if it does not exist. */
+  public boolean isUsers(String table) throws SQLException {
+    if (!dialect.metadata().exists(connection, table)) {
+      return false;
+    }
+    List<String> columns = dialect.metadata().columnNames(connection, table);
     if (ColumnOrder.isMillraces(columns)) {
       return false;
     }

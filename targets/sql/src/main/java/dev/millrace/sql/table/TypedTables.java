@@ -24,9 +24,7 @@ import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
 import dev.millrace.writer.columns.ColumnPlan;
 import dev.millrace.writer.columns.ColumnPlanner;
-import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
-import dev.millrace.writer.columns.Layout;
 import dev.millrace.writer.columns.NewColumns;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
@@ -62,8 +60,6 @@ public final class TypedTables {
   private final ColumnReview review;
   private final LateColumns late;
   private final ColumnRecovery recovery;
-  private final TableOptions config;
-  private final DeclaredTables declaredTables;
   private final DeclaredColumns declaredColumns;
 
   /** The collections that were already checked for post-images. */
@@ -84,7 +80,6 @@ public final class TypedTables {
       PostponedChanges postponed,
       SkippedWrites skipped,
       String pipeline) {
-    this.config = config;
     this.skipped = skipped;
     ColumnOptions options = config.columns();
     this.dialect = database.dialect();
@@ -98,8 +93,8 @@ public final class TypedTables {
     this.planner = new ColumnPlanner(dialect, options, warnings::fieldsWithoutColumns);
     this.late = new LateColumns(dialect, connection, postponed, warnings);
     this.recovery = new ColumnRecovery(database, connection, config, warnings);
-    this.declaredTables = new DeclaredTables(dialect, connection, pipeline);
-    this.declaredColumns = new DeclaredColumns(declaredTables, config, warnings);
+    this.declaredColumns =
+        new DeclaredColumns(new DeclaredTables(dialect, connection, pipeline), config, warnings);
     this.review =
         new ColumnReview(dialect, connection, options, warnings, late, recovery, declaredColumns);
   }
@@ -125,7 +120,7 @@ public final class TypedTables {
   }
 
   /** Whether the settings give the columns of both collections the same names and SQL types. */
-  public boolean haveSameNames(Namespace one, Namespace other) {
+  public boolean haveSameColumns(Namespace one, Namespace other) {
     return rules(one).snakeCase() == rules(other).snakeCase()
         && rules(one).sqlTypes().equals(rules(other).sqlTypes())
         && rules(one).names().equals(rules(other).names());
@@ -150,40 +145,17 @@ public final class TypedTables {
    */
   public List<String> ownColumns(String table) throws SQLException {
     List<String> own = new ArrayList<>(List.of(TableShape.CHANGED_AT, TableShape.MISMATCHES));
-    List<FieldColumn> recorded = catalog.of(table);
-    boolean hasUsersColumns = recorded.stream().anyMatch(FieldColumn::isDeclared) && isUsers(table);
-    recorded.stream()
-        .filter(it -> !(hasUsersColumns && it.isDeclared()))
-        .forEach(it -> own.add(it.name()));
+    declaredColumns.addedByMillrace(table).forEach(it -> own.add(it.name()));
     return own;
   }
 
-  private boolean isUsers(String table) throws SQLException {
-    return dialect.metadata().exists(connection, table)
-        && declaredTables.isUsers(dialect.metadata().columnNames(connection, table));
-  }
-
-  /**
-   * Call it when a table is dropped for another one of its name. Warns if a user has created it.
-   */
-  public void replacing(String table) throws SQLException {
-    if (isUsers(table)) {
-      warnings.tableReplaced(table);
-    }
+  public DeclaredColumns declaredColumns() {
+    return declaredColumns;
   }
 
   /** Whether the columns still have the types that they had when the table was opened. */
   public boolean hasCurrentTypes(TableColumns table) throws SQLException {
     return new UserTypes(dialect, connection).areCurrent(table.name(), table.present());
-  }
-
-  /** Returns the reader for the values that a copy of rows cannot take from their columns. */
-  public OriginalValues originalValues(Namespace namespace, TableShape from, TableShape to)
-      throws SQLException {
-    Set<String> fields = OriginalValues.fields(from, to);
-    // The format of the documents matters only if one of them is read.
-    Layout layout = fields.isEmpty() ? Layout.TYPED : declaredTables.layout();
-    return new OriginalValues(namespace, fields, to, new DocumentCells(config, layout));
   }
 
   /** Creates a collection's table, with columns for the fields of these rows and of a sample. */
@@ -355,7 +327,7 @@ public final class TypedTables {
     String name = table.name();
     if (plan.fields().isEmpty()) {
       review.added(table, plan, List.of());
-    } else if (isUnused && table.isEmpty() && dropUnused(name)) {
+    } else if (isUnused && table.isEmpty() && declaredColumns.replace(name, late)) {
       List<FieldColumn> columns = plan.marked(columns(table.namespace(), plan.fields(), List.of()));
       createTable(name, columns, plan);
       indexKey(name, table.rules(), columns);
@@ -363,15 +335,6 @@ public final class TypedTables {
     } else {
       review.added(table, plan, extend(table, plan, !table.waiting().isEmpty()));
     }
-  }
-
-  private boolean dropUnused(String table) throws SQLException {
-    boolean isUsers = declaredTables.isUsers(dialect.metadata().columnNames(connection, table));
-    boolean isDropped = late.dropUnused(table);
-    if (isDropped && isUsers) {
-      warnings.tableReplaced(table);
-    }
-    return isDropped;
   }
 
   /**
@@ -399,10 +362,7 @@ public final class TypedTables {
     claimed.forEach(it -> fields.remove(it.field()));
     List<String> taken = catalog.takenNames(table);
     NewColumns naming = new NewColumns(dialect, rules(namespace), "");
-    List<FieldColumn> prepared =
-        new ArrayList<>(
-            declaredColumns.claim(
-                present, fields.keySet(), dialect.metadata().columnNames(connection, table)));
+    List<FieldColumn> prepared = new ArrayList<>(declaredColumns.claim(present, fields.keySet()));
     prepared.forEach(it -> fields.remove(it.field()));
     List<FieldColumn> added = new ArrayList<>();
     for (FieldColumn column : plan.marked(columns(namespace, fields, taken))) {
