@@ -16,6 +16,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.RawBsonDocument;
@@ -193,7 +195,7 @@ class UserIndexesTest extends SearchFixture {
                 .containsExactly("1"));
     assertThat(live.find("orders", "{term: {'buyer.keyword': '%s'}}".formatted(id)))
         .containsExactly("2");
-    assertThat(live.find("orders", "{match: {'labels.38': 'small'}}")).containsExactly("1");
+    assertThat(live.find("orders", "{term: {'labels.38': 'Small size'}}")).containsExactly("1");
     assertThat(live.fields("orders").at("/year/type").asString()).isEqualTo("double");
     assertThat(live.fields("orders").at("/visits/type").asString()).startsWith("flat");
     assertThat(differing(document)).isEmpty();
@@ -202,6 +204,23 @@ class UserIndexesTest extends SearchFixture {
     // A drop deletes an index only if all of its definitions count as Millrace's.
     deliver(source.drop(ORDERS));
     assertThat(live.call("GET ~orders*").isEmpty()).isTrue();
+  }
+
+  @Test
+  void leavesRoomForOrdinaryFieldsBesideLargeMapsOfMonstache() {
+    String map =
+        IntStream.range(0, 280)
+            .mapToObj("'%d': 'a'"::formatted)
+            .collect(Collectors.joining(", ", "{", "}"));
+    String document = "{_id: 1, state: %1$s, note: %1$s}".formatted(map);
+    sample.add(RawValue.of(RawBsonDocument.parse(document)));
+    target = live.target(live.node(), DocumentIds.MONSTACHE);
+
+    snapshot(document);
+    insert("{_id: 2, color: 'red'}");
+
+    assertThat(live.find("orders", "{term: {'color.keyword': 'red'}}")).containsExactly("2");
+    assertThat(live.find("orders", "{term: {'note.279': 'a'}}")).containsExactly("1");
   }
 
   @Test

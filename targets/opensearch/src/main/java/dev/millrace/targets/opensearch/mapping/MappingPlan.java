@@ -16,6 +16,9 @@ public final class MappingPlan {
   /** An object that keeps getting keys must not use up the fields of the whole index. */
   private static final int MAX_FIELDS_OF_OBJECT = 300;
 
+  /** A map gets its keywords from at most half of the room above this many fields. */
+  private static final int RESERVED_FIELDS = 600;
+
   private final Mapping mapping;
   private final Options options;
   private int room;
@@ -120,10 +123,8 @@ public final class MappingPlan {
     }
     Optional<ObjectNode> leaf = pointOrVector(survey, path);
     if (leaf.isEmpty() && type != FieldType.OBJECT) {
-      // Text in a map is a keyword, whether the map is one field or many. In monstache's indexes it
-      // is text like any other.
-      boolean isKeyword = isInMap && type == FieldType.TEXT && !options.replacesMonstache();
-      FieldType chosen = isKeyword ? FieldType.KEYWORD : type;
+      // Text in a map is a keyword, whether the map is one field or many.
+      FieldType chosen = isInMap && type == FieldType.TEXT ? FieldType.KEYWORD : type;
       leaf = Optional.of(chosen.definition(options.isNative(), isQueriedAsText(chosen, survey)));
     }
     room -= 1 + leaf.map(it -> it.path("fields").size()).orElse(0);
@@ -150,10 +151,13 @@ public final class MappingPlan {
     return type != FieldType.DATE || survey.mayBeText() || !mapping.detectsDates;
   }
 
-  /** A map's single field has no {@code KEY.keyword}, and compares numbers as text. */
+  /**
+   * A map's single field has no {@code KEY.keyword}, and compares numbers as text. But a key with
+   * its keyword costs two fields, and maps must leave the index's other fields room.
+   */
   private boolean needsFieldForEachKey(FieldSurvey map) {
     return map.hasNumbersUnderFixedKeys()
-        || (options.replacesMonstache() && map.hasFixedKeys(MAX_FIELDS_OF_OBJECT));
+        || (options.replacesMonstache() && map.hasFixedKeys((room - RESERVED_FIELDS) / 4));
   }
 
   private Optional<ObjectNode> pointOrVector(FieldSurvey survey, List<String> path) {
