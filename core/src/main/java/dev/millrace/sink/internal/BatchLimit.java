@@ -10,6 +10,10 @@ import java.util.function.LongSupplier;
  * <p>A pooler or an administrator's job ends a session with the same error as a restart. Such an
  * ending lowers the limit only if it repeats, because one outage says nothing about batches.
  *
+ * <p>A batch normally exceeds the limit to complete a lookup or a small view, because readers would
+ * otherwise see a state that the source never had. The limit divides these only in a backlog that
+ * cannot pass otherwise.
+ *
  * <p>Thread-safe.
  */
 public final class BatchLimit {
@@ -18,7 +22,12 @@ public final class BatchLimit {
   /** If a younger batch loses its session without a reason, that counts as an outage. */
   private static final long LONG_BATCH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** After this time without an ending, slow batches grow too: the target's limit may be gone. */
+  /**
+   * A batch with so few changes has probably waited for a lock, so a smaller one would not help.
+   */
+  private static final int FEW_CHANGES = 10;
+
+  /** The limit ends after this time without an ending, because its cause may be gone. */
   private static final long FORGET_AFTER_NANOS = TimeUnit.MINUTES.toNanos(30);
 
   private final LongSupplier nanoClock;
@@ -33,6 +42,14 @@ public final class BatchLimit {
   /** How long the last batch that was ended had run. */
   private long allowedNanos;
 
+  private boolean hasCommittedSinceEnding;
+
+  /** Whether lookups and small views are divided too. */
+  private volatile boolean dividesReads;
+
+  /** How many changes of the batch that made that necessary are not committed yet. */
+  private int undeliveredChanges;
+
   BatchLimit(LongSupplier nanoClock) {
     this.nanoClock = nanoClock;
   }
@@ -40,6 +57,11 @@ public final class BatchLimit {
   /** Whether a batch with this many changes should take no more. */
   public boolean isReachedBy(int changes) {
     return changes >= maxChanges;
+  }
+
+  /** Whether a batch with this many changes must end even inside a lookup or a small view. */
+  public boolean dividesReadsAt(int changes) {
+    return dividesReads && isReachedBy(changes);
   }
 
   /** Begins to time one attempt to write a batch. */
@@ -76,19 +98,35 @@ public final class BatchLimit {
     if (changes > endedChanges / 2) {
       endedChanges = 0;
     }
+    hasCommittedSinceEnding |= changes > 0;
+    undeliveredChanges = Math.max(0, undeliveredChanges - changes);
+    if (undeliveredChanges == 0 && !isReachedBy(changes)) {
+      // A batch that is not full shows that the backlog has ended.
+      dividesReads = false;
+    }
+
     // A batch of twice the size then still leaves a third of the allowed time unused.
     boolean wasFast = now - beganNanos < allowedNanos / 3;
-    if (isReachedBy(changes) && (wasFast || isForgotten(now))) {
+    if (isForgotten(now) && !dividesReads) {
+      maxChanges = NONE;
+    } else if (isReachedBy(changes) && wasFast) {
       maxChanges = (int) Math.min(NONE, 2L * maxChanges);
     }
   }
 
   private synchronized void afterEnding(int changes, long beganNanos, boolean isTimeLimit) {
     long now = nanoClock.getAsLong();
-    // An empty batch says nothing about the time that changes take.
-    if (changes == 0 || (!isTimeLimit && now - beganNanos < LONG_BATCH_NANOS)) {
+    if (changes <= FEW_CHANGES || (!isTimeLimit && now - beganNanos < LONG_BATCH_NANOS)) {
       return;
     }
+
+    // The batch could not end at the limit. If a smaller one has passed meanwhile, no lock is to
+    // blame.
+    if (changes > maxChanges && hasCommittedSinceEnding) {
+      dividesReads = true;
+      undeliveredChanges = changes;
+    }
+    hasCommittedSinceEnding = false;
 
     if (isTimeLimit || (endedChanges > 0 && !isForgotten(now))) {
       maxChanges = Math.clamp(changes / 4, 1, maxChanges);

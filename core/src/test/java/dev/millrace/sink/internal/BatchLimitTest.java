@@ -35,20 +35,44 @@ class BatchLimitTest {
   }
 
   @Test
-  void triesLargerBatchesAfterHalfAnHour() {
+  void endsAfterHalfAnHour() {
     batch(400, 3_000).exceededTimeLimit();
     nanos += Duration.ofMinutes(30).toNanos();
+    batch(1, 20).committed();
 
-    batch(100, 2_000).committed();
-
-    assertThat(maxChanges()).isEqualTo(200);
+    assertThat(maxChanges()).isEqualTo(UNLIMITED);
   }
 
   @Test
-  void alwaysLeavesRoomForOneChange() {
-    batch(1, 100).exceededTimeLimit();
+  void blamesNoTinyBatchForItsTime() {
+    batch(2, 3_000).exceededTimeLimit();
 
-    assertThat(maxChanges()).isOne();
+    assertThat(maxChanges()).isEqualTo(UNLIMITED);
+  }
+
+  @Test
+  void dividesNoLookupBecauseOfALock() {
+    for (int i = 0; i < 3; i++) {
+      batch(400, 3_000).exceededTimeLimit();
+    }
+
+    assertThat(limit.dividesReadsAt(400)).isFalse();
+  }
+
+  @Test
+  void dividesLookupsThatCannotPassWholeUntilTheBacklogEnds() {
+    batch(400, 3_000).exceededTimeLimit();
+    batch(10, 50).committed();
+    assertThat(limit.dividesReadsAt(390)).isFalse();
+    batch(390, 3_000).exceededTimeLimit();
+    batch(10, 50).committed();
+
+    for (int i = 0; i < 5; i++) {
+      assertThat(limit.dividesReadsAt(97)).isTrue();
+      batch(97, 1_500).committed();
+    }
+    batch(3, 50).committed();
+    assertThat(limit.dividesReadsAt(390)).isFalse();
   }
 
   @Test

@@ -10,7 +10,7 @@ import java.util.function.IntSupplier;
 
 /**
  * A batch that is also full when more changes would exceed the server's time limit for a
- * transaction. A transaction of the source still stays whole.
+ * transaction.
  */
 public final class TimeLimitBatch implements Parcel {
   private final BatchLimit limit;
@@ -35,10 +35,9 @@ public final class TimeLimitBatch implements Parcel {
     return batch.isFull() || limit.isReachedBy(changes());
   }
 
-  /** The updates of one lookup can be far more than the limit, so they are divided too. */
   @Override
   public boolean isOverfull() {
-    return batch.isOverfull() || limit.isReachedBy(changes());
+    return batch.isOverfull() || limit.dividesReadsAt(changes());
   }
 
   @Override
