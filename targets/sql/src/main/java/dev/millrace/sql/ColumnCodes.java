@@ -71,7 +71,7 @@ public final class ColumnCodes {
                 new Code(
                     prefix + "COLUMN-UNUSED",
                     Reaction.CONTINUES,
-                    "A column that you declared gets no values. Either its field is in another column, such as `amount_` beside `amount`, or `check` found no field for a column that needs a value.",
+                    "A column that you declared does not get its field. Either its field is in another column, such as `amount_` beside `amount`, or `check` found no field for a column that needs a value.",
                     "To move the field, stop the pipeline and run `millrace tables upgrade --join TABLE.COLUMN`. To give a column a field of another name, set `rename` or `snake_case`."),
                 new Code(
                     prefix + "TABLE-REPLACED",

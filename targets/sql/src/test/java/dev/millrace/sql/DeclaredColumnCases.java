@@ -6,8 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
+import dev.millrace.table.TableOptions;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +53,16 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
   }
 
   @Test
+  void showsAValueWithoutAFieldToVerify() {
+    begin("{}", "amount NUMERIC");
+    snapshot(PAID, "{_id: 2}");
+    execute("UPDATE orders SET amount = 1 WHERE id = '2'");
+
+    assertThatThrownBy(() -> assertAllSame(settings("{}"), "{_id: 2}"))
+        .isInstanceOf(AssertionError.class);
+  }
+
+  @Test
   void appliesRenameAndSnakeCase() {
     begin("{snake_case: true, rename: {custNo: 'customer'}}", "created_at DATE, customer INTEGER");
     snapshot("{_id: 1, createdAt: {$date: '2026-05-01T08:30:00Z'}, custNo: 7}");
@@ -81,7 +93,79 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
 
     assertThat(lines("SELECT state, notes, notes_ FROM orders"))
         .containsExactly("null|mine|theirs");
-    assertThat(warnings("COLUMN-UNUSED")).isEmpty();
+    assertThat(warnings("COLUMN-UNUSED")).contains("notes_").doesNotContain("--join");
+  }
+
+  @Test
+  void leavesAColumnWhoseLastRowAloneDiffersFromItsField() {
+    begin("{exclude: ['state']}", "state TEXT");
+    String[] orders =
+        IntStream.range(100, 350)
+            .mapToObj("{_id: %d, state: 'paid'}"::formatted)
+            .toArray(String[]::new);
+    snapshot(orders);
+    execute("UPDATE orders SET state = CASE WHEN id = '349' THEN 'mine' ELSE 'paid' END");
+    restart(settings("{}"));
+    snapshot(orders);
+
+    assertThat(lines("SELECT state, state_ FROM orders WHERE id = '349'"))
+        .containsExactly("mine|paid");
+    assertThat(warnings("COLUMN-UNUSED")).contains("column state", "values of its own");
+  }
+
+  @Test
+  void returnsAColumnToTheUserOnceItsFieldIsExcluded() {
+    begin("{}", "state TEXT DEFAULT 'draft', amount NUMERIC");
+    snapshot(PAID);
+    TableOptions excluding = settings("{exclude: ['state']}");
+    restart(excluding);
+    execute("UPDATE orders SET state = 'mine'");
+    deliver(order("{_id: 1, state: 'open', amount: 1}"));
+
+    assertThat(lines("SELECT state, amount FROM orders")).containsExactly("mine|1");
+    assertThat(warnings("COLUMN-STALE")).contains("keep their values");
+    assertAllSame(excluding, "{_id: 1, state: 'open', amount: 1}");
+  }
+
+  @Test
+  void emptiesAnExcludedColumnWhoseFieldIsPrivate() {
+    begin("{}", "state TEXT");
+    snapshot(PAID);
+    restart(settings("{exclude: ['state']}").with(ColumnSetup.hiding("state")));
+    snapshot("{_id: 1, state: 'hash'}");
+
+    assertThat(lines("SELECT state FROM orders")).containsExactly("null");
+  }
+
+  @Test
+  void leavesAComputedDefaultToTheDatabase() {
+    begin("{}", "n INTEGER, at TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP");
+    String given = "{_id: 1, n: 1, at: '2020-05-01'}";
+    snapshot(given, "{_id: 2, n: 1}", "{_id: 3, at: 'never'}");
+    execute("UPDATE orders SET at = '2021-01-01 00:00:00' WHERE id = '2'");
+    deliver(order("{_id: 2, n: 'x'}"));
+
+    assertThat(lines("SELECT id, substr(CAST(at AS TEXT), 1, 10) FROM orders ORDER BY id"))
+        .containsExactly("1|2020-05-01", "2|2021-01-01");
+    assertThat(lines("SELECT id FROM millrace_dead_letters")).containsExactly("3");
+    assertThat(warnings("MISMATCH")).contains("column n");
+    assertAllSame(settings("{}"), given, "{_id: 2, n: 'x'}");
+  }
+
+  @Test
+  void warnsThatDeletedAtIsNotTheFieldsColumn() {
+    begin("{}", "n INTEGER, deleted_at TIMESTAMP");
+    snapshot("{_id: 1, deleted_at: {$date: '2026-05-01T08:30:00Z'}}");
+
+    assertThat(warnings("COLUMN-UNUSED")).contains("deleted_at_", "rename");
+  }
+
+  @Test
+  void writesANumberAsTextWithoutAnExponent() {
+    begin("{}", "v TEXT");
+    snapshot("{_id: 1, v: 12000000.5}");
+
+    assertThat(lines("SELECT v FROM orders")).containsExactly("12000000.5");
   }
 
   @Test

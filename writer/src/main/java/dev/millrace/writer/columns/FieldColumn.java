@@ -59,6 +59,16 @@ public record FieldColumn(
     return type == ColumnType.OBJECT_ID && converted == ColumnType.TEXT ? type : converted;
   }
 
+  public boolean hasComputedDefault() {
+    return userType != null && userType.hasComputedDefault();
+  }
+
+  /** Returns what Millrace writes for a document without the field. */
+  public @Nullable Object defaultValue() {
+    UserType.Default given = userType == null ? null : userType.constantDefault();
+    return given == null ? null : given.value();
+  }
+
   /**
    * Whether a user has chosen the column's type. Such a column can round or normalize a value, so
    * the column {@code document} always has the value too.

@@ -72,9 +72,7 @@ public final class FieldValues {
     this.defaults = new Object[columns.size()];
     for (int i = 0; i < columns.size(); i++) {
       indexes.put(columns.get(i).field(), i);
-      UserType type = columns.get(i).userType();
-      UserType.Default given = type == null ? null : type.constantDefault();
-      defaults[i] = given == null ? null : given.value();
+      defaults[i] = columns.get(i).defaultValue();
     }
   }
 

@@ -202,6 +202,62 @@ class ConversionsTest extends ConversionFixture {
   }
 
   @Test
+  void verifyAcceptsAFormerDefault() {
+    declare("state text DEFAULT 'draft'");
+    open(settings("{}"));
+    snapshot("{_id: 1}", "{_id: 2, state: 'paid'}");
+    execute("ALTER TABLE orders ALTER state SET DEFAULT 'new'");
+
+    assertAllSame(settings("{}"), "{_id: 1}", "{_id: 2, state: 'paid'}");
+  }
+
+  @Test
+  void verifyReadsATimeThatAUserHasAlteredToText() {
+    String order = "{_id: 1, at: {$date: '2026-05-01T08:30:00Z'}}";
+    open(settings("{}"));
+    snapshot(order);
+    execute("ALTER TABLE orders ALTER at TYPE text");
+
+    assertAllSame(settings("{}"), order);
+  }
+
+  @Test
+  void aRefillKeepsBsonVectorsAmongArrays() {
+    declare("e real[]");
+    open(settings("{}"));
+    String vector = "{_id: 3, e: {$binary: {base64: 'JwAAAAA/AADAvw==', subType: '09'}}}";
+    deliver(
+        Stream.of("{_id: 1, e: []}", "{_id: 2, e: []}", vector)
+            .map(it -> source.insert(TEMPORARY, BsonDocument.parse(it)))
+            .toArray(Change[]::new));
+    deliver(source.rename(TEMPORARY, ORDERS));
+
+    assertThat(lines("SELECT e FROM orders WHERE id = '3'")).containsExactly("{0.5,-1.5}");
+    assertAllSame(settings("{}"), vector);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"whole", "rest"})
+  void findsConvertedColumnsOfItsOwnTableAfterItsRecordsWereLost(String document) {
+    TableOptions options =
+        settings(
+            "{document: '%s', child_tables: ['items'], types: {n: 'int4', 'items.n': 'int4'}}"
+                .formatted(document));
+    String order = "{_id: 1, n: '%1$d', s: 'open', items: [{n: %1$d}]}";
+    open(options);
+    snapshot(order.formatted(1));
+    close();
+    execute(
+        "ALTER TABLE orders ALTER s TYPE \"Progress\" USING 'open'; DELETE FROM millrace_columns");
+    open(options);
+    snapshot(order.formatted(2));
+
+    assertThat(lines("SELECT o.n, s, i.n FROM orders o, orders__items i"))
+        .containsExactly("2|open|2");
+    assertThat(warnings("COLUMN-STALE")).isEmpty();
+  }
+
+  @Test
   void leavesTheCheckOfADomainToTheServer() {
     declare("v positive");
     open(settings("{}"));

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.time.LocalDateTime;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -30,13 +31,17 @@ public final class CellValues {
 
   private CellValues() {}
 
-  /** Returns the text of any value except binary data. That of an object or array is its JSON. */
+  /**
+   * Returns the text of any value except binary data. A number has no exponent, and an object or
+   * array is JSON.
+   */
   public static @Nullable String text(Cell cell) {
     Object value = cell.value();
     if (value instanceof byte[] bytes) {
       return cell.type() == ColumnType.JSON ? new String(bytes, StandardCharsets.UTF_8) : null;
     }
-    return value == null ? null : value.toString();
+    BigDecimal number = cell.type() == ColumnType.NUMBER ? number(cell) : null;
+    return number != null ? number.toPlainString() : Objects.toString(value, null);
   }
 
   /** Returns the text of a cell that has this type, or is text. */

@@ -11,6 +11,7 @@ import java.util.Optional;
  * @param isWritable false if the database computes its values
  * @param isRequired whether the table rejects a row that has no value for it
  * @param constantDefault the SQL of its default, if that is the same for every row
+ * @param hasComputedDefault whether it has any other default, such as the time or a sequence
  */
 public record ColumnDefinition(
     String name,
@@ -18,4 +19,5 @@ public record ColumnDefinition(
     Conversion conversion,
     boolean isWritable,
     boolean isRequired,
-    Optional<String> constantDefault) {}
+    Optional<String> constantDefault,
+    boolean hasComputedDefault) {}

@@ -51,7 +51,13 @@ public record UserTypes(Dialect dialect, Connection connection) {
     if (conversion.isEmpty()) {
       return column;
     }
-    FieldColumn typed = column.with(new UserType(definition.sqlType(), conversion.get(), null));
+    FieldColumn typed =
+        column.with(
+            new UserType(
+                definition.sqlType(),
+                conversion.get(),
+                null,
+                hasComputedDefault(column, definition)));
     Optional<String> sql = defaultSql(column, definition);
     if (sql.isEmpty()) {
       return typed;
@@ -65,12 +71,17 @@ public record UserTypes(Dialect dialect, Connection connection) {
                 .ifPresent(value -> found.add(new UserType.Default(sql.get(), value))));
     return found.isEmpty()
         ? typed
-        : column.with(new UserType(definition.sqlType(), conversion.get(), found.getFirst()));
+        : column.with(
+            new UserType(definition.sqlType(), conversion.get(), found.getFirst(), false));
   }
 
   /** A column that Millrace has created is NULL for a missing field, whatever its default is. */
   private static Optional<String> defaultSql(FieldColumn column, ColumnDefinition definition) {
     return definition.constantDefault().filter(any -> column.isDeclared());
+  }
+
+  private static boolean hasComputedDefault(FieldColumn column, ColumnDefinition definition) {
+    return column.isDeclared() && definition.hasComputedDefault();
   }
 
   /**
@@ -92,6 +103,7 @@ public record UserTypes(Dialect dialect, Connection connection) {
     return type == null
         || (definition != null
             && definition.sqlType().equals(type.sql())
+            && hasComputedDefault(column, definition) == type.hasComputedDefault()
             && dialect
                 .columnValues()
                 .conversion(column, definition)

@@ -15,17 +15,20 @@ import dev.millrace.writer.columns.FieldValues;
 import dev.millrace.writer.columns.Layout;
 import dev.millrace.writer.columns.StoredDocuments;
 import dev.millrace.writer.columns.TableColumns;
+import dev.millrace.writer.columns.internal.types.UserType;
 import java.math.BigDecimal;
 import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -93,30 +96,48 @@ final class ColumnEvidence {
   }
 
   /**
-   * Whether a declared column of a collection's table has its field's values.
+   * Whether a declared column of a collection's table has only its field's values. It reads all
+   * rows with a value, because a single one that differs can be a user's correction.
    *
    * @param hasValue the condition for the rows to compare
    */
   boolean hasValuesOf(TableColumns table, FieldColumn column, String hasValue) throws SQLException {
-    String page = new KeyRanges(connection, dialect, table.name()).forPage(hasValue, null, ROWS);
-    List<Boolean> areEqual = new ArrayList<>();
-    Queries.select(
-        connection,
-        "SELECT id, document, %s FROM %s WHERE %s AND %s LIMIT %s"
-            .formatted(
-                dialect.columnValues().selected(column),
-                dialect.quoted(table.name()),
-                hasValue,
-                page,
-                ROWS),
-        row -> {
-          String json = Objects.requireNonNullElse(row.getString(2), "{}");
-          Object stored = dialect.columnValues().read(row, 3, column);
-          areEqual.add(
-              readings(table.namespace(), row.getString(1), json, column)
-                  .anyMatch(cell -> gives(column, cell, stored)));
-        });
-    return !areEqual.isEmpty() && !areEqual.contains(false);
+    KeyRanges ranges = new KeyRanges(connection, dialect, table.name());
+    Set<Boolean> areEqual = new HashSet<>();
+    List<String> ids = new ArrayList<>();
+    do {
+      String after = ids.isEmpty() ? null : ids.getLast();
+      ids.clear();
+      Queries.select(
+          connection,
+          "SELECT id, document, %s FROM %s WHERE %s%s ORDER BY id LIMIT %s"
+              .formatted(
+                  dialect.columnValues().selected(column),
+                  dialect.quoted(table.name()),
+                  ranges.forPage(hasValue, after, ROWS),
+                  after == null ? "" : " AND id > " + dialect.dml().literal(after),
+                  ROWS),
+          row -> {
+            ids.add(row.getString(1));
+            compare(table, column, row).ifPresent(areEqual::add);
+          });
+    } while (ids.size() == ROWS && !areEqual.contains(false));
+    return areEqual.equals(Set.of(true));
+  }
+
+  /** Empty if the row shows nothing, because the database has computed its value. */
+  private Optional<Boolean> compare(TableColumns table, FieldColumn column, ResultSet row)
+      throws SQLException {
+    String json = Objects.requireNonNullElse(row.getString(2), "{}");
+    Object stored = dialect.columnValues().read(row, 3, column);
+    List<Cell> cells = readings(table.namespace(), row.getString(1), json, column).toList();
+    UserType type = column.userType();
+    if (cells.isEmpty() && column.hasComputedDefault()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        (type == null || type.conversion().isComparable())
+            && cells.stream().anyMatch(cell -> gives(column, cell, stored)));
   }
 
   /**

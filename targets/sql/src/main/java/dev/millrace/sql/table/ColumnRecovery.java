@@ -266,7 +266,8 @@ final class ColumnRecovery {
     return fields.entrySet().stream()
         .filter(it -> !taken.contains(it.getKey()))
         .map(it -> new FieldColumn(it.getKey(), column.name(), column.type(it.getValue())))
-        .filter(it -> !column.types().isEmpty() && isNamedAfterField(table, it))
+        .filter(it -> isNamedAfterField(table, it))
+        .map(it -> withConfiguredType(table, it))
         .findFirst()
         .orElseThrow(() ->
             Failure.fatal(
@@ -278,6 +279,13 @@ final class ColumnRecovery {
                         table.name(),
                         dialect.quoted(table.name()),
                         dialect.quotedColumn(column.name()))));
+  }
+
+  /** A column whose SQL type the settings name is declared, and not altered. */
+  private static FieldColumn withConfiguredType(TableColumns table, FieldColumn column) {
+    return table.rules().sqlTypes().containsKey(table.path(column.field()))
+        ? column.asDeclared()
+        : column;
   }
 
   private List<Candidate> unclaimed(String table) throws SQLException {
@@ -340,6 +348,7 @@ final class ColumnRecovery {
         }
       }
     }
+    claimed.replaceAll(it -> withConfiguredType(table, it));
     if (cannotMatchByValues(table) && !table.isEmpty() && !claimed.isEmpty()) {
       // The rows that were written while these columns had no fields still have old values in them.
       warnings.unfilled(table, "millrace_columns had no record of some of its columns");

@@ -103,6 +103,9 @@ public final class ColumnReview {
         warnings.unfilled(none, "millrace_columns had no record of its columns");
       }
     }
+    if (prefix.isEmpty()) {
+      entries = declared.releaseExcluded(TableColumns.none(namespace, name, rules), entries);
+    }
     entries = withUserTypes(name, entries, types);
     Set<String> lateFields =
         entries.stream().anyMatch(ColumnEntry::isMissing)
@@ -319,7 +322,8 @@ public final class ColumnReview {
                         && from.hasColumnsInside(it.field())));
     List<FieldColumn> converted =
         to.presentAndWaiting().stream()
-            .filter(it -> it.userType() == null)
+            // The documents supply converted values, but have binary data only as text.
+            .filter(it -> it.userType() == null || it.valueType() == ColumnType.BINARY)
             .filter(it -> sourceTypes.getOrDefault(it.field(), it.type()) != it.type())
             .filter(it -> from.column(it.field()).filter(FieldColumn::isUntyped).isEmpty())
             .toList();

@@ -165,6 +165,41 @@ public final class ColumnWarnings {
             .risk(Warning.Risk.MISSES_VALUES));
   }
 
+  void ownValuesKept(TableColumns table, String column) {
+    warn(
+        table,
+        Warning.of(
+                dialect.code("COLUMN-UNUSED"),
+                "column {column} of table {table} does not get the field of its name, because it has values of its own. Millrace writes the field to column {column}",
+                column,
+                table.name(),
+                column + "_")
+            .advice("If the column is for your own values, do nothing"));
+  }
+
+  void deletedAtUnused(TableColumns table, FieldColumn used) {
+    warn(
+        table,
+        Warning.of(
+                dialect.code("COLUMN-UNUSED"),
+                "column deleted_at of table {table} is NULL in all rows, because Millrace reserves it for `soft_deletes`. Field {field} is in column {column}",
+                table.name(),
+                used.field(),
+                used.name())
+            .advice(
+                "Drop deleted_at, and query the other column. To give that another name, set `rename` and run `millrace tables upgrade`")
+            .risk(Warning.Risk.MISSES_VALUES));
+  }
+
+  void released(TableColumns table, List<FieldColumn> columns) {
+    stale(
+        table,
+        columns,
+        Warning.Risk.NONE,
+        "the settings give their fields no columns, so Millrace leaves them to you. They keep their values, also if a field becomes private later",
+        "If you do not need these values, set them to NULL. This warning appears once");
+  }
+
   void tableReplaced(String table) {
     warn(
         Warning.of(

@@ -7,6 +7,7 @@ import dev.millrace.sql.state.ColumnCatalog;
 import dev.millrace.sql.state.UserTypes;
 import dev.millrace.table.FieldRules;
 import dev.millrace.table.TableOptions;
+import dev.millrace.writer.columns.ColumnEntry;
 import dev.millrace.writer.columns.DocumentCells;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldPaths;
@@ -30,6 +31,8 @@ import java.util.Set;
  * <p>Every method works inside the open transaction.
  */
 public final class DeclaredColumns {
+  private static final String DELETED_AT = "deleted_at";
+
   private final Dialect dialect;
   private final Connection connection;
   private final DeclaredTables tables;
@@ -71,9 +74,14 @@ public final class DeclaredColumns {
       String name = naming.plainName(field);
       Optional<ColumnDefinition> column =
           spare.stream().filter(it -> dialect.isSameName(it.name(), name)).findFirst();
-      if (column.isPresent() && mayWrite(table, field, column.get(), !fields.contains(field))) {
+      if (column.isEmpty()) {
+        continue;
+      }
+      if (mayWrite(table, field, column.get(), !fields.contains(field))) {
         spare.remove(column.get());
         claimed.add(of(field, column.get()));
+      } else if (fields.contains(field)) {
+        warnings.ownValuesKept(table, column.get().name());
       }
     }
     if (!claimed.isEmpty()) {
@@ -135,6 +143,32 @@ public final class DeclaredColumns {
     return TableRows.hasRowWhere(connection, dialect.quoted(table.name()), condition);
   }
 
+  /**
+   * Returns declared columns to the user if the settings give their fields no columns any more. The
+   * column of a private field stays Millrace's, so that a snapshot removes its clear values.
+   *
+   * @return the entries that remain
+   */
+  List<ColumnEntry> releaseExcluded(TableColumns table, List<ColumnEntry> entries)
+      throws SQLException {
+    List<FieldColumn> released =
+        entries.stream()
+            .map(ColumnEntry::column)
+            .filter(it ->
+                it.isDeclared() && !table.rules().hasColumn(it.field()) && !isPrivate(table, it))
+            .toList();
+    if (!released.isEmpty()) {
+      catalog.remove(table.name(), released);
+      warnings.released(table, released);
+    }
+    return entries.stream().filter(it -> !released.contains(it.column())).toList();
+  }
+
+  private boolean isPrivate(TableColumns table, FieldColumn column) {
+    return config.columns().declared().privatePaths(table.namespace()).stream()
+        .anyMatch(it -> FieldPaths.overlaps(column.field(), it));
+  }
+
   /** Returns the recorded columns for fields, without those that a user's table has declared. */
   List<FieldColumn> addedByMillrace(String table) throws SQLException {
     List<FieldColumn> recorded = catalog.of(table);
@@ -177,6 +211,15 @@ public final class DeclaredColumns {
    * @param columns the names of the table's columns that store no field
    */
   void reviewUnused(TableColumns table, Collection<String> columns) throws SQLException {
+    if (columns.contains(DELETED_AT) && !config.softDeletes()) {
+      for (FieldColumn column : table.present()) {
+        if (column.name().equals(DELETED_AT + "_")
+            && !column.isDeclared()
+            && tables.isUsers(table.name())) {
+          warnings.deletedAtUnused(table, column);
+        }
+      }
+    }
     for (String name : columns) {
       Optional<FieldColumn> twin =
           NewColumns.isMillraces(name)

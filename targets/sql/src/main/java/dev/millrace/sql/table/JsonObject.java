@@ -79,6 +79,14 @@ final class JsonObject {
     return inner != null && inner.add(path.subList(1, path.size()), value);
   }
 
+  boolean has(List<String> path) {
+    if (path.size() == 1) {
+      return fields.containsKey(path.getFirst());
+    }
+    JsonObject inner = inner(path.getFirst());
+    return inner != null && inner.has(path.subList(1, path.size()));
+  }
+
   /** Removes a field if it has this value, and the objects that become empty by that. */
   boolean remove(List<String> path, String value) {
     String name = path.getFirst();

@@ -3,8 +3,10 @@ package dev.millrace.sql.table;
 import dev.millrace.sql.database.Dialect;
 import dev.millrace.table.Cell;
 import dev.millrace.table.ColumnType;
+import dev.millrace.table.FieldRules;
 import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.FieldValues;
+import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -47,6 +49,36 @@ public final class StoredCells {
       stored[i] = dialect.columnValues().read(row, at + i, fields.get(i));
     }
     return new FieldValues.Fitted(stored, mismatchesOf(fields, row.getString(at + stored.length)));
+  }
+
+  /**
+   * Puts today's default into each column that has one, if the row's document lacks its field. So a
+   * comparison accepts any value there. The database may have computed it, or had another default.
+   *
+   * @param stored the row's values, which this method changes
+   */
+  public static void ignoreDefaults(
+      List<FieldColumn> fields, byte[] document, @Nullable Object[] stored) {
+    if (fields.stream().noneMatch(StoredCells::hasDefault)) {
+      return;
+    }
+    try {
+      JsonObject object = new JsonObject(new String(document, StandardCharsets.UTF_8));
+      for (int i = 0; i < fields.size(); i++) {
+        FieldColumn column = fields.get(i);
+        if (hasDefault(column)
+            && !column.field().equals(FieldRules.ID_AS_TEXT)
+            && !object.has(FieldRules.steps(column.field()))) {
+          stored[i] = column.defaultValue();
+        }
+      }
+    } catch (JsonParseException e) {
+      // Another program has written the document, so the row differs in any case.
+    }
+  }
+
+  private static boolean hasDefault(FieldColumn column) {
+    return column.defaultValue() != null || column.hasComputedDefault();
   }
 
   /**

@@ -73,7 +73,8 @@ public final class Table implements AutoCloseable {
     this.dialect = dialect;
     this.shape = shape;
     this.clock = clock;
-    this.rowWriter = dialect.dml().rowWriter(connection, shape, clock);
+    this.rowWriter =
+        ComputedDefaults.writer(shape, it -> dialect.dml().rowWriter(connection, it, clock));
     this.typed = typed;
   }
 

@@ -139,17 +139,21 @@ final class SqliteMetadata implements SqlMetadata {
     Queries.select(
         connection,
         "SELECT name, type, hidden = 0, \"notnull\" AND dflt_value IS NULL, dflt_value FROM pragma_table_xinfo(?)",
-        row ->
-            columns.put(
-                row.getString(1),
-                new ColumnDefinition(
-                    row.getString(1),
-                    row.getString(2),
-                    SqliteConversion.of(row.getString(2)),
-                    row.getBoolean(3),
-                    row.getBoolean(4),
-                    Optional.ofNullable(row.getString(5))
-                        .filter(it -> CONSTANT.matcher(it).matches()))),
+        row -> {
+          Optional<String> defaultSql =
+              Optional.ofNullable(row.getString(5)).filter(it -> !it.equalsIgnoreCase("NULL"));
+          Optional<String> constant = defaultSql.filter(it -> CONSTANT.matcher(it).matches());
+          columns.put(
+              row.getString(1),
+              new ColumnDefinition(
+                  row.getString(1),
+                  row.getString(2),
+                  SqliteConversion.of(row.getString(2)),
+                  row.getBoolean(3),
+                  row.getBoolean(4),
+                  constant,
+                  defaultSql.isPresent() && constant.isEmpty()));
+        },
         table);
     return columns;
   }

@@ -106,7 +106,8 @@ public record PostgresValues(ServerEncoding encoding) implements ColumnValues {
       // Select the same text that Millrace writes for a date, also for years after 9999 and BC.
       case TIMESTAMP ->
           "to_char(%1$s AT TIME ZONE 'UTC', 'YYYY-MM-DD\"T\"HH24:MI:SS.MS\"Z\"') || CASE WHEN %1$s < '0001-01-01 00:00:00+00' THEN ' BC' ELSE '' END"
-              .formatted(name);
+              // A user may have altered the column to text.
+              .formatted("CAST(%s AS TIMESTAMPTZ)".formatted(name));
       case BINARY -> name;
       default -> "CAST(%s AS TEXT)".formatted(name);
     };

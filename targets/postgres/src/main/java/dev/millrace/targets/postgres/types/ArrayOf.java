@@ -32,7 +32,8 @@ record ArrayOf(PostgresConversion element) implements PostgresConversion {
 
   @Override
   public @Nullable String stored(Cell cell) {
-    if (!(JsonCells.parse(cell) instanceof BsonArray array)) {
+    Cell json = element.valueType() == ColumnType.NUMBER ? JsonCells.withVectorAsArray(cell) : cell;
+    if (!(JsonCells.parse(json) instanceof BsonArray array)) {
       return null;
     }
     List<Integer> lengths = lengths(array);
@@ -121,6 +122,11 @@ record ArrayOf(PostgresConversion element) implements PostgresConversion {
     return token.startsWith("\"")
         ? ESCAPE.matcher(token.substring(1, token.length() - 1)).replaceAll("$1")
         : token;
+  }
+
+  @Override
+  public boolean isComparable() {
+    return element.isComparable();
   }
 
   @Override

@@ -8,8 +8,8 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.writer.columns.StoredDocuments;
 import dev.millrace.writer.columns.internal.types.BsonVectors;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 import java.util.List;
-import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDouble;
@@ -22,25 +22,39 @@ import org.jspecify.annotations.Nullable;
 final class JsonCells {
   private JsonCells() {}
 
-  /** Returns the cell's JSON value, or the numbers of a BSON vector as an array; otherwise null. */
+  /** Returns the value of a cell with JSON; null for any other cell. */
   static @Nullable BsonValue parse(Cell cell) {
-    if (!(cell.value() instanceof byte[] bytes)) {
-      return null;
-    }
-    if (cell.type() == ColumnType.JSON) {
-      return StoredDocuments.plain("{\"value\": " + new String(bytes, StandardCharsets.UTF_8) + "}")
-          .get("value");
-    }
-    BsonArray numbers = new BsonArray();
-    vector(bytes).forEach(it -> numbers.add(new BsonDouble(Double.parseDouble(it.toString()))));
-    return numbers.isEmpty() ? null : numbers;
+    return cell.type() == ColumnType.JSON && cell.value() instanceof byte[] json
+        ? StoredDocuments.plain("{\"value\": " + new String(json, StandardCharsets.UTF_8) + "}")
+            .get("value")
+        : null;
   }
 
-  /** Returns the numbers of a BSON vector. Packed bits are no numbers. */
-  static List<Number> vector(byte[] binary) {
-    return BsonVectors.header(binary) == BsonVectors.PACKED_BIT
-        ? List.of()
-        : BsonVectors.numbers(binary);
+  /**
+   * Returns a BSON vector as a JSON array of numbers, and any other cell as it is. A vector that is
+   * read from the column {@code document} is Base64. Packed bits are no numbers.
+   */
+  static Cell withVectorAsArray(Cell cell) {
+    byte[] data =
+        cell.type() == ColumnType.BINARY && cell.value() instanceof byte[] bytes
+            ? bytes
+            : decoded(cell);
+    List<Number> numbers =
+        BsonVectors.header(data) == BsonVectors.PACKED_BIT ? List.of() : BsonVectors.numbers(data);
+    return numbers.isEmpty() || !numbers.stream().allMatch(it -> Float.isFinite(it.floatValue()))
+        ? cell
+        : new Cell(
+            cell.field(), ColumnType.JSON, numbers.toString().getBytes(StandardCharsets.US_ASCII));
+  }
+
+  private static byte[] decoded(Cell cell) {
+    try {
+      return cell.type() == ColumnType.TEXT
+          ? Base64.getDecoder().decode(String.valueOf(cell.value()))
+          : new byte[0];
+    } catch (IllegalArgumentException isNotBase64) {
+      return new byte[0];
+    }
   }
 
   /** Returns the cell for a part of what {@link #parse} returns. */

@@ -87,7 +87,7 @@ public final class NamedTypes {
       for (String spelling : spellings) {
         Optional<Conversion> conversion = TypeCatalog.conversion(connection, spelling);
         if (conversion.isPresent()) {
-          return new UserType(spelling, conversion.get(), null);
+          return new UserType(spelling, conversion.get());
         }
       }
     } catch (SQLException e) {

@@ -167,5 +167,10 @@ final class Scalars {
     public Object comparable(Object value) {
       return "a value";
     }
+
+    @Override
+    public boolean isComparable() {
+      return false;
+    }
   }
 }

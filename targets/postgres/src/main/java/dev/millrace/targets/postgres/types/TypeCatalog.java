@@ -45,7 +45,7 @@ public final class TypeCatalog {
   private static final String COLUMNS =
       """
       SELECT a.attnum::int, a.attname::text, a.atttypid, a.atttypmod, a.attgenerated = '' AND a.attidentity <> 'a',
-        a.attnotnull AND a.attidentity = '', pg_get_expr(d.adbin, d.adrelid)
+        a.attnotnull, CASE WHEN a.attidentity <> '' THEN 'identity' ELSE pg_get_expr(d.adbin, d.adrelid) END
       FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
       WHERE a.attrelid = ?::regclass AND a.attnum > 0 AND NOT a.attisdropped
       """;
@@ -100,13 +100,15 @@ public final class TypeCatalog {
         row.getInt(10) > 0 ? new ArrayOf(base.conversion()) : base.conversion();
     Optional<String> defaultSql =
         Optional.ofNullable(row.getString(5)).filter(it -> !it.startsWith("NULL::"));
+    Optional<String> constant = defaultSql.filter(it -> CONSTANT.matcher(it).matches());
     return new ColumnDefinition(
         row.getString(1),
         row.getString(2),
         conversion,
         row.getBoolean(3),
         row.getBoolean(4) && defaultSql.isEmpty(),
-        defaultSql.filter(it -> CONSTANT.matcher(it).matches()));
+        constant,
+        defaultSql.isPresent() && constant.isEmpty());
   }
 
   /**
@@ -161,6 +163,7 @@ public final class TypeCatalog {
       // These two need no conversion, and their values travel faster as bytes.
       boolean isAsMillraces =
           definition.constantDefault().isEmpty()
+              && !definition.hasComputedDefault()
               && definition.sqlType().equals(column.type() == ColumnType.BINARY ? "bytea" : "jsonb")
               && column.type().isBytes();
       return isAsMillraces ? Optional.empty() : Optional.of(conversion);

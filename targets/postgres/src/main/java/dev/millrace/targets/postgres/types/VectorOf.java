@@ -24,10 +24,8 @@ record VectorOf(String castType, int dimensions, boolean isHalf) implements Post
 
   @Override
   public @Nullable String stored(Cell cell) {
-    String text =
-        cell.type() == ColumnType.BINARY && cell.value() instanceof byte[] data
-            ? JsonCells.vector(data).toString()
-            : cell.type() == ColumnType.JSON ? CellValues.text(cell) : null;
+    Cell json = JsonCells.withVectorAsArray(cell);
+    String text = json.type() == ColumnType.JSON ? CellValues.text(json) : null;
     float[] elements = text == null ? new float[0] : elements(text);
     boolean fits =
         dimensions < 0

@@ -23,4 +23,9 @@ public interface Conversion {
   default Object comparable(Object value) {
     return value;
   }
+
+  /** False if {@link #comparable} gives all values the same form. */
+  default boolean isComparable() {
+    return true;
+  }
 }

@@ -8,8 +8,18 @@ import org.jspecify.annotations.Nullable;
  *
  * @param sql the type as in {@code CREATE TABLE}
  * @param constantDefault what the column has for a document without the field; null for SQL NULL
+ * @param hasComputedDefault whether the database computes that value instead, as with {@code now()}
  */
-public record UserType(String sql, Conversion conversion, @Nullable Default constantDefault) {
+public record UserType(
+    String sql,
+    Conversion conversion,
+    @Nullable Default constantDefault,
+    boolean hasComputedDefault) {
+  /** A type without a default. */
+  public UserType(String sql, Conversion conversion) {
+    this(sql, conversion, null, false);
+  }
+
   /**
    * @param sql the expression in the column's definition
    * @param value its result, as the database returns it
