@@ -49,13 +49,16 @@ record ColumnJoins(DeclaredTables tables, List<String> requested) {
       }
       if (tables.hasValues(table, spare)) {
         throw refusal(
-            "column %s of table %s has values of its own, which Millrace would overwrite. If you do not need them, run UPDATE %s SET %s = %s, and this command again"
+            "column %s of table %s has values of its own, which Millrace would overwrite. If you do not need them, run UPDATE %s SET %s = %s, and this command again%s"
                 .formatted(
                     spare.name(),
                     table,
                     dialect().quoted(table),
                     dialect().quotedColumn(spare.name()),
-                    spare.constantDefault().orElse("NULL")));
+                    spare.constantDefault().orElse("NULL"),
+                    spare.hasComputedDefault()
+                        ? ". If the column is NOT NULL, remove that constraint until the snapshot is complete"
+                        : ""));
       }
       joins.put(twin.get(), DeclaredColumns.of(twin.get().field(), spare));
     }

@@ -460,7 +460,7 @@ public final class SqlTableView implements OwnedTables {
                 StoredCells.row(database.dialect(), read.get(), row, FIRST_FIELD);
             byte[] whole =
                 table.layout().hasRest() ? parts.whole(id, document, values.stored()) : document;
-            StoredCells.ignoreDefaults(read.get(), document, values.stored());
+            StoredCells.ignoreDefaults(read.get(), whole, values.stored());
             document = withColumns(whole, table, id, values, items);
           }
           shown.row(id, document, row.getString(3));

@@ -138,6 +138,38 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
   }
 
   @Test
+  void emptiesAPrivateColumnWithAComputedDefault() {
+    begin("{}", "n INTEGER, at TIMESTAMP DEFAULT CURRENT_TIMESTAMP");
+    snapshot("{_id: 1, n: 1, at: '2020-05-01'}");
+    restart(settings("{}").with(ColumnSetup.hiding("at")));
+    snapshot("{_id: 1, n: 1}");
+
+    assertThat(lines("SELECT at FROM orders")).containsExactly("null");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"INTEGER", "INTEGER NOT NULL", "BIGINT NOT NULL", "VARCHAR(8) NOT NULL"})
+  void keepsTheUsersValuesWhenRowsExchangeUniqueOnes(String type) {
+    begin("{}", "place %s UNIQUE, mine TEXT".formatted(type));
+    snapshot("{_id: 1, place: 1}", "{_id: 2, place: 2}");
+    execute("UPDATE orders SET mine = 'note ' || id");
+    deliver(order("{_id: 1, place: 2}"), order("{_id: 2, place: 1}"));
+
+    assertThat(lines("SELECT place, mine FROM orders ORDER BY id"))
+        .containsExactly("2|note 1", "1|note 2");
+  }
+
+  @Test
+  void verifiesADeclaredObjectWhoseFieldsHaveLeftTheDocument() {
+    String settings = "{flatten: 1, document: 'rest'}";
+    String order = "{_id: 1, address: {city: 'Bern'}}";
+    begin(settings, "address JSON DEFAULT '{}'");
+    snapshot(order);
+
+    assertAllSame(settings(settings), order);
+  }
+
+  @Test
   void leavesAComputedDefaultToTheDatabase() {
     begin("{}", "n INTEGER, at TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP");
     String given = "{_id: 1, n: 1, at: '2020-05-01'}";

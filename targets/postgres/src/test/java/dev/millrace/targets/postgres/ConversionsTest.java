@@ -374,4 +374,24 @@ class ConversionsTest extends ConversionFixture {
 
     assertThat(lines("SELECT id, at::date FROM orders")).containsExactly("1|2026-05-09");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"NEW.updated_at := now()", "new.\"updated_at\" = CURRENT_TIMESTAMP"})
+  void leavesAColumnThatATriggerSetsToTheTime(String assignment) {
+    declare("state text, updated_at timestamptz NOT NULL DEFAULT now()");
+    execute(
+        """
+        CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$
+        BEGIN IF NEW.state = 'paid' THEN %s; END IF; RETURN NEW; END $$;
+        CREATE TRIGGER touch BEFORE UPDATE ON orders FOR EACH ROW EXECUTE FUNCTION touch()
+        """
+            .formatted(assignment));
+    open(settings("{}"));
+    String order = "{_id: 1, state: 'paid', updated_at: {$date: '2020-05-01T00:00:00Z'}}";
+    snapshot(order);
+    deliver(order(order));
+
+    assertThat(columns("orders")).contains("updated_at_").doesNotContain("state_");
+    assertAllSame(settings("{}"), order);
+  }
 }

@@ -7,8 +7,10 @@ import dev.millrace.model.Change;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.ColumnFixture;
 import dev.millrace.sql.FreshDatabase;
+import dev.millrace.sql.database.SqlMetadata;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.TimeZone;
 import org.bson.BsonDocument;
@@ -106,5 +108,17 @@ class PartitionedTablesTest extends ColumnFixture {
         source.insert(temporary, BsonDocument.parse(of("a", 2025))),
         source.rename(temporary, ORDERS));
     assertThat(rows()).containsExactly("a|2025|y2025");
+  }
+
+  /** Otherwise Millrace would advise to drop it after a loss of its records. */
+  @Test
+  void doesNotTakeAPartitionForATableOfACollection() throws SQLException {
+    partitionAfterTheFirstRow("{}");
+    SqlMetadata metadata = place.dialect().metadata();
+
+    assertThat(place.<Boolean>with(it -> metadata.optionalColumns(it, "orders").isPresent()))
+        .isTrue();
+    assertThat(place.<Boolean>with(it -> metadata.optionalColumns(it, "y2024").isPresent()))
+        .isFalse();
   }
 }

@@ -79,6 +79,10 @@ public final class ColumnReview {
     return new UntypedColumns(dialect, connection, late.postponed().exclusive(), warnings);
   }
 
+  boolean isPrivate(TableColumns table, FieldColumn column) {
+    return declared.isPrivate(table, column);
+  }
+
   boolean storesRest() {
     return options.storesRest();
   }

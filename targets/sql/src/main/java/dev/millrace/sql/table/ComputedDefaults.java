@@ -14,6 +14,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -44,11 +45,16 @@ final class ComputedDefaults implements RowWriter {
     this.complete = writers.of(shape);
   }
 
-  /** Returns the writer for any table. */
-  static RowWriter writer(TableShape shape, Writers writers) throws SQLException {
+  /**
+   * Returns the writer for any table.
+   *
+   * @param isPrivate such a column is always written, or it would keep a clear value
+   */
+  static RowWriter writer(TableShape shape, Predicate<FieldColumn> isPrivate, Writers writers)
+      throws SQLException {
     Set<String> fields =
         shape.fields().orElse(List.of()).stream()
-            .filter(FieldColumn::hasComputedDefault)
+            .filter(it -> it.hasComputedDefault() && !isPrivate.test(it))
             .map(FieldColumn::field)
             .collect(Collectors.toSet());
     return fields.isEmpty() ? writers.of(shape) : new ComputedDefaults(shape, writers, fields);

@@ -74,7 +74,10 @@ public final class Table implements AutoCloseable {
     this.shape = shape;
     this.clock = clock;
     this.rowWriter =
-        ComputedDefaults.writer(shape, it -> dialect.dml().rowWriter(connection, it, clock));
+        ComputedDefaults.writer(
+            shape,
+            column -> typed.filter(it -> it.review().isPrivate(it.columns(), column)).isPresent(),
+            it -> dialect.dml().rowWriter(connection, it, clock));
     this.typed = typed;
   }
 

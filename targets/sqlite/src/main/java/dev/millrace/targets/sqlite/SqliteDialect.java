@@ -46,7 +46,7 @@ enum SqliteDialect implements Dialect {
 
   @Override
   public SqlConstraints constraints() {
-    return new SqliteConstraints();
+    return new SqliteConstraints(this);
   }
 
   @Override

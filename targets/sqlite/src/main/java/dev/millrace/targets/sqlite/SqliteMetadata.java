@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 final class SqliteMetadata implements SqlMetadata {
   /** Matches a default that is a text, a number or a boolean. */
   private static final Pattern CONSTANT =
-      Pattern.compile("(?i)'(?:[^']|'')*+'|[-+]?[\\d.]+|true|false");
+      Pattern.compile("(?i)x?'(?:[^']|'')*+'|[-+]?[\\d.]+(?:e[-+]?\\d+)?|true|false");
 
   @Override
   public boolean exists(Connection connection, String name) throws SQLException {
@@ -141,7 +141,9 @@ final class SqliteMetadata implements SqlMetadata {
         "SELECT name, type, hidden = 0, \"notnull\" AND dflt_value IS NULL, dflt_value FROM pragma_table_xinfo(?)",
         row -> {
           Optional<String> defaultSql =
-              Optional.ofNullable(row.getString(5)).filter(it -> !it.equalsIgnoreCase("NULL"));
+              Optional.ofNullable(row.getString(5))
+                  .filter(it -> !it.equalsIgnoreCase("NULL"))
+                  .map(SqliteMetadata::withSingleQuotes);
           Optional<String> constant = defaultSql.filter(it -> CONSTANT.matcher(it).matches());
           columns.put(
               row.getString(1),
@@ -187,5 +189,12 @@ final class SqliteMetadata implements SqlMetadata {
   @Override
   public TableNumbering tableNumbering() {
     return new SqliteTableNumbering();
+  }
+
+  /** In a default, SQLite reads double quotes as a text. In a query, they could name a column. */
+  private static String withSingleQuotes(String sql) {
+    return sql.matches("\"[^\"]*\"")
+        ? "'" + sql.substring(1, sql.length() - 1).replace("'", "''") + "'"
+        : sql;
   }
 }

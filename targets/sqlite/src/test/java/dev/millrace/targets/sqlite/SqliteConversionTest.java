@@ -73,4 +73,18 @@ class SqliteConversionTest extends ColumnFixture {
       assertThat(upgrade.left()).isEmpty();
     }
   }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      value = {"TEXT DEFAULT \"it's\" | it's", "INTEGER DEFAULT 1e3 | 1000"})
+  void returnsToAConstantDefaultInAnySpelling(String column, String expected) {
+    declare("v " + column);
+    open(settings("{}"));
+    snapshot("{_id: 1, v: 5}");
+    deliver(order("{_id: 1}"));
+
+    assertThat(lines("SELECT v FROM orders")).containsExactly(expected);
+  }
 }

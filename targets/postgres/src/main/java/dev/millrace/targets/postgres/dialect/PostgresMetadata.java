@@ -132,8 +132,9 @@ record PostgresMetadata(PostgresDialect dialect) implements SqlMetadata {
             AND i.indisvalid AND i.indpred IS NULL AND i.indnkeyatts = 1
             AND i.indkey[0] = a.attnum),
           a.attname = 'id' AND (EXISTS (SELECT 1 FROM pg_partitioned_table WHERE partrelid = a.attrelid)
-            OR EXISTS (SELECT 1 FROM pg_index i WHERE i.indrelid = a.attrelid AND i.indisunique
-              AND i.indisvalid AND i.indpred IS NULL AND a.attnum = ANY (i.indkey)))
+            OR EXISTS (SELECT 1 FROM pg_index i JOIN pg_class c ON c.oid = i.indrelid
+              WHERE c.oid = a.attrelid AND NOT c.relispartition AND i.indisunique
+                AND i.indisvalid AND i.indpred IS NULL AND a.attnum = ANY (i.indkey)))
         FROM pg_attribute a
         WHERE a.attnum > 0 AND NOT a.attisdropped AND a.attrelid = (
           SELECT oid FROM pg_class WHERE relnamespace = %s AND relname = ? AND relkind IN ('r', 'p'))

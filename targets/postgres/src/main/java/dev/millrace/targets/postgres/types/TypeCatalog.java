@@ -42,13 +42,26 @@ public final class TypeCatalog {
       ORDER BY g.position, c.step DESC
       """;
 
+  /** Finds an assignment such as {@code NEW.updated_at := now()} in a trigger's function. */
+  private static final String SETS_THE_TIME =
+      "new[.]\"?([[:alnum:]_]+)\"?[[:space:]]*:?=[[:space:]]*(?:now|timezone|(?:current_|local|clock_|statement_|transaction_)timestamp)";
+
+  /**
+   * A column that a trigger sets to the present time counts as computed, like a generated one. It
+   * could never keep a field's value.
+   */
   private static final String COLUMNS =
       """
-      SELECT a.attnum::int, a.attname::text, a.atttypid, a.atttypmod, a.attgenerated = '' AND a.attidentity <> 'a',
+      SELECT a.attnum::int, a.attname::text, a.atttypid, a.atttypmod, a.attgenerated = '' AND a.attidentity <> 'a'
+          AND NOT EXISTS (SELECT 1 FROM pg_trigger g JOIN pg_proc f ON f.oid = g.tgfoid
+            WHERE g.tgrelid = a.attrelid AND g.tgtype & 3 = 3 AND g.tgenabled <> 'D'
+              AND CASE WHEN f.proname = 'moddatetime' THEN split_part(encode(g.tgargs, 'escape'), chr(92), 1) = a.attname
+                ELSE EXISTS (SELECT 1 FROM regexp_matches(f.prosrc, '%s', 'gi') m WHERE lower(m[1]) = lower(a.attname)) END),
         a.attnotnull, CASE WHEN a.attidentity <> '' THEN 'identity' ELSE pg_get_expr(d.adbin, d.adrelid) END
       FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
       WHERE a.attrelid = ?::regclass AND a.attnum > 0 AND NOT a.attisdropped
-      """;
+      """
+          .formatted(SETS_THE_TIME);
 
   private static final String ONE_TYPE =
       "SELECT 1, ''::text, to_regtype(?)::oid, -1, true, false, NULL::text COLLATE \"C\"";
