@@ -55,7 +55,7 @@ public final class ConcurrentRequests {
     this.connections = new Semaphore(maxConcurrency);
   }
 
-  /** As {@link #forEach}, with the results in the order of the items. */
+  /** As {@link #forEach(List, Consumer)}, with the results in the order of the items. */
   public <T, R> List<R> map(List<T> items, Function<T, R> request) {
     AtomicReferenceArray<R> results = new AtomicReferenceArray<>(items.size());
     List<Integer> places = IntStream.range(0, items.size()).boxed().toList();
@@ -68,6 +68,15 @@ public final class ConcurrentRequests {
    * this method throws too.
    */
   public <T> void forEach(List<T> items, Consumer<T> request) {
+    forEach(items, 1, request);
+  }
+
+  /**
+   * As {@link #forEach(List, Consumer)}, for requests that wait for the server's storage.
+   *
+   * @param leastAtOnce this many run at once even near the server, if the pool has the connections
+   */
+  public <T> void forEach(List<T> items, int leastAtOnce, Consumer<T> request) {
     if (items.size() <= 1) {
       items.forEach(request);
       return;
@@ -93,7 +102,7 @@ public final class ConcurrentRequests {
             failure.compareAndSet(null, e);
           }
         };
-    runOnThreads(Math.min(concurrency(), items.size()), work);
+    runOnThreads(Math.min(Math.max(concurrency(), leastAtOnce), items.size()), work);
     switch (failure.get()) {
       case RuntimeException e -> throw e;
       case Error e -> throw e;
@@ -127,6 +136,10 @@ public final class ConcurrentRequests {
   /** Whether a round trip costs so much that it pays to ask for more than is needed yet. */
   public static boolean isDistant(MongoClient client) {
     return roundTripNanos(client) >= DISTANT_NANOS;
+  }
+
+  public long roundTripNanos() {
+    return roundTripNanos(client);
   }
 
   private static long roundTripNanos(MongoClient client) {

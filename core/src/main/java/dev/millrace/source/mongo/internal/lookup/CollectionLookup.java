@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Looks up the documents of one collection for a series of consecutive change events (a {@link
- * LookupWindow}), and holds the results. One thread at a time uses it, except for {@link
- * #readAsOf}.
+ * LookupWindow}), and holds the results. Several threads may call {@link #readAsOf} at once, or
+ * {@link #read} with different ids. One thread at a time uses the other methods.
  */
 final class CollectionLookup {
   final CollectionId collection;
@@ -43,7 +43,7 @@ final class CollectionLookup {
    */
   private final Map<AsOf, Optional<RawValue>> earlier = new ConcurrentHashMap<>();
 
-  private @Nullable MongoCommandException refusal;
+  private volatile @Nullable MongoCommandException refusal;
   private @Nullable Boolean uniqueIds;
 
   /** Whether the collection stores resume positions; null if this window has not checked. */
@@ -71,8 +71,12 @@ final class CollectionLookup {
   void read(List<String> ids, long time, int maxBytes) {
     read(documents, subset, ids, time, maxBytes);
     if (subset.isFiltering() && reader.lastStates() == LastStates.OF_DELETED) {
-      read(unfiltered, Subset.ALL, ids.stream().filter(documents::isAbsent).toList(), time, 1);
+      read(unfiltered, Subset.ALL, absentAmong(ids), time, 1);
     }
+  }
+
+  private synchronized List<String> absentAmong(List<String> ids) {
+    return ids.stream().filter(documents::isAbsent).toList();
   }
 
   private void read(DocumentGroup into, Subset wanted, List<String> ids, long time, int maxBytes) {
@@ -86,15 +90,20 @@ final class CollectionLookup {
       refusal = e;
       return;
     }
-    readAt =
-        ClusterTime.later(
-            readAt, reply.atClusterTime == ClusterTime.NONE ? reply.readAt() : reply.atClusterTime);
-    List<String> doubtful = into.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
+    List<String> doubtful = store(into, ids, reply, maxBytes);
     // A collation can return "a" for the id "A", so ids without an exact match may still exist. Ask
     // for them again in two halves, until it is clear which of them were deleted.
     int half = doubtful.size() / 2;
     read(into, wanted, doubtful.subList(0, half), time, maxBytes);
     read(into, wanted, doubtful.subList(half, doubtful.size()), time, maxBytes);
+  }
+
+  private synchronized List<String> store(
+      DocumentGroup into, List<String> ids, RawReply reply, int maxBytes) {
+    readAt =
+        ClusterTime.later(
+            readAt, reply.atClusterTime == ClusterTime.NONE ? reply.readAt() : reply.atClusterTime);
+    return into.read(ids, reply, maxBytes != IdQuery.ANY_SIZE);
   }
 
   /** Whether the lookup of this document has a result or has failed. */

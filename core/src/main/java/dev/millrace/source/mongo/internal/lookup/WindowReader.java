@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
@@ -60,6 +61,7 @@ final class WindowReader {
   /** Detects the collections that store resume positions, which are not replicated. */
   private final PositionCollections positions;
 
+  private final LookupParts parts = new LookupParts();
   private final LookupRules rules;
   private final MongoSourceOptions options;
 
@@ -76,6 +78,9 @@ final class WindowReader {
 
   /** An event that needs a document. */
   private record WantedEvent(long place, EventFields event, CollectionLookup lookup, String id) {}
+
+  /** The ids of one query. */
+  private record Part(CollectionLookup lookup, List<String> ids) {}
 
   /** The events of one window. */
   private static final class Plan {
@@ -166,24 +171,53 @@ final class WindowReader {
   }
 
   private void query(Plan plan, long budget, long limit, Runnable awaitRoom) {
-    boolean needsNoLimit =
-        limit >= REPLY_BYTES && (plan.wanted.size() == 1 || plan.collections.size() == 1);
-    double factor = (double) (budget - plan.keyBytes) / Math.max(1, plan.shareBytes);
+    readShares(plan, budget, limit);
     requests.forEach(
-        List.copyOf(plan.collections.values()),
-        each -> {
-          long maxBytes = (long) (shareOf(each) * Math.max(1, factor));
-          each.read(
-              each.documents.ids(),
-              plan.readAtOrAfter,
-              needsNoLimit ? IdQuery.ANY_SIZE : Math.clamp(maxBytes, 1, REPLY_BYTES / 2));
-          checkForStoredPositions(each);
-        });
+        plan.collections.values().stream()
+            .filter(it -> positions.isUndecided(it.collection.namespace()))
+            .toList(),
+        this::checkForStoredPositions);
     if (!plan.wanted.isEmpty() && isLargerThan(limit, plan.wanted.getFirst())) {
       awaitRoom.run();
     }
     readLarge(plan, budget - plan.bytes());
     plan.collections.values().forEach(this::noteSizes);
+  }
+
+  /** The first round of queries. A slow collection has several, each for a part of its ids. */
+  private void readShares(Plan plan, long budget, long limit) {
+    List<Part> all = new ArrayList<>();
+    for (CollectionLookup each : plan.collections.values()) {
+      parts
+          .divide(each.collection.namespace(), each.documents.ids())
+          .forEach(ids -> all.add(new Part(each, ids)));
+    }
+    boolean needsNoLimit = limit >= REPLY_BYTES && (plan.wanted.size() == 1 || all.size() == 1);
+    double factor = (double) (budget - plan.keyBytes) / Math.max(1, plan.shareBytes);
+    Map<CollectionLookup, LongSummaryStatistics> times = new HashMap<>();
+    requests.forEach(
+        all,
+        all.size() > plan.collections.size() ? LookupParts.MAX_PARTS : 1,
+        part -> {
+          long maxBytes = (long) (shareOf(part.lookup()) * Math.max(1, factor));
+          long began = System.nanoTime();
+          part.lookup()
+              .read(
+                  part.ids(),
+                  plan.readAtOrAfter,
+                  needsNoLimit ? IdQuery.ANY_SIZE : Math.clamp(maxBytes, 1, REPLY_BYTES / 2));
+          long nanos = System.nanoTime() - began;
+          synchronized (times) {
+            times.computeIfAbsent(part.lookup(), any -> new LongSummaryStatistics()).accept(nanos);
+          }
+        });
+    long roundTripNanos = requests.roundTripNanos();
+    times.forEach((lookup, time) ->
+        parts.measured(
+            lookup.collection.namespace(),
+            lookup.documents.size(),
+            (int) time.getCount(),
+            time.getMax() - roundTripNanos));
   }
 
   private LookupWindow window(long from, Plan plan, List<WantedEvent> answered, long budget) {
@@ -306,12 +340,10 @@ final class WindowReader {
    * like a resume position.
    */
   private void checkForStoredPositions(CollectionLookup lookup) {
-    Namespace namespace = lookup.collection.namespace();
-    if (positions.isUndecided(namespace)) {
-      RawValue any = lookup.documents.any();
-      lookup.storesPositions =
-          positions.storesPositions(namespace, any == null ? null : any.toDocument());
-    }
+    RawValue any = lookup.documents.any();
+    lookup.storesPositions =
+        positions.storesPositions(
+            lookup.collection.namespace(), any == null ? null : any.toDocument());
   }
 
   private static boolean isLargerThan(long bytes, WantedEvent wanted) {
