@@ -2,6 +2,7 @@ package dev.millrace.targets.opensearch.mapping;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.millrace.json.JsonBuffer;
 import dev.millrace.targets.opensearch.client.Json;
 import dev.millrace.targets.opensearch.mapping.Field.Fit;
 import java.util.ArrayList;
@@ -32,6 +33,7 @@ public final class FittedDocument {
   private static final Field OWN_FIELD_FALLBACK = new Field(Json.of("{}"), Field.NewFields.USER);
 
   private final Mapping mapping;
+  private final ParsedJson parsed;
 
   /** The document to send to the server: its {@code _source}. */
   private final Value.Fields source;
@@ -79,7 +81,8 @@ public final class FittedDocument {
       Mapping mapping, String key, String version, byte[] json, Set<List<String>> refused) {
     this.refused = refused;
     this.mapping = mapping;
-    this.source = (Value.Fields) Value.parse(json);
+    this.parsed = new ParsedJson(json);
+    this.source = (Value.Fields) parsed.value();
     Value id = source.byName().remove("_id");
     fitFields(mapping.root, source);
     if (id != null && !id.equals(new Value.Text(key))) {
@@ -119,6 +122,16 @@ public final class FittedDocument {
 
   public Value source() {
     return source;
+  }
+
+  /** Appends the JSON of {@link #source}. Most documents fit as they are, and keep their text. */
+  public void writeTo(JsonBuffer out) {
+    if (moved.isEmpty() && vectors.isEmpty() && points.isEmpty() && parsed.copyWithoutId(out)) {
+      ownFields.writeTo(out.ascii(", ").quoted(StoredDocument.OWN).ascii(": "));
+      out.ascii('}');
+    } else {
+      source.writeTo(out);
+    }
   }
 
   /**

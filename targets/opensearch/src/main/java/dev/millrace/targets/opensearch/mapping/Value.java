@@ -1,15 +1,11 @@
 package dev.millrace.targets.opensearch.mapping;
 
 import dev.millrace.json.JsonBuffer;
-import dev.millrace.targets.opensearch.client.Json;
 import java.math.BigDecimal;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 
 /** A JSON value whose numbers keep their exact text. Objects and arrays can be changed. */
 public sealed interface Value {
@@ -94,33 +90,7 @@ public sealed interface Value {
 
   /** Of two fields with one name the last counts, because the servers reject duplicates. */
   static Value parse(byte[] json) {
-    try (JsonParser parser = Json.MAPPER.createParser(json)) {
-      parser.nextToken();
-      return read(parser);
-    }
-  }
-
-  private static Value read(JsonParser parser) {
-    return switch (parser.currentToken()) {
-      case START_OBJECT -> {
-        Fields object = new Fields();
-        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
-          parser.nextToken();
-          object.byName().put(name, read(parser));
-        }
-        yield object;
-      }
-      case START_ARRAY -> {
-        List<Value> items = new ArrayList<>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-          items.add(read(parser));
-        }
-        yield new Items(items);
-      }
-      case VALUE_STRING -> new Text(parser.getString());
-      case VALUE_NUMBER_INT, VALUE_NUMBER_FLOAT -> new Numeral(parser.getString());
-      default -> new Literal(parser.getString());
-    };
+    return new ParsedJson(json).value();
   }
 
   default byte[] toJson() {

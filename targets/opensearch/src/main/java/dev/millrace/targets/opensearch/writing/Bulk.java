@@ -8,7 +8,7 @@ import dev.millrace.targets.opensearch.client.Request;
 import dev.millrace.targets.opensearch.client.SearchClient;
 import dev.millrace.targets.opensearch.client.SearchFailures;
 import dev.millrace.targets.opensearch.client.ServerError;
-import dev.millrace.targets.opensearch.mapping.Value;
+import dev.millrace.targets.opensearch.mapping.FittedDocument;
 import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -68,8 +68,8 @@ final class Bulk implements AutoCloseable {
     this.version = version;
   }
 
-  void put(String key, String id, Value source) {
-    source.writeTo(action("index", id));
+  void put(String key, String id, FittedDocument document) {
+    document.writeTo(action("index", id));
     add(new Item(key, false, buffer.ascii('\n').toByteArray()));
   }
 

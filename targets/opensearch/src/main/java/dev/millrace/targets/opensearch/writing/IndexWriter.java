@@ -186,7 +186,7 @@ final class IndexWriter {
       document.set(StoredDocument.HASH, StoredDocument.hash(row.json()));
     }
     missedFields.put(key, document.missedFields());
-    bulk.put(key, ids.of(key), document.source());
+    bulk.put(key, ids.of(key), document);
   }
 
   /**

@@ -1,5 +1,6 @@
 package dev.millrace.targets.opensearch.mapping;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.millrace.json.JsonBuffer;
@@ -14,8 +15,11 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import tools.jackson.databind.node.ObjectNode;
 
 class FittedDocumentTest {
@@ -61,17 +65,47 @@ class FittedDocumentTest {
                   path -> true,
                   field -> {}));
       JsonBuffer json = new JsonBuffer();
-      PlainJson.document(RawValue.of(object(random, 2)).bytes(), 0, json);
+      BsonDocument document = new BsonDocument();
+      if (random.nextBoolean()) {
+        document.put("_id", new BsonString("another than the key"));
+      }
+      document.putAll(object(random, 2));
+      PlainJson.document(RawValue.of(document).bytes(), 0, json);
 
       FittedDocument fitted =
           new FittedDocument(mapping(fields, isOwn), "plain", "1", json.toByteArray());
 
+      assertThat(written(fitted)).isEqualTo(new String(fitted.source().toJson(), UTF_8));
       StoredDocument stored = new StoredDocument(Value.parse(fitted.source().toJson()));
       assertThat(stored.missedFields()).noneMatch(it -> it.contains("ann@"));
       assertThat(Value.parse(stored.restore("plain")))
           .as("%s", json)
           .isEqualTo(Value.parse(json.toByteArray()));
     }
+  }
+
+  private static String written(FittedDocument document) {
+    JsonBuffer out = new JsonBuffer();
+    document.writeTo(out);
+    return out.toString();
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          {"_id": "a", "é": "ü", "n": 1.50}      | {"é": "ü", "n": 1.50, "_millrace":
+          {"_id": "a"}                           | {"_millrace":
+          {"n": 1, "_id": "a"}                   | {"n": 1, "_millrace":
+          {"_id": "a", "o": {"n": 1, "n": 2}}    | {"o": {"n": 2}, "_millrace":
+          {"_id": "a", "n": 1, "_id": "a"}       | {"n": 1, "_millrace":
+          """)
+  void writesNeitherTheIdNorANameTwice(String json, String start) {
+    Mapping mapping = mapping(StoredDocument.ownFields(), true);
+
+    assertThat(written(new FittedDocument(mapping, "a", "1", json.getBytes(UTF_8))))
+        .startsWith(start);
   }
 
   @Test
