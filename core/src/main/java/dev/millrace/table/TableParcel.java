@@ -17,6 +17,7 @@ import dev.millrace.model.RawValue;
 import dev.millrace.sink.CountingParcel;
 import dev.millrace.sink.Delivery;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -247,6 +248,11 @@ public final class TableParcel extends CountingParcel {
     json.clear();
     form.json().write(document.bytes(), document.offset(), json);
     return json.toByteArray();
+  }
+
+  /** The steps so far. */
+  public List<TableStep> steps() {
+    return Collections.unmodifiableList(steps);
   }
 
   @Override

@@ -18,6 +18,7 @@ import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.TimedSink;
+import dev.millrace.sql.batch.AnnouncedBatch;
 import dev.millrace.sql.batch.BatchTransaction.Parts;
 import dev.millrace.sql.batch.BatchWrite;
 import dev.millrace.sql.batch.Recovery;
@@ -28,6 +29,7 @@ import dev.millrace.sql.catalog.Catalog;
 import dev.millrace.sql.catalog.ForeignKeyCatalog;
 import dev.millrace.sql.catalog.PostponedWork;
 import dev.millrace.sql.database.Database;
+import dev.millrace.sql.database.ReadAhead;
 import dev.millrace.sql.database.TrialDatabase;
 import dev.millrace.sql.state.CommitTable;
 import dev.millrace.sql.state.DeadLetters;
@@ -325,8 +327,14 @@ public final class SqlSink extends TableWriter implements TimedSink {
   }
 
   private Parcel newTableParcel(IntSupplier changes) {
-    return new TableParcel(
-        form, json, retries, (steps, through) -> send(steps, through, changes.getAsInt()));
+    return new AnnouncedBatch(
+        database.readAhead(),
+        announced ->
+            new TableParcel(
+                form,
+                json,
+                retries,
+                (steps, through) -> send(steps, through, changes.getAsInt(), announced.get())));
   }
 
   /**
@@ -360,7 +368,8 @@ public final class SqlSink extends TableWriter implements TimedSink {
    * @param steps the batch's operations on tables, in order
    * @param through the checkpoint after the batch's last change
    */
-  private Delivery send(List<TableStep> steps, Checkpoint through, int changes) {
+  private Delivery send(
+      List<TableStep> steps, Checkpoint through, int changes, ReadAhead.Batch readAhead) {
     checkAfter = steps.isEmpty() ? LATER_CHECKS : FIRST_CHECK;
     // sweepCheck() decides which rows may be deleted because a snapshot did not find them.
     Parts parts =
@@ -381,7 +390,9 @@ public final class SqlSink extends TableWriter implements TimedSink {
       freshness.streamsTo(guard().claimed());
       BatchWrite batch =
           new BatchWrite(parts, state, owners, freshness, batchChain, admitted, through);
+      readAhead.beforeWrite();
       Checkpoint stored = recovery.repeatingBatch(changes, batch::write);
+      readAhead.afterCommit();
       guard().committed();
       // Run postponed changes of tables outside the retry above: the batch is committed, and must
       // not be written again if they fail.

@@ -5,6 +5,7 @@ import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
 import dev.millrace.sql.database.EarlyWrites;
 import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.database.ReadAhead;
 import dev.millrace.table.RowKey;
 import dev.millrace.targets.postgres.connection.ConnectionFailures;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
@@ -14,6 +15,8 @@ import dev.millrace.targets.postgres.connection.SilenceGuard;
 import dev.millrace.targets.postgres.connection.StalledSessions;
 import dev.millrace.targets.postgres.dialect.PostgresDialect;
 import dev.millrace.targets.postgres.dialect.SchemaMarkers;
+import dev.millrace.targets.postgres.readahead.PostgresReadAhead;
+import dev.millrace.targets.postgres.readahead.Readers;
 import dev.millrace.targets.postgres.rows.Identifiers;
 import dev.millrace.targets.postgres.rows.ServerEncoding;
 import dev.millrace.targets.postgres.transaction.ConnectionLimits;
@@ -35,7 +38,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One connection to a PostgreSQL database. During a snapshot it also has {@link SideConnections}:
  * additional connections that write rows in parallel. Each of them is another instance of this
- * class, used as a {@code SideDatabase}.
+ * class, used as a {@code SideDatabase}. While writes wait for storage, it has {@link Readers}.
  *
  * <p>A process that freezes in a transaction keeps the lock on its pipeline's row in {@code
  * millrace_state}, and its connection may stay open forever. So the server ends a session of
@@ -73,6 +76,8 @@ final class PostgresDatabase implements SideDatabase {
   private final LockBudget locks;
 
   private final SideConnections sides;
+  private final Readers readers;
+  private final ReadAhead readAhead;
   private volatile PostgresSession session;
   private volatile boolean closed;
   private long usedAtNanos = System.nanoTime();
@@ -84,24 +89,30 @@ final class PostgresDatabase implements SideDatabase {
   private boolean hasCheckedMarkers;
 
   private PostgresDatabase(
-      String name,
-      PostgresTarget config,
-      String pipeline,
-      PostgresSession session,
-      SideConnections sides)
+      PostgresUrl url, PostgresTarget config, String pipeline, PostgresSession session)
       throws SQLException {
     String encoding =
         session.driver().unwrap(PgConnection.class).getParameterStatus("server_encoding");
-    this.name = name;
+    this.name = url.shown();
     this.user = session.driver().getMetaData().getUserName();
     this.dialect = config.dialect(ServerEncoding.of(encoding));
     this.pipeline = pipeline;
     this.session = session;
     this.guard = new SilenceGuard(() -> this.session, name);
-    this.statements = new PipelinedStatements(session.driver(), sides);
-    this.sides = sides;
+    int sideConnections = config.snapshotConnections() - 1;
+    this.readers = new Readers(url, pipeline, config.readAheadConnections(), sideConnections);
+    this.sides =
+        new SideConnections(
+            name,
+            pipeline,
+            sideConnections,
+            () -> openSide(config, pipeline),
+            readers::leaveToSnapshot);
+    this.statements = new PipelinedStatements(session.driver(), sides, readers::cancelReads);
     this.connection = statements.connection();
     this.locks = new LockBudget(name);
+    this.readAhead =
+        new PostgresReadAhead(this, () -> this.session.isPooled(), config.tables().name(), readers);
   }
 
   /**
@@ -128,13 +139,7 @@ final class PostgresDatabase implements SideDatabase {
     PostgresUrl url = config.driverUrl(pipeline);
     PostgresSession session = PostgresSession.open(url);
     try {
-      SideConnections sides =
-          new SideConnections(
-              url.shown(),
-              pipeline,
-              config.snapshotConnections() - 1,
-              () -> openSide(config, pipeline));
-      return new PostgresDatabase(url.shown(), config, pipeline, session, sides);
+      return new PostgresDatabase(url, config, pipeline, session);
     } catch (SQLException e) {
       session.abort();
       throw ConnectionFailures.of(e, url);
@@ -302,6 +307,11 @@ final class PostgresDatabase implements SideDatabase {
     }
   }
 
+  @Override
+  public ReadAhead readAhead() {
+    return readAhead;
+  }
+
   /** Whether other clients can still connect to the server or its pooler. */
   @Override
   public boolean leavesRoomForOthers() {
@@ -445,6 +455,7 @@ final class PostgresDatabase implements SideDatabase {
   public void close() {
     closed = true;
     sides.close();
+    readers.close();
     guard.close();
     session.abort();
   }

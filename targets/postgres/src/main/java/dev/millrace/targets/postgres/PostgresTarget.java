@@ -29,6 +29,7 @@ import dev.millrace.targets.postgres.rows.ServerEncoding;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 
 /**
@@ -38,6 +39,7 @@ import java.util.Set;
  * @param login overrides the one in the URL
  * @param snapshotConnections how many connections write a snapshot at most
  * @param recordsSchema the schema of Millrace's own tables
+ * @param readAheadConnections how many connections read ahead at most; empty for the default
  */
 public record PostgresTarget(
     Secret url,
@@ -45,7 +47,8 @@ public record PostgresTarget(
     String schema,
     TableOptions tables,
     int snapshotConnections,
-    String recordsSchema)
+    String recordsSchema,
+    OptionalInt readAheadConnections)
     implements SqlTarget {
   static final int USUAL_SNAPSHOT_CONNECTIONS = 4;
 
@@ -56,7 +59,7 @@ public record PostgresTarget(
       String schema,
       TableOptions tables,
       int snapshotConnections) {
-    this(url, login, schema, tables, snapshotConnections, schema);
+    this(url, login, schema, tables, snapshotConnections, schema, OptionalInt.empty());
   }
 
   /** With the default number of connections. */
@@ -76,7 +79,13 @@ public record PostgresTarget(
   @Override
   public PostgresTarget with(DeclaredTypes types) {
     return new PostgresTarget(
-        url, login, schema, tables.with(types), snapshotConnections, recordsSchema);
+        url,
+        login,
+        schema,
+        tables.with(types),
+        snapshotConnections,
+        recordsSchema,
+        readAheadConnections);
   }
 
   @Override

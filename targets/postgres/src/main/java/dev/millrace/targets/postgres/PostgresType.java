@@ -21,6 +21,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** The target type {@code postgres} and its settings. */
 public final class PostgresType implements TargetType {
@@ -50,6 +51,14 @@ public final class PostgresType implements TargetType {
               1,
               16)
           .orElse(PostgresTarget.USUAL_SNAPSHOT_CONNECTIONS);
+
+  private static final Setting<Integer> READ_AHEAD_CONNECTIONS =
+      Setting.number(
+              "read_ahead_connections",
+              "the most connections that [read ahead](#tables-that-outgrow-memory) while writes wait for storage, 0 to 32.",
+              0,
+              32)
+          .defaultsTo("one less than `snapshot_connections`; 0 behind a pooler");
 
   @Override
   public String name() {
@@ -85,6 +94,7 @@ public final class PostgresType implements TargetType {
     all.add(SCHEMA);
     all.add(RECORDS_SCHEMA);
     all.add(SNAPSHOT_CONNECTIONS);
+    all.add(READ_AHEAD_CONNECTIONS);
     all.addAll(ColumnOptions.SETTINGS);
     all.addAll(TableOptions.SETTINGS_WITH_COLUMNS);
     return all;
@@ -103,7 +113,8 @@ public final class PostgresType implements TargetType {
         settings.get(SCHEMA),
         TableOptions.in(settings).with(ColumnOptions.in(settings, NamedTypes.ACCEPTED)),
         settings.get(SNAPSHOT_CONNECTIONS),
-        settings.find(RECORDS_SCHEMA).orElse(settings.get(SCHEMA)));
+        settings.find(RECORDS_SCHEMA).orElse(settings.get(SCHEMA)),
+        settings.find(READ_AHEAD_CONNECTIONS).map(OptionalInt::of).orElse(OptionalInt.empty()));
   }
 
   /** PostgreSQL would cut a longer name, which would then differ from the one in the marker. */

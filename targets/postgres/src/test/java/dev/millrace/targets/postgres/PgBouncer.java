@@ -22,6 +22,11 @@ record PgBouncer(ServerProcess process, int port) implements AutoCloseable {
   private static final Path PROGRAM = Path.of("/usr/sbin/pgbouncer");
 
   static PgBouncer start(String mode, int poolSize) throws IOException {
+    return start(mode, poolSize, "postgres");
+  }
+
+  /** The server sees each client as this user. */
+  static PgBouncer start(String mode, int poolSize, String user) throws IOException {
     assumeTrue(Files.isExecutable(PROGRAM), "no PgBouncer here");
     Path folder = ServerProcess.scratchFolder("pgbouncer");
     int port = Ports.free();
@@ -30,7 +35,7 @@ record PgBouncer(ServerProcess process, int port) implements AutoCloseable {
         file,
         """
         [databases]
-        postgres = host=127.0.0.1 port=%d dbname=postgres user=postgres
+        postgres = host=127.0.0.1 port=%d dbname=postgres user=%s
         [pgbouncer]
         listen_addr = 127.0.0.1
         listen_port = %d
@@ -39,7 +44,7 @@ record PgBouncer(ServerProcess process, int port) implements AutoCloseable {
         default_pool_size = %d
         unix_socket_dir =
         """
-            .formatted(Lab.postgres().port(), port, mode, poolSize));
+            .formatted(Lab.postgres().port(), user, port, mode, poolSize));
     List<String> command =
         Stream.concat(
                 OrdinaryUser.prefix("PgBouncer").stream(),

@@ -27,6 +27,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
@@ -90,7 +91,8 @@ final class PostgresSchema implements FreshDatabase {
         name,
         tables,
         PostgresTarget.USUAL_SNAPSHOT_CONNECTIONS,
-        records);
+        records,
+        OptionalInt.empty());
   }
 
   @Override

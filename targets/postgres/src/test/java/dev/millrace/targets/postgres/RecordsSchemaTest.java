@@ -26,6 +26,7 @@ import dev.millrace.testing.NeedsServers;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
@@ -52,7 +53,8 @@ class RecordsSchemaTest extends ColumnFixture {
   }
 
   private static PostgresTarget target(String url, String tables, String recordsSchema) {
-    return new PostgresTarget(new Secret(url), Optional.empty(), tables, RELATED, 1, recordsSchema);
+    return new PostgresTarget(
+        new Secret(url), Optional.empty(), tables, RELATED, 1, recordsSchema, OptionalInt.empty());
   }
 
   private static void start(PostgresTarget target) {

@@ -1,9 +1,7 @@
 package dev.millrace.sql.batch;
 
 import dev.millrace.model.Change;
-import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
-import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.table.ColumnRules;
 import dev.millrace.table.FieldRules;
@@ -14,7 +12,7 @@ import java.util.Set;
  * A batch that is also full when it writes to many tables, because its transaction holds locks for
  * each. A transaction of the source still stays whole.
  */
-public final class TableLimitBatch implements Parcel {
+public final class TableLimitBatch extends ForwardingBatch {
   private final Parcel batch;
   private final ColumnRules rules;
   private final int maxTables;
@@ -65,27 +63,7 @@ public final class TableLimitBatch implements Parcel {
   }
 
   @Override
-  public int changes() {
-    return batch.changes();
-  }
-
-  @Override
-  public long bytes() {
-    return batch.bytes();
-  }
-
-  @Override
-  public int room() {
-    return batch.room();
-  }
-
-  @Override
-  public void sendAhead() {
-    batch.sendAhead();
-  }
-
-  @Override
-  public Delivery send(Checkpoint through) {
-    return batch.send(through);
+  Parcel batch() {
+    return batch;
   }
 }

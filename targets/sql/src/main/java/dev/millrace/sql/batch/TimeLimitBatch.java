@@ -1,8 +1,5 @@
 package dev.millrace.sql.batch;
 
-import dev.millrace.model.Change;
-import dev.millrace.model.Checkpoint;
-import dev.millrace.sink.Delivery;
 import dev.millrace.sink.Parcel;
 import dev.millrace.sink.internal.BatchLimit;
 import java.util.function.Function;
@@ -12,7 +9,7 @@ import java.util.function.IntSupplier;
  * A batch that is also full when more changes would exceed the server's time limit for a
  * transaction.
  */
-public final class TimeLimitBatch implements Parcel {
+public final class TimeLimitBatch extends ForwardingBatch {
   private final BatchLimit limit;
   private final Parcel batch;
 
@@ -26,11 +23,6 @@ public final class TimeLimitBatch implements Parcel {
   }
 
   @Override
-  public void add(Change change) {
-    batch.add(change);
-  }
-
-  @Override
   public boolean isFull() {
     return batch.isFull() || limit.isReachedBy(changes());
   }
@@ -41,27 +33,7 @@ public final class TimeLimitBatch implements Parcel {
   }
 
   @Override
-  public int changes() {
-    return batch.changes();
-  }
-
-  @Override
-  public long bytes() {
-    return batch.bytes();
-  }
-
-  @Override
-  public int room() {
-    return batch.room();
-  }
-
-  @Override
-  public void sendAhead() {
-    batch.sendAhead();
-  }
-
-  @Override
-  public Delivery send(Checkpoint through) {
-    return batch.send(through);
+  Parcel batch() {
+    return batch;
   }
 }

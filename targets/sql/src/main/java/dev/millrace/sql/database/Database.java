@@ -54,6 +54,11 @@ public interface Database extends AutoCloseable {
   /** Called after the commit of each batch, to free the resources that only a snapshot needs. */
   default void afterBatch(boolean isSnapshotPending) {}
 
+  /** Any thread may call this method. */
+  default ReadAhead readAhead() {
+    return ReadAhead.NONE;
+  }
+
   /** Runs read-only work in one transaction. The work may be repeated. */
   <T> T read(String doing, Work<T> work);
 

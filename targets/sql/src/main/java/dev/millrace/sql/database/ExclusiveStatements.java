@@ -130,6 +130,7 @@ public final class ExclusiveStatements {
   }
 
   private void run(List<String> statements, Duration wait) throws SQLException {
+    dialect.locks().cancelOwnReads(connection);
     Queries.enqueue(connection, dialect.locks().timeoutSql(wait));
     for (String statement : statements) {
       Queries.enqueue(connection, statement);

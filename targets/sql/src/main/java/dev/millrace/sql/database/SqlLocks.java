@@ -31,6 +31,12 @@ public interface SqlLocks {
     return Set.of();
   }
 
+  /**
+   * Ends this pipeline's {@link ReadAhead reads ahead}, whose locks would block its DDL. They
+   * resume with the next batch.
+   */
+  default void cancelOwnReads(Connection connection) {}
+
   /** Interrupts background work on a table, such as autovacuum. Blocks no reader or writer. */
   default void interruptMaintenance(Connection connection, String quotedTable)
       throws SQLException {}

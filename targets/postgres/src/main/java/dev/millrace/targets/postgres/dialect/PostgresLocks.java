@@ -2,6 +2,8 @@ package dev.millrace.targets.postgres.dialect;
 
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlLocks;
+import dev.millrace.sql.database.StatementQueue;
+import dev.millrace.targets.postgres.transaction.PipelinedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -72,6 +74,13 @@ final class PostgresLocks implements SqlLocks {
             "SELECT 1 WHERE has_table_privilege('pg_locks', 'SELECT') AND has_table_privilege('pg_stat_activity', 'SELECT') AND has_table_privilege('pg_database', 'SELECT')")
         ? Set.copyOf(Queries.texts(connection, HOLDERS + condition, table))
         : Set.of();
+  }
+
+  @Override
+  public void cancelOwnReads(Connection connection) {
+    if (StatementQueue.of(connection) instanceof PipelinedStatements main) {
+      main.cancelOwnReads();
+    }
   }
 
   @Override

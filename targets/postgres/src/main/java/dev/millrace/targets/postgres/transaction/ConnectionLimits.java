@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.transaction;
 
+import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.StatementQueue;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
 import java.sql.Connection;
@@ -23,6 +24,11 @@ public final class ConnectionLimits {
       """;
 
   private ConnectionLimits() {}
+
+  /** As {@link #spare}, for a connection in autocommit mode. Fails without the privilege. */
+  public static int spareOutsideTransaction(Connection connection) throws SQLException {
+    return Integer.parseInt(Queries.texts(connection, SPARE).getFirst());
+  }
 
   /**
    * Returns how many more connections Millrace may open, keeping a quarter of each limit, and at

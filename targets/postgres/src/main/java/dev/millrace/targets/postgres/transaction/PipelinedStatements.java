@@ -44,6 +44,7 @@ public final class PipelinedStatements implements StatementQueue {
   private static final long LONGEST_SILENCE_NANOS = TimeUnit.SECONDS.toNanos(4);
 
   private final SideConnections sides;
+  private final Runnable cancelOwnReads;
 
   /**
    * A proxy of {@code driver}. Its interface {@code Owner} adds the method {@code queue()}, by
@@ -91,8 +92,10 @@ public final class PipelinedStatements implements StatementQueue {
     }
   }
 
-  public PipelinedStatements(Connection driver, SideConnections sides) throws SQLException {
+  public PipelinedStatements(Connection driver, SideConnections sides, Runnable cancelOwnReads)
+      throws SQLException {
     this.sides = sides;
+    this.cancelOwnReads = cancelOwnReads;
     this.driver = driver;
     this.session = driver.unwrap(PgConnection.class);
     this.connection =
@@ -115,6 +118,11 @@ public final class PipelinedStatements implements StatementQueue {
    */
   public Connection connection() {
     return connection;
+  }
+
+  /** Ends the statements of the connections that read ahead for this one. */
+  public void cancelOwnReads() {
+    cancelOwnReads.run();
   }
 
   /** Continues on a new connection with the same URL. Call it between transactions. */

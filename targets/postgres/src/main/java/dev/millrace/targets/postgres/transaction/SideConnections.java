@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,7 @@ public final class SideConnections implements AutoCloseable {
   private final String pipeline;
   private final int maxConnections;
   private final Supplier<SideDatabase> opener;
+  private final IntConsumer countChanged;
   private final Set<SideConnection> all = new HashSet<>();
   private final Queue<SideConnection> idle = new ArrayDeque<>();
   private boolean hasReportedUse;
@@ -39,8 +41,16 @@ public final class SideConnections implements AutoCloseable {
   private boolean isClosed;
   private volatile EarlyWrites permitted = EarlyWrites.NONE;
 
+  /**
+   * @param countChanged gets the number of these connections, before a new one connects
+   */
   public SideConnections(
-      String database, String pipeline, int maxConnections, Supplier<SideDatabase> opener) {
+      String database,
+      String pipeline,
+      int maxConnections,
+      Supplier<SideDatabase> opener,
+      IntConsumer countChanged) {
+    this.countChanged = countChanged;
     this.database = database;
     this.pipeline = pipeline;
     this.maxConnections = maxConnections;
@@ -83,6 +93,7 @@ public final class SideConnections implements AutoCloseable {
       all.add(side);
       taken.add(side);
     }
+    countChanged.accept(all.size());
     return taken;
   }
 
@@ -137,6 +148,7 @@ public final class SideConnections implements AutoCloseable {
       all.clear();
       idle.clear();
     }
+    countChanged.accept(all.size());
   }
 
   @Override

@@ -1,0 +1,73 @@
+package dev.millrace.targets.postgres.readahead;
+
+import dev.millrace.model.Namespace;
+import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.Queries;
+import dev.millrace.sql.state.RelatedTables;
+import dev.millrace.sql.state.TableNames;
+import dev.millrace.sql.table.ChildTables;
+import dev.millrace.table.TableName;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Finds the tables of collections in Millrace's records. */
+record KeyedTables(Dialect dialect, TableName template) {
+  /** Without an index for the key, each short read would scan the table. */
+  private static final String READABLE =
+      """
+      SELECT u.name FROM unnest(?::text[], ?::text[]) AS u(name, key_column)
+      WHERE has_table_privilege(to_regclass(u.name), 'SELECT') AND EXISTS (
+        SELECT 1 FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
+        WHERE i.indrelid = to_regclass(u.name) AND i.indisvalid AND i.indpred IS NULL AND a.attname = u.key_column)
+      """;
+
+  /** Returns an entry for each collection, with the tables that can be read by key. */
+  Map<Namespace, List<KeyedTable>> of(Connection connection, Set<Namespace> collections)
+      throws SQLException {
+    Map<Namespace, String> names = new TableNames(dialect, connection, template).known();
+    Map<String, List<RelatedTables.Related>> related =
+        new RelatedTables(dialect, connection)
+            .all().stream()
+                .filter(RelatedTables.Related::isCurrent)
+                .collect(Collectors.groupingBy(RelatedTables.Related::table));
+    Map<Namespace, List<KeyedTable>> found = new HashMap<>();
+    for (Namespace collection : collections) {
+      List<KeyedTable> tables = new ArrayList<>();
+      String name = names.get(collection);
+      if (name != null) {
+        tables.add(new KeyedTable(dialect.quoted(name), "id", false));
+        related.getOrDefault(name, List.of()).forEach(it -> tables.add(keyed(it)));
+      }
+      found.put(collection, tables);
+    }
+    Set<String> readable =
+        readable(connection, found.values().stream().flatMap(List::stream).toList());
+    found.values().forEach(tables -> tables.removeIf(it -> !readable.contains(it.quotedName())));
+    return found;
+  }
+
+  private KeyedTable keyed(RelatedTables.Related table) {
+    boolean isHistory = table.path().equals(RelatedTables.HISTORY);
+    return new KeyedTable(
+        dialect.quoted(table.name()), isHistory ? "id" : ChildTables.PARENT, isHistory);
+  }
+
+  private static Set<String> readable(Connection connection, List<KeyedTable> tables)
+      throws SQLException {
+    Set<String> names = new HashSet<>();
+    Queries.select(
+        connection,
+        READABLE,
+        row -> names.add(row.getString(1)),
+        tables.stream().map(KeyedTable::quotedName).toArray(String[]::new),
+        tables.stream().map(KeyedTable::keyColumn).toArray(String[]::new));
+    return names;
+  }
+}

@@ -1,0 +1,123 @@
+package dev.millrace.targets.postgres.readahead;
+
+import dev.millrace.targets.postgres.connection.PostgresUrl;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** The {@link Reader}s of a pipeline, and the limit of their number. Thread-safe. */
+public final class Readers implements AutoCloseable {
+  private static final Logger LOG = LoggerFactory.getLogger(Readers.class);
+
+  private static final Duration CANCEL_WAIT = Duration.ofMillis(100);
+
+  /** After these attempts, DDL treats a reader like any other session that has a lock. */
+  private static final int CANCEL_ATTEMPTS = 10;
+
+  final ReadQueue queue = new ReadQueue();
+  private final PostgresUrl url;
+  private final String pipeline;
+  private final OptionalInt configured;
+  private final int sideConnections;
+  private final List<Reader> all = new ArrayList<>();
+  private final AtomicLong readNanos = new AtomicLong();
+  private final AtomicBoolean hasReportedFewer = new AtomicBoolean();
+  private int usedBySnapshot;
+  private boolean isClosed;
+
+  /**
+   * @param configured the user's limit
+   * @param sideConnections without that limit, readers share this many connections with snapshots
+   */
+  public Readers(PostgresUrl url, String pipeline, OptionalInt configured, int sideConnections) {
+    this.url = url;
+    this.pipeline = pipeline;
+    this.configured = configured;
+    this.sideConnections = sideConnections;
+  }
+
+  boolean areTurnedOff() {
+    return configured.equals(OptionalInt.of(0));
+  }
+
+  /** Closes readers to make room for the connections that a snapshot has or is about to open. */
+  public synchronized void leaveToSnapshot(int connections) {
+    usedBySnapshot = connections;
+    shrinkTo(configured.orElse(sideConnections - connections));
+  }
+
+  /** Returns how many more readers the limit allows. */
+  synchronized int missing(boolean isPooled) {
+    int limit = configured.orElse(isPooled ? 0 : sideConnections - usedBySnapshot);
+    return isClosed ? 0 : limit - count();
+  }
+
+  synchronized int count() {
+    all.removeIf(Reader::isClosed);
+    return all.size();
+  }
+
+  /** Starts this many readers, which connect in the background. */
+  synchronized void open(int count) {
+    for (int i = 0; i < count && !isClosed; i++) {
+      Reader reader =
+          new Reader(
+              "millrace-" + pipeline + "-reader",
+              url,
+              queue,
+              readNanos::addAndGet,
+              this::reportFewer);
+      all.add(reader);
+      reader.start();
+    }
+  }
+
+  void reportFewer(String reason) {
+    if (!hasReportedFewer.getAndSet(true)) {
+      LOG.info("{}: reading ahead with fewer connections: {}", url.shown(), reason);
+    }
+  }
+
+  /** Returns the server's time for all reads since the last call. */
+  long takeReadNanos() {
+    return readNanos.getAndSet(0);
+  }
+
+  /** Ends the running reads, and begins no others until their tables are found again. */
+  public void cancelReads() {
+    if (!queue.forgetTables()) {
+      return;
+    }
+    try {
+      // The server ignores a request that overtakes its statement, so it is repeated.
+      boolean areFinished = queue.awaitFinished(Duration.ZERO);
+      for (int i = 0; i < CANCEL_ATTEMPTS && !areFinished; i++) {
+        cancelEach();
+        areFinished = queue.awaitFinished(CANCEL_WAIT);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private synchronized void cancelEach() {
+    all.forEach(Reader::cancel);
+  }
+
+  synchronized void shrinkTo(int count) {
+    while (count() > Math.max(0, count)) {
+      all.removeLast().close();
+    }
+  }
+
+  @Override
+  public synchronized void close() {
+    isClosed = true;
+    shrinkTo(0);
+  }
+}
