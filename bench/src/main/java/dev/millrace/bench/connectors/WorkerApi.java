@@ -3,6 +3,7 @@ package dev.millrace.bench.connectors;
 import dev.millrace.lab.ConnectServer;
 import dev.millrace.lab.Poll;
 import java.time.Duration;
+import org.bson.BsonDocument;
 
 /** Controls the connectors of a Kafka Connect worker. Each method fails if the worker refuses. */
 public record WorkerApi(ConnectServer server) {
@@ -21,6 +22,18 @@ public record WorkerApi(ConnectServer server) {
 
   public void resume(String connector) {
     put(connector + "/resume", "");
+  }
+
+  /** Returns when the connector has this many running tasks. */
+  public void awaitTasks(String connector, int tasks) {
+    Poll.until(
+        Duration.ofMinutes(1),
+        () ->
+            BsonDocument.parse(get("/" + connector + "/status")).getArray("tasks").stream()
+                    .filter(it -> it.asDocument().getString("state").getValue().equals("RUNNING"))
+                    .count()
+                == tasks,
+        () -> new IllegalStateException(status()));
   }
 
   public boolean hasFailed() {

@@ -41,7 +41,7 @@ record Backlogs(
     long changes = 2 * source.count();
     Replica millrace = Replica.withDefaults(source, target);
     try (DebeziumToPostgres peer = new DebeziumToPostgres(mongo, source, target, folder)) {
-      peer.snapshot();
+      peer.snapshot(1);
       // These events warm up the worker, and give Debezium an offset after its snapshot.
       source.updateAndInsert(mongo, Math.min(WARM_UP_ORDERS, source.count()));
       peer.catchUp();

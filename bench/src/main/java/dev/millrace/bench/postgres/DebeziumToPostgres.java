@@ -18,9 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.bson.BsonDocument;
@@ -73,6 +73,7 @@ final class DebeziumToPostgres implements Follower, AutoCloseable {
   private final TargetSchema target;
   private final KafkaServer kafka;
   private final WorkerApi worker;
+  private int partitions;
 
   /** Starts the broker and the worker. The first use downloads the sink. */
   DebeziumToPostgres(MongoServers mongo, OrdersDatabase source, TargetSchema target, Path folder)
@@ -108,31 +109,43 @@ final class DebeziumToPostgres implements Follower, AutoCloseable {
     }
   }
 
-  /** Starts both connectors, and returns when the table has the existing orders. */
-  void snapshot() throws Exception {
+  /** Starts both connectors with one task, and returns when the table has the existing orders. */
+  void snapshot(int partitions) throws Exception {
+    this.partitions = partitions;
     target.execute(
         "CREATE TABLE %s (id text COLLATE \"C\" PRIMARY KEY, document jsonb)".formatted(TABLE));
-    String topic = "peer." + orders.getNamespace().getFullName();
     try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.address()))) {
-      admin.createTopics(List.of(new NewTopic(topic, 1, (short) 1))).all().get();
+      admin.createTopics(List.of(new NewTopic(topic(), partitions, (short) 1))).all().get();
     }
     BsonDocument source =
         Connector.DEBEZIUM.config("peer", mongo.uri(), orders.getNamespace().getDatabaseName());
     source.putAll(BsonDocument.parse(SOURCE));
     worker.create("source", source.toJson());
-    worker.create("sink", sink(topic));
-    awaitNewestOrder();
+    worker.create("sink", sink(1));
+    awaitNewestOrders();
+  }
+
+  /** Returns when the sink runs with this many tasks. */
+  void useSinkTasks(int tasks) {
+    worker.stop("sink");
+    worker.create("sink", sink(tasks));
+    worker.resume("sink");
+    worker.awaitTasks("sink", tasks);
+  }
+
+  private String topic() {
+    return "peer." + orders.getNamespace().getFullName();
   }
 
   /** With {@code unnest}, the sink writes each batch with one statement. */
-  private String sink(String topic) {
+  private String sink(int tasks) {
     return """
-    {"connector.class": "io.debezium.connector.jdbc.JdbcSinkConnector", "topics": "%s",
+    {"connector.class": "io.debezium.connector.jdbc.JdbcSinkConnector", "topics": "%s", "tasks.max": "%d",
      "connection.url": "%s", "connection.username": "postgres", "connection.password": "unused",
      "collection.name.format": "%s", "insert.mode": "upsert", "primary.key.mode": "record_key", "delete.enabled": "true",
      "batch.size": "5000", "use.reduction.buffer": "true", "dialect.postgres.unnest.insert.enabled": "true"}
     """
-        .formatted(topic, target.jdbcUrl(), TABLE);
+        .formatted(topic(), tasks, target.jdbcUrl(), TABLE);
   }
 
   /**
@@ -142,21 +155,25 @@ final class DebeziumToPostgres implements Follower, AutoCloseable {
   Cost catchUp() throws Exception {
     long start = System.nanoTime();
     worker.resume("source");
-    awaitNewestOrder();
+    awaitNewestOrders();
     Cost cost = new Cost((System.nanoTime() - start) / 1e9, 0);
     worker.stop("source");
     return cost;
   }
 
-  /** The topic has one partition, so all earlier changes arrive before the newest order. */
-  private void awaitNewestOrder() throws Exception {
-    BsonDocument newest =
-        Objects.requireNonNull(orders.find().sort(Sorts.descending("_id")).first());
+  /** A partition keeps its order, so its earlier changes arrive before its newest order. */
+  private void awaitNewestOrders() throws Exception {
+    List<String> newest =
+        orders
+            .find()
+            .sort(Sorts.descending("_id"))
+            .limit(partitions == 1 ? 1 : OrdersDatabase.LAST_INSERTS)
+            .map(it -> "'" + key(it.getObjectId("_id").getValue()) + "'")
+            .into(new ArrayList<>());
     String query =
-        "SELECT count(*) FROM %s WHERE id = '%s'"
-            .formatted(TABLE, key(newest.getObjectId("_id").getValue()));
+        "SELECT count(*) FROM %s WHERE id IN (%s)".formatted(TABLE, String.join(", ", newest));
     long start = System.nanoTime();
-    while (target.number(query) == 0) {
+    while (target.number(query) < newest.size()) {
       if (worker.hasFailed() || System.nanoTime() - start > DEADLINE.toNanos()) {
         throw new IOException("Debezium did not deliver all orders: " + worker.status());
       }

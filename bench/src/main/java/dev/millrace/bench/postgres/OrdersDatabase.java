@@ -4,6 +4,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Projections;
 import com.mongodb.client.model.Sorts;
+import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.Updates;
 import dev.millrace.bench.report.Report;
 import dev.millrace.bench.rounds.Rounds;
@@ -11,6 +12,7 @@ import dev.millrace.bench.setup.MeasuredMongo;
 import dev.millrace.lab.MongoServers;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Random;
@@ -25,6 +27,9 @@ import org.bson.types.ObjectId;
  * common types, so that other loaders need no settings for them.
  */
 record OrdersDatabase(String name, String uri, long count) {
+  /** Enough that each partition of a topic gets one, whose arrival shows the end of a backlog. */
+  static final int LAST_INSERTS = 64;
+
   private static final int BATCH = 5_000;
   private static final int CHANGES_IN_A_TURN = 500;
 
@@ -59,14 +64,7 @@ record OrdersDatabase(String name, String uri, long count) {
    */
   void updateAndInsert(MongoServers mongo, long updates) {
     MongoCollection<Document> orders = orders(mongo);
-    List<ObjectId> ids =
-        orders
-            .find()
-            .projection(Projections.include("_id"))
-            .sort(Sorts.ascending("_id"))
-            .limit(Math.toIntExact(updates))
-            .map(order -> order.getObjectId("_id"))
-            .into(new ArrayList<>());
+    List<ObjectId> ids = oldestIds(orders, updates);
     long existing = orders.estimatedDocumentCount();
     Generator generator = new Generator();
     for (int from = 0; from < ids.size(); from += CHANGES_IN_A_TURN) {
@@ -75,6 +73,40 @@ record OrdersDatabase(String name, String uri, long count) {
       orders.insertMany(
           LongStream.range(existing + from, existing + to).mapToObj(generator::order).toList());
     }
+  }
+
+  /**
+   * Updates orders at random, each once, and then inserts {@link #LAST_INSERTS} new ones.
+   *
+   * @return the number of changes
+   */
+  long updateScattered(MongoServers mongo, long updates, Random random) {
+    MongoCollection<Document> orders = orders(mongo);
+    List<ObjectId> ids = oldestIds(orders, count);
+    Collections.shuffle(ids, random);
+    for (int from = 0; from < updates; from += BATCH) {
+      // One statement for each order, because MongoDB would sort the ids of an updateMany.
+      orders.bulkWrite(
+          ids.subList(from, (int) Math.min(updates, from + BATCH)).stream()
+              .map(id -> new UpdateOneModel<Document>(Filters.eq(id), Updates.inc("revision", 1)))
+              .toList());
+    }
+    long existing = orders.estimatedDocumentCount();
+    orders.insertMany(
+        LongStream.range(existing, existing + LAST_INSERTS)
+            .mapToObj(new Generator()::order)
+            .toList());
+    return updates + LAST_INSERTS;
+  }
+
+  private static List<ObjectId> oldestIds(MongoCollection<Document> orders, long limit) {
+    return orders
+        .find()
+        .projection(Projections.include("_id"))
+        .sort(Sorts.ascending("_id"))
+        .limit(Math.toIntExact(limit))
+        .map(order -> order.getObjectId("_id"))
+        .into(new ArrayList<>());
   }
 
   private static final class Generator {

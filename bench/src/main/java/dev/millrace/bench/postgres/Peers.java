@@ -141,4 +141,14 @@ final class Peers {
     }
     return Files.readString(log);
   }
+
+  /** The script {@code millrace} of another release, if the options name one. */
+  static Optional<Path> baseline(Options options) {
+    Path launcher = options.path("--baseline");
+    if (launcher != null && !(Files.isRegularFile(launcher) && Files.isExecutable(launcher))) {
+      throw new UsageException(
+          "--baseline: found " + launcher + "; expected the script `millrace` of a release");
+    }
+    return Optional.ofNullable(launcher).map(Path::toAbsolutePath);
+  }
 }

@@ -20,11 +20,12 @@ public final class PostgresBench {
   public static final String USAGE =
       """
       bench/run postgres [--documents N] [--rounds R] [--only NAMES] …
-        --documents N   orders of 1 KB (default 300,000); most parts other than `speed` and `rest-speed` take a third
+        --documents N   orders of 1 KB (default 300,000); parts other than `speed`, `rest-speed`, `debezium` and `cold-…` mostly take a third
         --rounds R      runs of each part (default 3); dlt and `connections` run once
         --peers-once    sling and `COPY` run only in the first round of `speed` and `rest-speed`
         --only NAMES    run only some of speed,connections,memory,start,updates,collections,idle,
-                        rest-speed,rest-updates,rest-space,debezium
+                        rest-speed,rest-updates,rest-space,debezium,cold-postgres,cold-debezium,cold-mongodb
+        --baseline FILE the script `millrace` of another release, for the parts `cold-…`
         --limit N       bytes a second for each connection through the proxy (default 3,000,000)
         --sling FILE    the program sling (default: on the PATH, if it is installed)
         --dlt FILE      a Python with dlt[postgres] and pymongo (default: python3, if it has them)
@@ -44,6 +45,7 @@ public final class PostgresBench {
   private final Rounds rounds;
   private final boolean runsPeersOnce;
   private final Set<String> parts;
+  private final Optional<Path> baseline;
   private final Path folder;
   private final Path readyRows;
   private final Snapshots snapshots;
@@ -71,7 +73,11 @@ public final class PostgresBench {
                 "rest-speed",
                 "rest-updates",
                 "rest-space",
-                "debezium"));
+                "debezium",
+                "cold-postgres",
+                "cold-debezium",
+                "cold-mongodb"));
+    this.baseline = Peers.baseline(options);
     this.folder = folder;
     this.readyRows = folder.resolve("orders.tsv");
     this.snapshots = new Snapshots(folder);
@@ -82,7 +88,15 @@ public final class PostgresBench {
 
   public static Report main(List<String> args) throws Exception {
     Set<String> valued =
-        Set.of("--documents", "--rounds", "--only", "--limit", "--sling", "--dlt", "--json-lines");
+        Set.of(
+            "--documents",
+            "--rounds",
+            "--only",
+            "--limit",
+            "--sling",
+            "--dlt",
+            "--baseline",
+            "--json-lines");
     Path folder = Files.createTempDirectory("millrace-bench-");
     try {
       return new PostgresBench(new Options(args, valued, Set.of("--peers-once")), folder).run();
@@ -92,6 +106,40 @@ public final class PostgresBench {
   }
 
   private Report run() throws Exception {
+    if (!parts.stream().allMatch(PostgresBench::isCold)) {
+      inMemory();
+    }
+    if (parts.stream().anyMatch(PostgresBench::isCold)) {
+      onSlowStorage();
+    }
+    return report;
+  }
+
+  private static boolean isCold(String part) {
+    return part.startsWith("cold-");
+  }
+
+  private void onSlowStorage() throws Exception {
+    Optional<SlowStorage> storage = SlowStorage.build(folder);
+    if (storage.isEmpty()) {
+      Rounds.say("skipping the parts `cold-…`, which need the C compiler `cc`");
+      return;
+    }
+    report.head(
+        List.of(
+            "slow storage is imitated: each read from a file waits %d µs"
+                .formatted(SlowStorage.DELAY_MICROS)));
+    ColdBacklogs backlogs =
+        new ColdBacklogs(storage.get(), documents, baseline, rounds, results, report);
+    if (parts.contains("cold-postgres") || parts.contains("cold-debezium")) {
+      backlogs.inPostgres(parts.contains("cold-debezium"), folder);
+    }
+    if (parts.contains("cold-mongodb")) {
+      backlogs.inMongo();
+    }
+  }
+
+  private void inMemory() throws Exception {
     try (MongoServers mongo = MeasuredMongo.start(MongoServers.builder().oplogMegabytes(8_192));
         PostgresServer postgres =
             PostgresServer.builder()
@@ -130,7 +178,7 @@ public final class PostgresBench {
       }
       if (parts.contains("debezium")) {
         backlogs.defaultsAgainstDebezium(
-            OrdersDatabase.fill(mongo, "changed", Math.ceilDiv(third, 2)), folder);
+            OrdersDatabase.fill(mongo, "changed", Math.ceilDiv(documents, 2)), folder);
       }
       if (parts.contains("memory") || parts.contains("idle")) {
         OrdersDatabase more = OrdersDatabase.fill(mongo, "more", 10 * third);
@@ -145,7 +193,6 @@ public final class PostgresBench {
         jobs.collections(peers);
       }
     }
-    return report;
   }
 
   /**

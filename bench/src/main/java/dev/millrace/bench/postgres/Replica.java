@@ -3,6 +3,7 @@ package dev.millrace.bench.postgres;
 import dev.millrace.bench.process.Cost;
 import dev.millrace.bench.process.Program;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,15 +11,37 @@ import java.util.List;
 /**
  * A table of orders that whole runs of {@code millrace copy} keep up to date.
  *
+ * @param launcher the script {@code millrace}
  * @param settings the target's settings, as for {@code --set}
  */
-record Replica(OrdersDatabase source, TargetSchema target, String schema, List<String> settings) {
+record Replica(
+    Path launcher,
+    OrdersDatabase source,
+    TargetSchema target,
+    String schema,
+    List<String> settings) {
+
   static Replica withDefaults(OrdersDatabase source, TargetSchema target) {
-    return new Replica(source, target, source.name() + "_default", List.of());
+    return new Replica(Program.script(), source, target, source.name() + "_default", List.of());
   }
 
   static Replica withRest(OrdersDatabase source, TargetSchema target) {
-    return new Replica(source, target, source.name() + "_rest", List.of("document=rest"));
+    return new Replica(
+        Program.script(), source, target, source.name() + "_rest", List.of("document=rest"));
+  }
+
+  static Replica withReaders(OrdersDatabase source, TargetSchema target, int readers) {
+    return new Replica(
+        Program.script(),
+        source,
+        target,
+        source.name() + "_readers" + readers,
+        List.of("read_ahead_connections=" + readers));
+  }
+
+  /** With the default settings of another release. */
+  static Replica by(Path launcher, OrdersDatabase source, TargetSchema target) {
+    return new Replica(launcher, source, target, source.name() + "_baseline", List.of());
   }
 
   /** The first run takes the snapshot, and each later one delivers the backlog. */
@@ -40,6 +63,6 @@ record Replica(OrdersDatabase source, TargetSchema target, String schema, List<S
     List<String> words =
         new ArrayList<>(List.of(command, source.uri(), target.uri(), "--set", "schema=" + schema));
     settings.forEach(setting -> words.addAll(List.of("--set", setting)));
-    return Cost.of(Program.launched(words.toArray(String[]::new)));
+    return Cost.of(Program.launchedBy(launcher, words.toArray(String[]::new)));
   }
 }

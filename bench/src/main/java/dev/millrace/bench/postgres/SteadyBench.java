@@ -9,7 +9,6 @@ import dev.millrace.bench.rounds.Rounds;
 import dev.millrace.bench.setup.Lags;
 import dev.millrace.bench.setup.MeasuredMongo;
 import dev.millrace.bench.setup.Options;
-import dev.millrace.bench.setup.UsageException;
 import dev.millrace.lab.Folders;
 import dev.millrace.lab.MongoServers;
 import dev.millrace.lab.PostgresServer;
@@ -43,7 +42,6 @@ public final class SteadyBench {
   static final String BASELINE = "baseline";
   static final String DEBEZIUM = "debezium";
 
-  private static final Path LAUNCHER = Program.home().resolve("millrace");
   private static final String NO_GATHERING = "limits: {gather: 0}";
   private static final long FEWEST_ORDERS = 10_000;
   private static final int SINGLE_CHANGES = 11;
@@ -99,15 +97,9 @@ public final class SteadyBench {
   }
 
   private static Build baseline(Options options) {
-    Path launcher = options.path("--baseline");
-    if (launcher == null) {
-      return new Build(LAUNCHER, NO_GATHERING);
-    }
-    if (!Files.isRegularFile(launcher) || !Files.isExecutable(launcher)) {
-      throw new UsageException(
-          "--baseline: found " + launcher + "; expected the script `millrace` of a release");
-    }
-    return new Build(launcher.toAbsolutePath(), "");
+    return Peers.baseline(options)
+        .map(it -> new Build(it, ""))
+        .orElse(new Build(Program.script(), NO_GATHERING));
   }
 
   private Report run(Set<String> contenders, Build baseline) throws Exception {
@@ -125,7 +117,7 @@ public final class SteadyBench {
           switch (name) {
             case DEBEZIUM -> debezium(source);
             case BASELINE -> millrace(baseline, source);
-            default -> millrace(new Build(LAUNCHER, ""), source);
+            default -> millrace(new Build(Program.script(), ""), source);
           });
     }
     double after = mongoMicros(alone);
@@ -163,7 +155,7 @@ public final class SteadyBench {
 
   private Map<Figure, Double> debezium(OrdersDatabase source) throws Exception {
     try (DebeziumToPostgres peer = new DebeziumToPostgres(mongo, source, target, folder)) {
-      peer.snapshot();
+      peer.snapshot(1);
       return measure(peer, source);
     }
   }

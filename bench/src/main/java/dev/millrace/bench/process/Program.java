@@ -68,7 +68,12 @@ public final class Program {
 
   /** Starts a command other than {@code run} with the launcher. */
   public static Program launched(String... arguments) throws IOException {
-    return launchedBy(home().resolve("millrace"), arguments);
+    return launchedBy(script(), arguments);
+  }
+
+  /** The script {@code millrace} of this checkout. */
+  public static Path script() {
+    return home().resolve("millrace");
   }
 
   /** Starts a command with the launcher of any release. */

@@ -32,6 +32,7 @@ public final class MongoServersBuilder {
   private @Nullable Path clusterFolder;
   private @Nullable Path folder;
   private @Nullable Path binary;
+  private List<String> wrapper = List.of();
   private final List<String> arguments = new ArrayList<>();
   private final Map<String, String> parameters = new LinkedHashMap<>();
 
@@ -87,6 +88,12 @@ public final class MongoServersBuilder {
   /** The mongod to run; by default what {@link Binaries} finds. */
   public MongoServersBuilder binary(Path mongod) {
     binary = mongod;
+    return this;
+  }
+
+  /** Runs mongod through a command that executes the words after it, such as {@code env}. */
+  public MongoServersBuilder through(List<String> command) {
+    wrapper = command;
     return this;
   }
 
@@ -151,7 +158,7 @@ public final class MongoServersBuilder {
   }
 
   private List<String> command(Path mongod, Path base) throws IOException {
-    List<String> command = new ArrayList<>();
+    List<String> command = new ArrayList<>(wrapper);
     command.add(mongod.toString());
     command.addAll(List.of("--bind_ip", "127.0.0.1", "--nounixsocket"));
     command.addAll(List.of("--wiredTigerCacheSizeGB", CACHE_GIGABYTES));

@@ -7,12 +7,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Builds a {@link PostgresServer}, by default a small one with durable commits. */
 public final class PostgresServerBuilder {
 
   private @Nullable Path binary;
+  private List<String> wrapper = List.of();
   private final Map<String, String> settings = new LinkedHashMap<>();
 
   PostgresServerBuilder() {
@@ -46,6 +48,12 @@ public final class PostgresServerBuilder {
     return this;
   }
 
+  /** Runs the server through a command that executes the words after it, such as {@code env}. */
+  public PostgresServerBuilder through(List<String> command) {
+    wrapper = command;
+    return this;
+  }
+
   /**
    * Makes its data folder, starts the server and waits until it answers.
    *
@@ -55,7 +63,8 @@ public final class PostgresServerBuilder {
     Path postgres = binary != null ? binary : Binaries.system().postgres();
     Version version = Binaries.version(postgres);
     try {
-      List<String> prefix = OrdinaryUser.prefix("PostgreSQL");
+      List<String> prefix =
+          Stream.concat(OrdinaryUser.prefix("PostgreSQL").stream(), wrapper.stream()).toList();
       PostgresServer server =
           new PostgresServer(
               prefix,
