@@ -7,10 +7,8 @@ import dev.millrace.sql.database.Dialect;
 import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.TableError;
-import dev.millrace.sql.table.DeclaredTables;
 import dev.millrace.sql.table.Table;
 import dev.millrace.table.RowVersion;
-import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -205,27 +203,10 @@ final class RowConflicts {
   private void freeUniqueValues(List<RowChange> rows) throws SQLException {
     Namespace collection = rows.getFirst().collection();
     Table table = tables.table(collection);
-    if (keys.isReferenced(collection) || hasValuesOfUser(table.shape())) {
-      List<String> restored =
-          Stream.concat(
-                  Stream.of("document"),
-                  table.shape().fields().orElse(List.of()).stream()
-                      .filter(it -> !it.hasComputedDefault())
-                      .map(FieldColumn::name))
-              .toList();
-      dialect
-          .constraints()
-          .freeUniqueValues(connection, table.shape().name(), restored, RowChange.ids(rows));
+    if (keys.isReferenced(collection)) {
+      dialect.constraints().freeUniqueValues(connection, table.shape(), RowChange.ids(rows));
     } else {
       table.remove(RowChange.ids(rows));
     }
-  }
-
-  /** Whether a user has declared the table, with columns that a document could not restore. */
-  private boolean hasValuesOfUser(TableShape table) throws SQLException {
-    List<FieldColumn> fields = table.fields().orElse(List.of());
-    return fields.stream().anyMatch(FieldColumn::hasComputedDefault)
-        || (fields.stream().anyMatch(FieldColumn::isDeclared)
-            && !DeclaredTables.spareColumns(dialect, connection, table.name()).isEmpty());
   }
 }

@@ -3,6 +3,7 @@ package dev.millrace.sql.database;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
 import dev.millrace.sql.database.StatementQueue.Task;
+import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
@@ -96,13 +97,11 @@ public interface SqlConstraints {
 
   /**
    * Overwrites the unique values of rows, so that other rows can take them. This is for rows that
-   * cannot be deleted first, because foreign keys refer to them or they have values of a user. The
-   * caller must write or delete these rows before it commits.
-   *
-   * @param columns the columns that the caller's write restores
+   * foreign keys refer to, which therefore cannot be deleted first. The caller must write or delete
+   * these rows before it commits.
    */
-  void freeUniqueValues(Connection connection, String table, List<String> columns, List<String> ids)
-      throws SQLException;
+  default void freeUniqueValues(Connection connection, TableShape table, List<String> ids)
+      throws SQLException {}
 
   /** Returns an error for each table in which row security can hide rows from these commands. */
   default List<SQLException> hiddenRows(Connection connection, Collection<Access> accesses)

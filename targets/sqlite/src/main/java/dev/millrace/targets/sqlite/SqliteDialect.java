@@ -46,7 +46,7 @@ enum SqliteDialect implements Dialect {
 
   @Override
   public SqlConstraints constraints() {
-    return new SqliteConstraints(this);
+    return new SqliteConstraints();
   }
 
   @Override

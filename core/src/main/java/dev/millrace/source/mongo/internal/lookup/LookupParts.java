@@ -23,6 +23,9 @@ final class LookupParts {
    */
   private static final long WANTED_NANOS_PER_ID = 60_000;
 
+  /** Large documents take this long to copy and send, which more requests do not shorten. */
+  private static final long NANOS_PER_BYTE = 10;
+
   /** Limits the map, because an application may create new collections endlessly. */
   private static final int MAX_REMEMBERED = 20_000;
 
@@ -40,13 +43,15 @@ final class LookupParts {
   /**
    * Takes the time of a lookup.
    *
+   * @param bytes the size of all its replies
    * @param nanos the time of its slowest part, without the round trip
    */
-  void measured(Namespace collection, int ids, int parts, long nanos) {
+  void measured(Namespace collection, int ids, long bytes, int parts, long nanos) {
     if (ids < 2 * FEWEST_IDS) {
       return;
     }
-    int wanted = Math.clamp(parts * nanos / ids / WANTED_NANOS_PER_ID, 1, MAX_PARTS);
+    long waitNanos = parts * nanos - bytes * NANOS_PER_BYTE;
+    int wanted = Math.clamp(waitNanos / ids / WANTED_NANOS_PER_ID, 1, MAX_PARTS);
     if (slow.size() == MAX_REMEMBERED) {
       slow.clear();
     }

@@ -216,6 +216,7 @@ final class WindowReader {
         parts.measured(
             lookup.collection.namespace(),
             lookup.documents.size(),
+            lookup.documents.bytes(),
             (int) time.getCount(),
             time.getMax() - roundTripNanos));
   }

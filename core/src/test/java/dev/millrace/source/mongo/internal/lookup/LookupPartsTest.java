@@ -20,7 +20,7 @@ class LookupPartsTest {
   /** Returns the number of parts after a lookup in which each document has waited this long. */
   private int afterLookup(long waitMicros, long cpuMicros) {
     int count = divide(IDS).size();
-    parts.measured(ORDERS, IDS, count, 1_000 * IDS * (waitMicros / count + cpuMicros));
+    parts.measured(ORDERS, IDS, 0, count, 1_000 * IDS * (waitMicros / count + cpuMicros));
     return divide(IDS).size();
   }
 
@@ -36,8 +36,15 @@ class LookupPartsTest {
   }
 
   @Test
+  void leavesALookupOfLargeDocumentsFromTheCacheWhole() {
+    parts.measured(ORDERS, 200, 200 * 20_000, 1, 200 * 250_000);
+
+    assertThat(divide(IDS)).hasSize(1);
+  }
+
+  @Test
   void ignoresTheTimeOfASmallLookup() {
-    parts.measured(ORDERS, 10, 1, 1_000_000_000);
+    parts.measured(ORDERS, 10, 0, 1, 1_000_000_000);
 
     assertThat(divide(IDS)).hasSize(1);
   }

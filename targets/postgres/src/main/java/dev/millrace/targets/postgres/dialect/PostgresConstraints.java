@@ -1,6 +1,5 @@
 package dev.millrace.targets.postgres.dialect;
 
-import dev.millrace.internal.advice.Command;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;
@@ -13,6 +12,8 @@ import dev.millrace.targets.postgres.rows.ArrayParameters;
 import dev.millrace.targets.postgres.rows.Identifiers;
 import dev.millrace.targets.postgres.transaction.DryRun;
 import dev.millrace.targets.postgres.transaction.PipelinedStatements;
+import dev.millrace.writer.columns.FieldColumn;
+import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -61,9 +62,6 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
         WHEN a.atttypid IN ('json'::regtype, 'jsonb'::regtype) THEN '''{}'''
         WHEN a.atttypid = 'numeric'::regtype THEN '1e30 * (1 + random()::numeric)'
         WHEN a.atttypid IN ('text'::regtype, 'uuid'::regtype) THEN 'gen_random_uuid()'
-        WHEN a.atttypid = 'varchar'::regtype THEN format('gen_random_uuid()::%s', format_type(a.atttypid, a.atttypmod))
-        WHEN a.atttypid IN ('int2'::regtype, 'int4'::regtype, 'int8'::regtype)
-          THEN format('%s - millrace_place', floor(2::numeric ^ (8 * a.attlen - 1)) - 1)
         ELSE quote_ident(a.attname) END
       FROM pg_attribute a
       WHERE a.attrelid = ?::regclass
@@ -203,13 +201,16 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
   }
 
   @Override
-  public void freeUniqueValues(
-      Connection connection, String table, List<String> columns, List<String> ids)
+  public void freeUniqueValues(Connection connection, TableShape table, List<String> ids)
       throws SQLException {
-    String name = dialect.quoted(table);
+    String name = dialect.quoted(table.name());
     Map<String, String> unique = Queries.pairs(connection, UNIQUE_COLUMNS, name);
+    // Overwrite unique values only in Millrace's columns. The caller writes these rows again before
+    // it commits, but that would not restore a column that a user has added.
     String sets =
-        columns.stream()
+        Stream.concat(
+                Stream.of("document"),
+                table.fields().orElse(List.of()).stream().map(FieldColumn::name))
             .filter(unique::containsKey)
             .map(column -> Identifiers.quote(column) + " = " + unique.get(column))
             .collect(Collectors.joining(", "));
@@ -218,8 +219,7 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
       parameters.addTexts(ids);
       Queries.enqueue(
           connection,
-          "UPDATE %s SET %s FROM unnest(?::text[]) WITH ORDINALITY AS given(millrace_id, millrace_place) WHERE id = millrace_id"
-              .formatted(name, sets),
+          "UPDATE %s SET %s WHERE id = ANY (?::text[])".formatted(name, sets),
           parameters.all());
     }
   }
