@@ -147,16 +147,29 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
     assertThat(lines("SELECT at FROM orders")).containsExactly("null");
   }
 
-  @ParameterizedTest
-  @ValueSource(strings = {"INTEGER", "INTEGER NOT NULL", "BIGINT NOT NULL", "VARCHAR(8) NOT NULL"})
-  void keepsTheUsersValuesWhenRowsExchangeUniqueOnes(String type) {
-    begin("{}", "place %s UNIQUE, mine TEXT".formatted(type));
-    snapshot("{_id: 1, place: 1}", "{_id: 2, place: 2}");
-    execute("UPDATE orders SET mine = 'note ' || id");
-    deliver(order("{_id: 1, place: 2}"), order("{_id: 2, place: 1}"));
+  @Test
+  void keepsTheUsersValuesWhenRowsExchangeUniqueOnes() {
+    begin(
+        "{}",
+        "place INTEGER NOT NULL UNIQUE CHECK (place < 3), mine TEXT, done INTEGER DEFAULT 0, at TIMESTAMP DEFAULT CURRENT_TIMESTAMP");
+    snapshot("{_id: 1, place: 1, at: '2020-05-01'}", "{_id: 2, place: 2}");
+    execute("UPDATE orders SET mine = 'it''s ' || id || '?', done = nullif(place, 2)");
+    execute("UPDATE orders SET at = '2021-01-01 00:00:00' WHERE id = '2'");
+    deliver(order("{_id: 1, place: 2, at: '2022-05-01'}"), order("{_id: 2, place: 1}"));
 
-    assertThat(lines("SELECT place, mine FROM orders ORDER BY id"))
-        .containsExactly("2|note 1", "1|note 2");
+    assertThat(
+            lines(
+                "SELECT place, mine, done, substr(CAST(at AS TEXT), 1, 4) FROM orders ORDER BY id"))
+        .containsExactly("2|it's 1?|1|2022", "1|it's 2?|null|2021");
+  }
+
+  @Test
+  void givesAComputedDefaultToAFieldThatWasAlwaysPrivate() {
+    declare("at TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP");
+    open(settings("{}").with(ColumnSetup.hiding("at")));
+    snapshot("{_id: 1, at: '2020-05-01'}", "{_id: 2}");
+
+    assertThat(lines("SELECT count(at) FROM orders")).containsExactly("2");
   }
 
   @Test

@@ -376,7 +376,13 @@ class ConversionsTest extends ConversionFixture {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"NEW.updated_at := now()", "new.\"updated_at\" = CURRENT_TIMESTAMP"})
+  @ValueSource(
+      strings = {
+        "NEW.updated_at := now()",
+        "new.\"updated_at\" = CURRENT_TIMESTAMP",
+        "NEW.updated_at := (now() at time zone 'utc')",
+        "NEW.updated_at = timezone('utc', now())"
+      })
   void leavesAColumnThatATriggerSetsToTheTime(String assignment) {
     declare("state text, updated_at timestamptz NOT NULL DEFAULT now()");
     execute(
@@ -393,5 +399,27 @@ class ConversionsTest extends ConversionFixture {
 
     assertThat(columns("orders")).contains("updated_at_").doesNotContain("state_");
     assertAllSame(settings("{}"), order);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "IF NEW.at IS NULL THEN NEW.at := now(); END IF;",
+        "NEW.at := timezone('UTC', NEW.at);",
+        "-- NEW.at := now();"
+      })
+  void fillsAColumnThatATriggerDoesNotAlwaysSet(String code) {
+    declare("at timestamptz");
+    execute(
+        """
+        CREATE FUNCTION touch() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN %s
+        RETURN NEW; END $$;
+        CREATE TRIGGER touch BEFORE INSERT OR UPDATE ON orders FOR EACH ROW EXECUTE FUNCTION touch()
+        """
+            .formatted(code));
+    open(settings("{}"));
+    snapshot("{_id: 1, at: {$date: '2020-05-01T00:00:00Z'}}");
+
+    assertThat(lines("SELECT at::date FROM orders")).containsExactly("2020-05-01");
   }
 }

@@ -8,6 +8,7 @@ import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.TableError;
 import dev.millrace.sql.table.Table;
+import dev.millrace.sql.table.UserValues;
 import dev.millrace.table.RowVersion;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
@@ -145,13 +146,14 @@ final class RowConflicts {
       List<List<RowChange>> groups = references.inOrder(rows);
       Queries.execute(connection, SAVEPOINT);
       Runnable undoCounts = tables.mismatches().prepareUndo();
+      Map<List<RowChange>, UserValues> removed = new LinkedHashMap<>();
       for (List<RowChange> some : RowChange.byCollection(holders).values()) {
-        if (!attempts().succeeds(some, () -> freeUniqueValues(some))) {
+        if (!attempts().succeeds(some, () -> freeUniqueValues(some, removed))) {
           some.forEach(holders::remove);
         }
       }
       Map<RowChange, SQLException> rejected = attempts().write(groups);
-      if (!holders.removeAll(rejected.keySet())) {
+      if (!holders.removeAll(rejected.keySet()) && restoreUserValues(removed, holders)) {
         Queries.execute(connection, "RELEASE " + SAVEPOINT);
         record(rows, rejected);
         return true;
@@ -200,13 +202,32 @@ final class RowConflicts {
         .isPresent();
   }
 
-  private void freeUniqueValues(List<RowChange> rows) throws SQLException {
+  /** Returns false, and leaves the rows out of the holders, if a table rejects its old values. */
+  private boolean restoreUserValues(
+      Map<List<RowChange>, UserValues> removed, Set<RowChange> holders) throws SQLException {
+    for (Map.Entry<List<RowChange>, UserValues> each : removed.entrySet()) {
+      if (!attempts().succeeds(each.getKey(), each.getValue()::restore)) {
+        each.getKey().forEach(holders::remove);
+        return false;
+      }
+    }
+    return true;
+  }
+
+  /**
+   * @param removed receives the values of the rows that this deletes
+   */
+  private void freeUniqueValues(List<RowChange> rows, Map<List<RowChange>, UserValues> removed)
+      throws SQLException {
     Namespace collection = rows.getFirst().collection();
     Table table = tables.table(collection);
     if (keys.isReferenced(collection)) {
       dialect.constraints().freeUniqueValues(connection, table.shape(), RowChange.ids(rows));
     } else {
+      UserValues values =
+          table.userValues(rows.stream().collect(Collectors.toMap(RowChange::id, RowChange::row)));
       table.remove(RowChange.ids(rows));
+      removed.put(rows, values);
     }
   }
 }

@@ -40,6 +40,9 @@ public interface SqlDml {
   /** An expression for exactly this text. */
   String literal(String text);
 
+  /** An expression whose result is the SQL literal for a column's value, also for NULL. */
+  String asLiteral(String column);
+
   /** Whether an administrator can limit the time of a statement. */
   boolean canLimitStatementTime();
 

@@ -79,8 +79,18 @@ public final class ColumnReview {
     return new UntypedColumns(dialect, connection, late.postponed().exclusive(), warnings);
   }
 
-  boolean isPrivate(TableColumns table, FieldColumn column) {
-    return declared.isPrivate(table, column);
+  /**
+   * Returns the columns whose computed defaults apply to a document without their field. A column
+   * whose field has just become private is always written, or it would keep its clear values.
+   */
+  List<FieldColumn> leftToDefaults(TableColumns table) throws SQLException {
+    List<FieldColumn> defaulted = having(table, FieldColumn::hasComputedDefault);
+    List<String> paths = options.declared().privatePaths(table.namespace());
+    if (defaulted.isEmpty() || paths.isEmpty()) {
+      return defaulted;
+    }
+    Set<String> hidden = new PrivateColumns(dialect, connection, paths).newlyPrivate(table.name());
+    return defaulted.stream().filter(it -> !hidden.contains(it.field())).toList();
   }
 
   boolean storesRest() {

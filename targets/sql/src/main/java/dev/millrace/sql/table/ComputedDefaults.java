@@ -14,7 +14,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
@@ -48,15 +47,11 @@ final class ComputedDefaults implements RowWriter {
   /**
    * Returns the writer for any table.
    *
-   * @param isPrivate such a column is always written, or it would keep a clear value
+   * @param defaulted the columns to leave out for a document without their field
    */
-  static RowWriter writer(TableShape shape, Predicate<FieldColumn> isPrivate, Writers writers)
+  static RowWriter writer(TableShape shape, List<FieldColumn> defaulted, Writers writers)
       throws SQLException {
-    Set<String> fields =
-        shape.fields().orElse(List.of()).stream()
-            .filter(it -> it.hasComputedDefault() && !isPrivate.test(it))
-            .map(FieldColumn::field)
-            .collect(Collectors.toSet());
+    Set<String> fields = defaulted.stream().map(FieldColumn::field).collect(Collectors.toSet());
     return fields.isEmpty() ? writers.of(shape) : new ComputedDefaults(shape, writers, fields);
   }
 

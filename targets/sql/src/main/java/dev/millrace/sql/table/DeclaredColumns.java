@@ -164,7 +164,7 @@ public final class DeclaredColumns {
     return entries.stream().filter(it -> !released.contains(it.column())).toList();
   }
 
-  boolean isPrivate(TableColumns table, FieldColumn column) {
+  private boolean isPrivate(TableColumns table, FieldColumn column) {
     return config.columns().declared().privatePaths(table.namespace()).stream()
         .anyMatch(it -> FieldPaths.overlaps(column.field(), it));
   }

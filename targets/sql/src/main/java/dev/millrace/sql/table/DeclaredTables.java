@@ -40,7 +40,7 @@ public record DeclaredTables(Dialect dialect, Connection connection, String pipe
     // field comes before _mismatches.
     return columns.stream()
             .takeWhile(it -> !it.equals(TableShape.MISMATCHES))
-            .anyMatch(it -> !isMillraces(it))
+            .anyMatch(it -> !isMillraces(dialect, it))
         || !Set.of(Layout.UPGRADED, Layout.PARTLY_UPGRADED).contains(layout());
   }
 
@@ -49,7 +49,7 @@ public record DeclaredTables(Dialect dialect, Connection connection, String pipe
     return new StateTable(dialect, pipeline).layout(connection);
   }
 
-  private boolean isMillraces(String column) {
+  private static boolean isMillraces(Dialect dialect, String column) {
     return NewColumns.isMillraces(
         dialect.isSameName("a", "A") ? column.toLowerCase(Locale.ROOT) : column);
   }
@@ -70,9 +70,14 @@ public record DeclaredTables(Dialect dialect, Connection connection, String pipe
 
   /** Returns the columns that a field could use: Millrace can write them, and does not yet. */
   public List<ColumnDefinition> spareColumns(String table) throws SQLException {
+    return spareColumns(dialect, connection, table);
+  }
+
+  static List<ColumnDefinition> spareColumns(Dialect dialect, Connection connection, String table)
+      throws SQLException {
     List<FieldColumn> recorded = new ColumnCatalog(dialect, connection).of(table);
     return dialect.metadata().columnDefinitions(connection, table).values().stream()
-        .filter(it -> it.isWritable() && !isMillraces(it.name()))
+        .filter(it -> it.isWritable() && !isMillraces(dialect, it.name()))
         .filter(it -> recorded.stream().noneMatch(column -> column.name().equals(it.name())))
         .toList();
   }
@@ -92,6 +97,10 @@ public record DeclaredTables(Dialect dialect, Connection connection, String pipe
 
   /** Returns the condition that the column has neither NULL nor its constant default. */
   String hasValueSql(ColumnDefinition column) {
+    return hasValueSql(dialect, column);
+  }
+
+  static String hasValueSql(Dialect dialect, ColumnDefinition column) {
     String name = dialect.quotedColumn(column.name());
     return name
         + " IS NOT NULL"

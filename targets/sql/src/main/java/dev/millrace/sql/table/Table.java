@@ -12,6 +12,7 @@ import dev.millrace.sql.state.UnchangedRows;
 import dev.millrace.table.Row;
 import dev.millrace.table.RowVersion;
 import dev.millrace.table.internal.rules.ChangeClock;
+import dev.millrace.writer.columns.FieldColumn;
 import dev.millrace.writer.columns.TableColumns;
 import dev.millrace.writer.columns.TableShape;
 import java.sql.Connection;
@@ -40,6 +41,9 @@ public final class Table implements AutoCloseable {
   private final ChangeClock clock;
 
   private final RowWriter rowWriter;
+
+  /** The columns that are not written for a document without their field. */
+  private final List<FieldColumn> defaulted;
 
   /** Knows whether a user's trigger can silently skip writes to this table. */
   private final SkippedWrites skippedWrites;
@@ -73,11 +77,11 @@ public final class Table implements AutoCloseable {
     this.dialect = dialect;
     this.shape = shape;
     this.clock = clock;
+    this.defaulted =
+        typed.isPresent() ? typed.get().review().leftToDefaults(typed.get().columns()) : List.of();
     this.rowWriter =
         ComputedDefaults.writer(
-            shape,
-            column -> typed.filter(it -> it.review().isPrivate(it.columns(), column)).isPresent(),
-            it -> dialect.dml().rowWriter(connection, it, clock));
+            shape, defaulted, it -> dialect.dml().rowWriter(connection, it, clock));
     this.typed = typed;
   }
 
@@ -200,6 +204,18 @@ public final class Table implements AutoCloseable {
    */
   public void remove(Collection<String> ids) throws SQLException {
     executeForIds(ids, "DELETE FROM %s WHERE id IN");
+  }
+
+  /** Reads what these rows would lose if they were removed before they are written. */
+  public UserValues userValues(Map<String, Row> next) throws SQLException {
+    UserValues values = new UserValues(dialect, connection, shape.name());
+    if (typed.isPresent()) {
+      values.readOwnColumns(next.keySet());
+    }
+    for (FieldColumn column : defaulted) {
+      values.readDefault(column, next);
+    }
+    return values;
   }
 
   private void executeForIds(Collection<String> ids, String sql) throws SQLException {

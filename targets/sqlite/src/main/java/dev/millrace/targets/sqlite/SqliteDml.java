@@ -64,6 +64,11 @@ final class SqliteDml implements SqlDml {
   }
 
   @Override
+  public String asLiteral(String column) {
+    return "quote(" + column + ")";
+  }
+
+  @Override
   public String literal(String text) {
     return "'" + text.replace("'", "''") + "'";
   }

@@ -1,5 +1,6 @@
 package dev.millrace.targets.postgres.dialect;
 
+import dev.millrace.internal.advice.Command;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Finding;
 import dev.millrace.model.Namespace;

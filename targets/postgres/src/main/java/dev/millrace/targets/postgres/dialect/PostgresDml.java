@@ -77,6 +77,11 @@ record PostgresDml(PostgresDialect dialect) implements SqlDml {
   }
 
   @Override
+  public String asLiteral(String column) {
+    return "quote_nullable(" + column + ")";
+  }
+
+  @Override
   public String literal(String text) {
     return "E'" + text.replace("\\", "\\\\").replace("'", "\\047") + "'";
   }

@@ -44,19 +44,23 @@ public final class TypeCatalog {
 
   /** Finds an assignment such as {@code NEW.updated_at := now()} in a trigger's function. */
   private static final String SETS_THE_TIME =
-      "new[.]\"?([[:alnum:]_]+)\"?[[:space:]]*:?=[[:space:]]*(?:now|timezone|(?:current_|local|clock_|statement_|transaction_)timestamp)";
+      "new[.]\"?([[:alnum:]_]+)\"?[[:space:]]*:?=[([:space:]]*(?:timezone[(][^,]*,[[:space:]]*)?(?:now[(]|(?:current_|local|clock_|statement_|transaction_)timestamp)";
 
   /**
-   * A column that a trigger sets to the present time counts as computed, like a generated one. It
-   * could never keep a field's value.
+   * A column that a trigger sets to the present time at each update counts as computed, like a
+   * generated one. It could never keep a field's value. A function that names the column a second
+   * time, as in {@code IF NEW.at IS NULL}, may only supply a default, and does not count.
    */
   private static final String COLUMNS =
       """
       SELECT a.attnum::int, a.attname::text, a.atttypid, a.atttypmod, a.attgenerated = '' AND a.attidentity <> 'a'
           AND NOT EXISTS (SELECT 1 FROM pg_trigger g JOIN pg_proc f ON f.oid = g.tgfoid
-            WHERE g.tgrelid = a.attrelid AND g.tgtype & 3 = 3 AND g.tgenabled <> 'D'
+            WHERE g.tgrelid = a.attrelid AND g.tgtype & 19 = 19 AND g.tgenabled <> 'D'
               AND CASE WHEN f.proname = 'moddatetime' THEN split_part(encode(g.tgargs, 'escape'), chr(92), 1) = a.attname
-                ELSE EXISTS (SELECT 1 FROM regexp_matches(f.prosrc, '%s', 'gi') m WHERE lower(m[1]) = lower(a.attname)) END),
+                ELSE EXISTS (SELECT 1 FROM regexp_replace(lower(f.prosrc), '--[^' || chr(10) || ']*', '', 'g') AS code,
+                    regexp_matches(code, '%s', 'g') AS m
+                  WHERE m[1] = lower(a.attname)
+                    AND (SELECT count(*) FROM regexp_matches(code, 'new[.]"?' || m[1] || '[[:>:]]', 'g')) = 1) END),
         a.attnotnull, CASE WHEN a.attidentity <> '' THEN 'identity' ELSE pg_get_expr(d.adbin, d.adrelid) END
       FROM pg_attribute a LEFT JOIN pg_attrdef d ON d.adrelid = a.attrelid AND d.adnum = a.attnum
       WHERE a.attrelid = ?::regclass AND a.attnum > 0 AND NOT a.attisdropped
