@@ -112,7 +112,7 @@ final class PostgresDatabase implements SideDatabase {
     this.connection = statements.connection();
     this.locks = new LockBudget(name);
     this.readAhead =
-        new PostgresReadAhead(this, () -> this.session.isPooled(), config.tables().name(), readers);
+        new PostgresReadAhead(this, () -> this.session, config.tables().name(), readers);
   }
 
   /**

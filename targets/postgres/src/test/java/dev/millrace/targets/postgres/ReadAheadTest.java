@@ -64,7 +64,7 @@ class ReadAheadTest {
         IF who = 'reader' THEN
           INSERT INTO reads VALUES (of_table, id);
         ELSIF who = 'probe' AND coalesce(current_setting(page, true), '') = '' THEN
-          PERFORM pg_sleep(0.005), set_config(page, 'loaded', false);
+          PERFORM pg_sleep(0.015), set_config(page, 'loaded', false);
         END IF;
         RETURN true;
       END $$
@@ -250,6 +250,32 @@ class ReadAheadTest {
 
     assertThat(sessions("true")).hasSize(1);
     assertRound(1);
+  }
+
+  @Test
+  void leavesOutATableWhosePartitionsNeedManyLocks() {
+    start(-1);
+    reading.execute(
+        """
+        DO $$ BEGIN FOR i IN 1..200 LOOP
+          EXECUTE format('CREATE TABLE part%s () INHERITS (orders)', i);
+        END LOOP; END $$
+        """);
+    sendRound(1).await();
+
+    assertThat(sessions("true")).hasSize(1);
+    assertThat(readRows()).isEmpty();
+  }
+
+  @Test
+  void readsAheadForAFullBatchOfFewRows() {
+    start(-1);
+    hold("writer");
+    Parcel full = batch(0, 20, id -> update(id, 1));
+    full.sendAhead();
+    send(full);
+
+    await().untilAsserted(() -> assertThat(readRows()).containsExactly("orders|20"));
   }
 
   @Test

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * Lets a database load the rows of a batch from its storage before the batch writes them. It never
- * changes what is written, and no method throws.
+ * changes what is written, and fails only if the connection for the batch is lost.
  */
 @FunctionalInterface
 public interface ReadAhead {

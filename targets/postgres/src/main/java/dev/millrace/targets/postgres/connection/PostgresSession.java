@@ -82,6 +82,17 @@ public final class PostgresSession {
    * @throws MillraceException if that fails, or the server does not answer
    */
   public static PostgresSession open(PostgresUrl url) {
+    PostgresSession session = openQuietly(url);
+    if (session.pooled) {
+      LOG.info(
+          "{}: connected through a connection pooler, so Millrace uses no prepared statements",
+          url.shown());
+    }
+    return session;
+  }
+
+  /** As {@link #open}, without a line in the log, for connections that come and go. */
+  public static PostgresSession openQuietly(PostgresUrl url) {
     AtomicReference<@Nullable DrainingSocket> socket = new AtomicReference<>();
     Connection driver = KeepAliveSockets.observing(socket::set, () -> connect(url));
     try {
@@ -119,9 +130,6 @@ public final class PostgresSession {
       limits.add("default_toast_compression = lz4");
     }
     if (pooled) {
-      LOG.info(
-          "{}: connected through a connection pooler, so Millrace uses no prepared statements",
-          url.shown());
       driver.unwrap(PgConnection.class).setPrepareThreshold(0);
     } else {
       Queries.execute(driver, "SET " + String.join("; SET ", limits));
@@ -167,6 +175,14 @@ public final class PostgresSession {
     } catch (SQLException | MillraceException e) {
       LOG.debug("connecting to {} again", url.shown(), e);
       return this;
+    }
+  }
+
+  public boolean isClosed() {
+    try {
+      return driver.isClosed();
+    } catch (SQLException e) {
+      return true;
     }
   }
 

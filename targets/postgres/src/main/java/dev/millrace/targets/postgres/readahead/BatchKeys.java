@@ -21,8 +21,8 @@ record BatchKeys(List<Keys> collections, boolean isLarge, boolean hasOnlyChanges
   /** A pipeline that keeps up sends a batch several times a second, with fewer rows than this. */
   private static final int LARGE_ROWS = 1_000;
 
-  /** A full batch is large too, unless it has too few rows for a measurement. */
-  private static final int FEWEST_ROWS = 32;
+  /** A full batch is large too, if it has rows to divide. */
+  private static final int FEWEST_ROWS = 2;
 
   /** Limits the statements of a sample. */
   private static final int SAMPLED_COLLECTIONS = 8;

@@ -19,11 +19,14 @@ record KeyedTable(String quotedName, String keyColumn, boolean isHistory) {
 
   /**
    * These settings end with the transaction, so they also suit a pooler. The plan must use the
-   * index whatever the statistics say, and read page by page, as the write will.
+   * index whatever the statistics say, and read page by page, as the write will. The time limit
+   * stays below {@code transaction_timeout}, which would end the session.
    */
   private static final String SETTINGS =
       """
-      SELECT set_config('statement_timeout', '%d', true), set_config('lock_timeout', '100', true),
+      SELECT set_config('statement_timeout', least(%d,
+          ceil(250 * extract(epoch FROM nullif(current_setting('transaction_timeout', true), '0')::interval)))::integer::text, true),
+        set_config('lock_timeout', '100', true),
         set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
         set_config('jit', 'off', true), set_config('max_parallel_workers_per_gather', '0', true);
       """

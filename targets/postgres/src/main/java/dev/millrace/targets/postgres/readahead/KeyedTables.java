@@ -17,15 +17,29 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** Finds the tables of collections in Millrace's records. */
-record KeyedTables(Dialect dialect, TableName template) {
-  /** Without an index for the key, each short read would scan the table. */
+/**
+ * Finds the tables of collections in Millrace's records.
+ *
+ * @param readers how many readers there can be
+ */
+record KeyedTables(Dialect dialect, TableName template, int readers) {
+  /**
+   * Without an index for the key, each short read would scan the table. And a read locks all
+   * partitions of a table with their indexes, so the readers together must stay within an eighth of
+   * the server's table of locks.
+   */
   private static final String READABLE =
       """
       SELECT u.name FROM unnest(?::text[], ?::text[]) AS u(name, key_column)
       WHERE has_table_privilege(to_regclass(u.name), 'SELECT') AND EXISTS (
         SELECT 1 FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
         WHERE i.indrelid = to_regclass(u.name) AND i.indisvalid AND i.indpred IS NULL AND a.attname = u.key_column)
+      AND (
+        WITH RECURSIVE part (id) AS (
+          SELECT to_regclass(u.name)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
+        SELECT count(*) = 1 OR sum(1 + (SELECT count(*) FROM pg_index WHERE indrelid = id)) * ?::integer * 8
+          <= current_setting('max_locks_per_transaction')::integer * current_setting('max_connections')::integer
+        FROM part)
       """;
 
   /** Returns an entry for each collection, with the tables that can be read by key. */
@@ -59,15 +73,15 @@ record KeyedTables(Dialect dialect, TableName template) {
         dialect.quoted(table.name()), isHistory ? "id" : ChildTables.PARENT, isHistory);
   }
 
-  private static Set<String> readable(Connection connection, List<KeyedTable> tables)
-      throws SQLException {
+  private Set<String> readable(Connection connection, List<KeyedTable> tables) throws SQLException {
     Set<String> names = new HashSet<>();
     Queries.select(
         connection,
         READABLE,
         row -> names.add(row.getString(1)),
         tables.stream().map(KeyedTable::quotedName).toArray(String[]::new),
-        tables.stream().map(KeyedTable::keyColumn).toArray(String[]::new));
+        tables.stream().map(KeyedTable::keyColumn).toArray(String[]::new),
+        readers);
     return names;
   }
 }

@@ -7,6 +7,7 @@ import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.ReadAhead;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableStep;
+import dev.millrace.targets.postgres.connection.PostgresSession;
 import dev.millrace.targets.postgres.readahead.ReadAheadPolicy.End;
 import dev.millrace.targets.postgres.readahead.ReadAheadPolicy.Role;
 import dev.millrace.targets.postgres.transaction.ConnectionLimits;
@@ -16,7 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +43,8 @@ public final class PostgresReadAhead implements ReadAhead {
   private static final long RENEWAL_NANOS = Reader.LONGEST_IDLE.toNanos();
 
   private final Database main;
-  private final BooleanSupplier isPooled;
+  private final Supplier<PostgresSession> session;
+  private final StorageProbe probe;
   private final KeyedTables tables;
   private final Readers readers;
   private final ReadAheadPolicy policy = new ReadAheadPolicy(System::nanoTime);
@@ -53,10 +55,11 @@ public final class PostgresReadAhead implements ReadAhead {
   private long renewedAtNanos;
 
   public PostgresReadAhead(
-      Database main, BooleanSupplier isPooled, TableName template, Readers readers) {
+      Database main, Supplier<PostgresSession> session, TableName template, Readers readers) {
     this.main = main;
-    this.isPooled = isPooled;
-    this.tables = new KeyedTables(main.dialect(), template);
+    this.session = session;
+    this.tables = new KeyedTables(main.dialect(), template, readers.most());
+    this.probe = new StorageProbe(main, tables);
     this.readers = readers;
   }
 
@@ -86,7 +89,7 @@ public final class PostgresReadAhead implements ReadAhead {
     public void beforeWrite() {
       // After a pause, the period that has passed without batches must be judged first.
       policy.written(Role.INCOMPARABLE, 0, 0, readers.takeReadNanos()).ifPresent(this::end);
-      if (keys.isLarge() && policy.isProbeDue()) {
+      if (keys.isLarge() && policy.isProbeDue() && !readers.waitForSnapshot()) {
         probe(keys);
       } else if (policy.isOn() && keys.isLarge() && isRenewalDue()) {
         renew();
@@ -114,19 +117,16 @@ public final class PostgresReadAhead implements ReadAhead {
   }
 
   private void probe(BatchKeys keys) {
-    long waitNanos = query(it -> StorageProbe.waitNanos(it, tables, keys)).orElse(0L);
+    long waitNanos = attempt(() -> probe.waitNanos(keys)).orElse(0L);
     policy.probed(waitNanos, keys.rows());
     if (policy.isOn()) {
       readers.queue.limitRows(
           (int) Math.min(MOST_ROWS_OF_READ, READ_NANOS / waitNanos),
-          query(StorageProbe::cachePages).orElse(0L) / CACHE_PAGES_FOR_ROW);
+          attempt(probe::cachePages).orElse(0L) / CACHE_PAGES_FOR_ROW);
       report(
           String.format(
               Locale.ROOT, "each row waits %.1f ms for the server's storage. ", waitNanos / 1e6),
-          readers.missing(isPooled.getAsBoolean()) > 0
-              ? "Millrace reads ahead over further connections"
-              : "To let Millrace read ahead over further connections, set `read_ahead_connections: 3`");
-      renew();
+          renew());
     }
   }
 
@@ -134,17 +134,23 @@ public final class PostgresReadAhead implements ReadAhead {
     return System.nanoTime() - renewedAtNanos >= RENEWAL_NANOS;
   }
 
-  private void renew() {
+  /** Opens the readers that are missing, and returns a sentence on the result. */
+  private String renew() {
     renewedAtNanos = System.nanoTime();
     readers.queue.forgetTables();
-    int missing = readers.missing(isPooled.getAsBoolean());
-    if (missing > 0) {
-      int spare = query(ConnectionLimits::spare).orElse(0);
-      if (spare < missing) {
-        readers.reportFewer(Reader.NO_ROOM);
-      }
-      readers.open(Math.min(spare, missing));
+    int missing = readers.missing(session.get().isPooled());
+    if (missing <= 0) {
+      return "To let Millrace read ahead over further connections, set `read_ahead_connections: 3`";
     }
+    int spare = query(ConnectionLimits::spare).orElse(0);
+    if (spare <= 0) {
+      return "Millrace cannot read ahead over further connections, because " + Reader.NO_ROOM;
+    }
+    if (spare < missing) {
+      readers.reportFewer(Reader.NO_ROOM);
+    }
+    readers.open(Math.min(spare, missing));
+    return "Millrace reads ahead over further connections";
   }
 
   private void findTables() {
@@ -154,11 +160,21 @@ public final class PostgresReadAhead implements ReadAhead {
     }
   }
 
-  /** Empty after an error. If the cause lasts, the batch meets it too, and has the remedy. */
   private <T> Optional<T> query(Database.Work<T> work) {
+    return attempt(() -> main.read("preparing to read ahead in", work));
+  }
+
+  /**
+   * Empty after an error that leaves the main connection open. Otherwise the batch could not be
+   * written anyway, and only this error has the reason.
+   */
+  private <T> Optional<T> attempt(Supplier<T> work) {
     try {
-      return Optional.of(main.read("preparing to read ahead in", work));
+      return Optional.of(work.get());
     } catch (MillraceException e) {
+      if (session.get().isClosed()) {
+        throw e;
+      }
       LOG.debug("{}", e.failure().message());
       return Optional.empty();
     }

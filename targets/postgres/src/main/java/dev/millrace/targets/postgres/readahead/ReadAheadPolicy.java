@@ -41,7 +41,7 @@ final class ReadAheadPolicy {
   enum End {
     CAUGHT_UP("the pipeline keeps up"),
     NO_READS("the readers have little to read"),
-    NO_GAIN("a batch without it was as fast");
+    NO_GAIN("a batch without readers was as fast");
 
     final String reason;
 
@@ -71,8 +71,17 @@ final class ReadAheadPolicy {
     double helpedRows;
 
     double helpedNanos;
+
+    /** What the probe has measured for a row, until the first comparison. */
+    double probedNanos;
+
     long comparedAtNanos;
     long comparesAfterNanos = FIRST_COMPARISON_NANOS;
+
+    /** Whether a row still takes as long as its wait alone did. Readers may then even harm. */
+    boolean showsNoGain() {
+      return helpedNanos / helpedRows >= probedNanos;
+    }
 
     void beginPeriod(long now) {
       periodFromNanos = now;
@@ -103,6 +112,7 @@ final class ReadAheadPolicy {
       On on = new On();
       on.beginPeriod(now);
       on.comparedAtNanos = now;
+      on.probedNanos = (double) rowWaitNanos;
       state = on;
     }
   }
@@ -112,8 +122,9 @@ final class ReadAheadPolicy {
     long now = nanoClock.getAsLong();
     if (state instanceof On on
         && on.helpedRows > 0
-        && now - on.comparedAtNanos >= on.comparesAfterNanos) {
+        && (now - on.comparedAtNanos >= on.comparesAfterNanos || on.showsNoGain())) {
       on.comparedAtNanos = now;
+      on.probedNanos = Double.POSITIVE_INFINITY;
       return Role.WITHOUT_READERS;
     }
     return Role.WITH_READERS;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * lose the pages again before their write.
  */
 final class ReadQueue {
-  /** Fewer rows are not worth a statement. */
+  /** Fewer rows are not worth a statement, unless each has many pages. */
   private static final int FEWEST_ROWS = 10;
 
   /** Readers share a batch evenly only if it has several parts for each. */
@@ -80,10 +80,11 @@ final class ReadQueue {
 
   /**
    * @param ofRead the most rows of one statement
-   * @param ahead the most rows that are read of a batch before its write begins
+   * @param ahead the most rows that are read of a batch before its write begins; a key counts once
+   *     for each of its tables
    */
   synchronized void limitRows(int ofRead, long ahead) {
-    mostRowsOfRead = Math.max(FEWEST_ROWS, ofRead);
+    mostRowsOfRead = Math.max(1, ofRead);
     mostRowsAhead = ahead;
   }
 
@@ -155,7 +156,8 @@ final class ReadQueue {
     Deque<Keys> all = fromEnd ? batch.keys.reversed() : batch.keys;
     Keys keys = all.removeFirst();
     int count = keys.ids().size();
-    int size = Math.min(count, Math.clamp(batch.rows / FEWEST_PARTS, FEWEST_ROWS, mostRowsOfRead));
+    int wanted = Math.max(batch.rows / FEWEST_PARTS, FEWEST_ROWS);
+    int size = Math.min(count, Math.min(wanted, mostRowsOfRead));
     int border = fromEnd ? count - size : size;
     List<String> before = keys.ids().subList(0, border);
     List<String> after = keys.ids().subList(border, count);

@@ -1,6 +1,7 @@
 package dev.millrace.targets.postgres.readahead;
 
 import dev.millrace.internal.log.LogContext;
+import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.targets.postgres.connection.PostgresFailures;
 import dev.millrace.targets.postgres.connection.PostgresSession;
@@ -71,7 +72,7 @@ final class Reader implements AutoCloseable {
 
   private void run() {
     try {
-      PostgresSession opened = PostgresSession.open(url);
+      PostgresSession opened = PostgresSession.openQuietly(url);
       session = opened;
       opened.driver().setNetworkTimeout(Runnable::run, (int) LONGEST_SILENCE.toMillis());
       opened.driver().setAutoCommit(true);
@@ -79,9 +80,9 @@ final class Reader implements AutoCloseable {
         readWhileNeeded(opened);
       }
     } catch (MillraceException e) {
-      report(e.failure().code());
+      report(e.failure());
     } catch (SQLException e) {
-      report(PostgresFailures.of(e, "reading ahead in", url.shown()).failure().code());
+      report(PostgresFailures.of(e, "reading ahead in", url.shown()).failure());
     } catch (InterruptedException e) {
       LOG.trace("closed while waiting for a read", e);
     } finally {
@@ -120,6 +121,10 @@ final class Reader implements AutoCloseable {
     } finally {
       queue.finish(read);
     }
+  }
+
+  private void report(Failure failure) {
+    report("one has failed with " + failure.code());
   }
 
   private void report(String reason) {

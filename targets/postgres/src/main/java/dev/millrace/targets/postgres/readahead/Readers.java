@@ -45,6 +45,15 @@ public final class Readers implements AutoCloseable {
     return configured.equals(OptionalInt.of(0));
   }
 
+  int most() {
+    return configured.orElse(sideConnections);
+  }
+
+  /** Whether a snapshot has all the connections that readers would share with it. */
+  synchronized boolean waitForSnapshot() {
+    return configured.isEmpty() && usedBySnapshot > 0 && usedBySnapshot == sideConnections;
+  }
+
   /** Closes readers to make room for the connections that a snapshot has or is about to open. */
   public synchronized void leaveToSnapshot(int connections) {
     usedBySnapshot = connections;

@@ -102,6 +102,14 @@ class ReadAheadPolicyTest {
   }
 
   @Test
+  void comparesAtOnceIfRowsTakeAsLongAsTheirWaitDid() {
+    policy.probed(COLD_NANOS, ROWS);
+
+    assertThat(backlog(10, 5_000, 4_000, 15_000)).contains(End.NO_GAIN);
+    assertThat(comparisons).containsExactly(5L);
+  }
+
+  @Test
   void continuesUnderASteadyLoadThatOneConnectionCouldNotCarry() {
     policy.probed(COLD_NANOS, ROWS);
     for (int i = 0; i < 1_000; i++) {
