@@ -24,7 +24,7 @@ record KeyedTable(String quotedName, String keyColumn, boolean isHistory) {
    */
   private static final String SETTINGS =
       """
-      SELECT set_config('statement_timeout', least(%d,
+      SELECT set_config('statement_timeout', least(%s,
           ceil(250 * extract(epoch FROM nullif(current_setting('transaction_timeout', true), '0')::interval)))::integer::text, true),
         set_config('lock_timeout', '100', true),
         set_config('enable_seqscan', 'off', true), set_config('enable_bitmapscan', 'off', true),
