@@ -9,7 +9,8 @@ import java.util.stream.IntStream;
 /**
  * Chooses among how many concurrent requests the lookup of one collection is divided. MongoDB reads
  * the documents of a query one after the other, so a query waits for each page that is not in its
- * cache. Not thread-safe.
+ * cache. A busy server or a proxy instead delays each request, so that dividing only adds load. Not
+ * thread-safe.
  */
 final class LookupParts {
   static final int MAX_PARTS = 8;
@@ -26,15 +27,57 @@ final class LookupParts {
   /** Large documents take this long to copy and send, which more requests do not shorten. */
   private static final long NANOS_PER_BYTE = 10;
 
+  /** The most lookups that stay whole after dividing has not helped. */
+  private static final int LONGEST_PAUSE = 64;
+
   /** Limits the map, because an application may create new collections endlessly. */
   private static final int MAX_REMEMBERED = 20_000;
 
-  /** The number of parts, for the collections that have more than one. */
-  private final Map<Namespace, Integer> slow = new HashMap<>();
+  private final Map<Namespace, SlowCollection> slow = new HashMap<>();
+
+  /** A collection that has had a slow lookup. */
+  private static final class SlowCollection {
+    int parts = 1;
+
+    /** The size and the time of its last undivided lookup. */
+    int wholeIds;
+
+    long wholeNanos;
+
+    /** How many further lookups stay whole. */
+    int pause;
+
+    /** Begins at 0, because a slow part can also mean that the storage has become slower. */
+    int nextPause;
+
+    void measuredWhole(int ids, long nanos, int wantedParts) {
+      wholeIds = ids;
+      wholeNanos = nanos;
+      if (pause > 0) {
+        pause--;
+      } else {
+        parts = wantedParts;
+      }
+    }
+
+    void measuredPart(int ids, long nanos, int wantedParts) {
+      parts = wantedParts;
+      boolean isFaster = nanos < 0.75 * wholeNanos;
+      boolean isMuchSmaller = ids <= 0.6 * wholeIds;
+      if (isFaster) {
+        nextPause = 0;
+      } else if (isMuchSmaller) {
+        parts = 1;
+        pause = nextPause;
+        nextPause = Math.min(LONGEST_PAUSE, 2 * nextPause + 1);
+      }
+    }
+  }
 
   /** Returns at least one part. */
   <T> List<List<T>> divide(Namespace collection, List<T> ids) {
-    int parts = Math.clamp(ids.size() / FEWEST_IDS, 1, slow.getOrDefault(collection, 1));
+    SlowCollection known = slow.get(collection);
+    int parts = known == null ? 1 : Math.clamp(ids.size() / FEWEST_IDS, 1, known.parts);
     return IntStream.range(0, parts)
         .mapToObj(i -> ids.subList(i * ids.size() / parts, (i + 1) * ids.size() / parts))
         .toList();
@@ -52,13 +95,17 @@ final class LookupParts {
     }
     long waitNanos = parts * nanos - bytes * NANOS_PER_BYTE;
     int wanted = Math.clamp(waitNanos / ids / WANTED_NANOS_PER_ID, 1, MAX_PARTS);
+    if (wanted == 1 && !slow.containsKey(collection)) {
+      return;
+    }
     if (slow.size() == MAX_REMEMBERED) {
       slow.clear();
     }
-    if (wanted > 1) {
-      slow.put(collection, wanted);
+    SlowCollection known = slow.computeIfAbsent(collection, any -> new SlowCollection());
+    if (parts == 1) {
+      known.measuredWhole(ids, nanos, wanted);
     } else {
-      slow.remove(collection);
+      known.measuredPart(ids / parts, nanos, wanted);
     }
   }
 }

@@ -24,6 +24,42 @@ class LookupPartsTest {
     return divide(IDS).size();
   }
 
+  /** Returns the number of parts after a lookup in which each request has taken a second. */
+  private int afterDelayedLookup() {
+    parts.measured(ORDERS, IDS, 0, divide(IDS).size(), 1_000_000_000);
+    return divide(IDS).size();
+  }
+
+  @Test
+  void rarelyDividesIfAPartTakesAsLongAsTheWhole() {
+    assertThat(IntStream.range(0, 200).filter(any -> afterDelayedLookup() > 1).count())
+        .isBetween(2L, 10L);
+  }
+
+  @Test
+  void aFastLookupDoesNotEndThePause() {
+    IntStream.range(0, 100).forEach(any -> afterDelayedLookup());
+    afterLookup(0, 15);
+
+    assertThat(afterDelayedLookup()).isEqualTo(1);
+  }
+
+  @Test
+  void dividesAgainOnceThatHelps() {
+    IntStream.range(0, 1_000).forEach(any -> afterDelayedLookup());
+    IntStream.range(0, 70).forEach(any -> afterLookup(600, 15));
+
+    assertThat(List.of(afterLookup(600, 15), afterLookup(600, 15))).containsOnly(8);
+  }
+
+  @Test
+  void soonDividesFurtherIfTheStorageBecomesSlower() {
+    assertThat(afterLookup(130, 15)).isEqualTo(2);
+    afterLookup(2_000, 15);
+
+    assertThat(List.of(afterLookup(2_000, 15), afterLookup(2_000, 15))).containsOnly(8);
+  }
+
   @Test
   void leavesALookupFromTheCacheWhole() {
     assertThat(afterLookup(0, 40)).isEqualTo(1);
