@@ -35,7 +35,7 @@ public final class ControlServer implements AutoCloseable {
   private final Listener listener;
   private final Instance instance;
   private final List<PipelineHandle> pipelines;
-  private volatile Health health;
+  private final Health health;
   private final SlowRequests requests;
   private final ChangeRoutes writes;
   private final DeadLetterRoutes deadLetters;
@@ -90,9 +90,7 @@ public final class ControlServer implements AutoCloseable {
 
   /** Replaces the probes of the health check. */
   public void probe(Map<String, Probe> probes) {
-    Health before = health;
-    health = new Health(probes, System::nanoTime);
-    before.close();
+    health.replace(probes);
   }
 
   private void configure(JavalinConfig config) {

@@ -16,11 +16,11 @@ import java.util.function.LongSupplier;
 final class Health implements AutoCloseable {
   private static final long FRESH_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  private final Map<String, Probe> probes;
   private final LongSupplier nanoClock;
   private final ExecutorService threads =
       Executors.newThreadPerTaskExecutor(
           Thread.ofPlatform().daemon().name("millrace-health-", 0).factory());
+  private volatile Map<String, Probe> probes;
   private Map<String, Boolean> answers = Map.of();
   private long askedAt;
 
@@ -43,6 +43,16 @@ final class Health implements AutoCloseable {
     answers = fresh;
     askedAt = nanoClock.getAsLong();
     return answers;
+  }
+
+  /**
+   * Uses other probes, and closes the former ones. Waits for a running check, which would otherwise
+   * report a server as down because its probe was closed.
+   */
+  synchronized void replace(Map<String, Probe> others) {
+    probes.values().forEach(Probe::close);
+    probes = new LinkedHashMap<>(others);
+    answers = Map.of();
   }
 
   private static boolean answer(Future<Boolean> asked) throws InterruptedException {

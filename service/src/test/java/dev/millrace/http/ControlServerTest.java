@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -79,6 +80,38 @@ class ControlServerTest {
 
     natsAnswers.set(true);
     await().untilAsserted(() -> assertThat(get("health").statusCode()).isEqualTo(200));
+  }
+
+  @Test
+  void aHealthCheckEndsRightWhileItsProbesAreReplaced() throws Exception {
+    CompletableFuture<Thread> replacing = new CompletableFuture<>();
+    AtomicBoolean closed = new AtomicBoolean();
+    server.probe(
+        Map.of(
+            "mongo",
+            new Probe() {
+              @Override
+              public boolean answers() {
+                Thread thread =
+                    Thread.ofPlatform().start(() -> server.probe(Map.of("nats", () -> true)));
+                replacing.complete(thread);
+                while (thread.isAlive() && thread.getState() != Thread.State.BLOCKED) {
+                  Thread.onSpinWait();
+                }
+                return !closed.get();
+              }
+
+              @Override
+              public void close() {
+                closed.set(true);
+              }
+            }));
+
+    assertThat(get("health").body()).isEqualTo("{\"mongo\":\"UP\"}");
+
+    replacing.get().join();
+    assertThat(closed).isTrue();
+    assertThat(get("health").body()).isEqualTo("{\"nats\":\"UP\"}");
   }
 
   @Test
