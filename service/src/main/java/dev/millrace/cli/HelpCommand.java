@@ -21,7 +21,8 @@ final class HelpCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "COMMAND",
       arity = "0..*",
-      description = "A command, and its subcommand. Default: list all commands.")
+      description =
+          "A command, and its subcommand; or `options` for the options that most commands share. Default: list all commands.")
   private List<String> names = List.of();
 
   HelpCommand(Console console) {
@@ -30,6 +31,10 @@ final class HelpCommand implements Callable<Integer> {
 
   @Override
   public Integer call() {
+    if (names.equals(List.of(SharedOptions.TOPIC))) {
+      console.out().print(HelpLayout.sharedOptions());
+      return ExitCode.OK;
+    }
     CommandLine line = Main.commandLine(console, names.toArray(String[]::new));
     for (String name : names) {
       CommandLine below = line.getSubcommands().get(name);

@@ -11,6 +11,7 @@ import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.CommandSpec;
@@ -34,22 +35,19 @@ final class HelpLayout {
   private static final int WIDEST_TERM = 30;
   private static final Pattern TWO_COLUMNS = Pattern.compile("  (\\S+(?: \\S+)*) {2,}(\\S.*)");
 
-  /** Options that most commands have; they follow the command's own. */
+  /** The order of these options, which follow all others in a list. */
   private static final List<String> COMMON =
       List.of("--file", "--pipeline", "--verbose", "--log-json", "--help", "--version");
 
-  private final CommandSpec command;
   private final StringBuilder text = new StringBuilder();
 
-  private HelpLayout(CommandSpec command) {
-    this.command = command;
-  }
+  private HelpLayout() {}
 
   /** Sets this layout for the command and its subcommands. */
   static void applyTo(CommandLine line) {
     String all = "all";
     line.setHelpSectionKeys(List.of(all));
-    line.setHelpSectionMap(Map.of(all, help -> new HelpLayout(help.commandSpec()).text()));
+    line.setHelpSectionMap(Map.of(all, help -> new HelpLayout().of(help.commandSpec())));
   }
 
   private record Entry(String term, String text) {
@@ -61,26 +59,53 @@ final class HelpLayout {
     }
   }
 
-  private String text() {
+  /** A command's options: those that its help explains, and those that it only names. */
+  private record Split(List<OptionSpec> own, List<OptionSpec> shared) {
+    static Split of(List<OptionSpec> options, List<OptionSpec> shared) {
+      Predicate<OptionSpec> isShared = option -> SharedOptions.isAmong(option, shared);
+      return new Split(
+          options.stream().filter(isShared.negate()).toList(),
+          options.stream().filter(isShared).toList());
+    }
+  }
+
+  /** The text of {@code millrace help options}. */
+  static String sharedOptions() {
+    SharedOptions shared = new SharedOptions();
+    HelpLayout layout = new HelpLayout();
+    layout.paragraphs(SharedOptions.INTRODUCTION);
+    layout.options("Options:", shared.general());
+    layout.options(
+        "In place of a file, SOURCE TARGET and these options name the pipeline of a copy:",
+        shared.ofAddresses());
+    layout.paragraphs("", SharedOptions.REACHING_THE_INSTANCE);
+    return layout.text.toString();
+  }
+
+  private String of(CommandSpec command) {
     UsageMessageSpec usage = command.usageMessage();
     for (String paragraph : usage.description()) {
       wrapped(paragraph, 0);
       text.append(System.lineSeparator());
     }
-    usage();
+    usage(command);
     section("Arguments:", command.positionalParameters().stream().map(HelpLayout::entry).toList());
     List<OptionSpec> ofAddresses =
         ConfigFileOptions.of(command).map(it -> it.addresses().options()).orElse(List.of());
-    section("Options:", options(option -> !ofAddresses.contains(option)));
-    section(
-        "In place of a file, SOURCE TARGET and these options name the pipeline of a copy:",
-        options(ofAddresses::contains));
+    SharedOptions shared = new SharedOptions();
+    Split general =
+        Split.of(
+            command.options().stream().filter(option -> !ofAddresses.contains(option)).toList(),
+            shared.general());
+    Split withAddresses = Split.of(ofAddresses, shared.ofAddresses());
+    options("Options:", general.own());
+    options("Options with SOURCE TARGET:", withAddresses.own());
     if (command.parent() == null) {
       for (Commands.Subject subject : Commands.Subject.values()) {
-        section(subject.heading, subcommands(name -> Commands.subjectOf(name) == subject));
+        section(subject.heading, subcommands(command, name -> Commands.subjectOf(name) == subject));
       }
     } else {
-      section("Commands:", subcommands(name -> true));
+      section("Commands:", subcommands(command, name -> true));
     }
     section(
         "Exit codes:",
@@ -88,25 +113,43 @@ final class HelpLayout {
             .map(each -> new Entry(each.getKey(), each.getValue()))
             .toList());
     paragraphs(usage.footer());
+    nameShared(general.shared(), withAddresses.shared());
     return text.toString();
   }
 
-  private List<Entry> options(Predicate<OptionSpec> included) {
-    return command.options().stream()
-        .filter(option -> !option.hidden() && included.test(option))
-        .sorted(Comparator.comparingInt(HelpLayout::sortRank))
-        .map(HelpLayout::entry)
-        .toList();
+  private void options(String heading, List<OptionSpec> options) {
+    section(heading, shown(options).map(HelpLayout::entry).toList());
   }
 
-  private List<Entry> subcommands(Predicate<String> included) {
+  private void nameShared(List<OptionSpec> general, List<OptionSpec> ofAddresses) {
+    text.append(System.lineSeparator());
+    wrapped(
+        "Shared options (see `millrace help %s`): %s%s"
+            .formatted(
+                SharedOptions.TOPIC,
+                names(general),
+                ofAddresses.isEmpty() ? "" : "; with SOURCE TARGET also " + names(ofAddresses)),
+        0);
+  }
+
+  private static String names(List<OptionSpec> options) {
+    return shown(options).map(OptionSpec::longestName).collect(Collectors.joining(", "));
+  }
+
+  private static Stream<OptionSpec> shown(List<OptionSpec> options) {
+    return options.stream()
+        .filter(option -> !option.hidden())
+        .sorted(Comparator.comparingInt(HelpLayout::sortRank));
+  }
+
+  private static List<Entry> subcommands(CommandSpec command, Predicate<String> included) {
     return command.subcommands().entrySet().stream()
         .filter(each -> included.test(each.getKey()))
         .map(each -> new Entry(each.getKey(), summary(each.getValue().getCommandSpec())))
         .toList();
   }
 
-  private void usage() {
+  private void usage(CommandSpec command) {
     String[] custom = command.usageMessage().customSynopsis();
     String typed =
         custom.length > 0

@@ -33,8 +33,9 @@ class HelpPageTest {
             """
             # All commands and options
 
-            `millrace help COMMAND` shows the same text as this page, which is generated from the source.
-            [Using commands](commands.md) explains what they have in common.
+            `millrace help COMMAND` shows the same text as this page, which is generated from the source. The
+            [shared options](#shared-options) stand here once, and a command's help names those that it takes.
+            [Using commands](commands.md) explains what else the commands have in common.
             """);
     for (Commands.Subject subject : Commands.Subject.values()) {
       page.append("\n%s\n\n".formatted(subject.heading));
@@ -42,6 +43,7 @@ class HelpPageTest {
           .filter(command -> isTopLevel(command) && Commands.subjectOf(command.name()) == subject)
           .forEach(command -> page.append(link(command)));
     }
+    page.append("\n## Shared options\n\n```text\n%s```\n".formatted(HelpLayout.sharedOptions()));
     commands.forEach(command -> page.append(section(command)));
     return page.toString();
   }
@@ -60,6 +62,6 @@ class HelpPageTest {
         .formatted(
             isTopLevel(command) ? "##" : "###",
             command.qualifiedName(),
-            command.commandLine().getUsageMessage());
+            command.commandLine().getUsageMessage().replaceFirst("(?s)\\RShared options .*", ""));
   }
 }

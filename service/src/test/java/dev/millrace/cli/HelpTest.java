@@ -61,6 +61,33 @@ class HelpTest {
     }
   }
 
+  @ParameterizedTest
+  @MethodSource("commands")
+  void everyOptionIsNamedAndExplainedByItsCommandOrByHelpOptions(CommandSpec command) {
+    String own = inOneLine(String.join(" ", help(command)));
+    String shared = inOneLine(Ran.of(List.of("help", "options")).out());
+
+    assertThat(command.options())
+        .filteredOn(option -> !option.hidden())
+        .allSatisfy(option -> {
+          assertThat(own).contains(option.longestName());
+          assertThat(own + shared).contains(String.join(" ", option.description()));
+        });
+  }
+
+  @Test
+  void theSharedOptionsComeLastAndAreOnlyNamed() {
+    String help = inOneLine(Ran.of(List.of("help", "status")).out());
+
+    assertThat(help)
+        .containsSubsequence("--json", "Default: all pipelines", "Examples:", "--file", "--views")
+        .doesNotContain("Log at level debug", "Keep these views current");
+  }
+
+  private static String inOneLine(String text) {
+    return text.replaceAll("\\s+", " ");
+  }
+
   @Test
   void listsEachCommandOnceUnderItsSubject() {
     List<String> help = help(line().getCommandSpec());

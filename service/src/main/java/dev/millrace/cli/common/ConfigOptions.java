@@ -12,7 +12,9 @@ public final class ConfigOptions extends ConfigFileOptions {
   @Parameters(
       paramLabel = "FILE",
       arity = "0..1",
-      description = {"Configuration file in YAML, the same as --file. Default: see there."})
+      description = {
+        "Configuration file in YAML, the same as --file. Default: usually ./millrace.yaml."
+      })
   @Nullable Path positional;
 
   @Override

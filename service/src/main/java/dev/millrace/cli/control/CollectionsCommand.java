@@ -38,7 +38,7 @@ public final class CollectionsCommand extends CommandGroup {
       name = "add",
       description = {
         "Adds collections to a running pipeline and delivers their existing documents.",
-        "When the snapshot completes, Millrace DELETES rows and documents in the target that do not exist in the source. Streaming continues meanwhile. The next commit point waits for the snapshot."
+        "When the snapshot completes, Millrace deletes rows and documents in the target that do not exist in the source. Streaming continues meanwhile. The next commit point waits for the snapshot."
       },
       exitCodeList = {
         ExitCode.HELP_OK,

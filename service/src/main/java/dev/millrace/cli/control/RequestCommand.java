@@ -19,7 +19,7 @@ import picocli.CommandLine.Mixin;
 public abstract class RequestCommand implements Callable<Integer> {
   /** The last paragraph of the help for commands that send a request. */
   public static final String FOOTER =
-      "The running instance does the work. This command connects to it at `http.host` and `http.port`, refuses an instance that runs another configuration, and sends `http.token` or the variable HTTP_TOKEN. Without these, run it on the same machine as the same user. With SOURCE TARGET, it finds the running copy; if there is none, it runs the pipeline until the work is done.";
+      "The running instance does the work. With SOURCE TARGET, this command finds the running copy; if there is none, it runs the pipeline until the work is done.";
 
   private final Console console;
   private final String action;

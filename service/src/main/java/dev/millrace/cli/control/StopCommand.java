@@ -24,7 +24,7 @@ import picocli.CommandLine.Command;
     footer = {"", StopCommand.FOOTER, "", "Example:", "  ./millrace stop orders -f millrace.yaml"})
 public final class StopCommand extends PipelinesCommand {
   static final String FOOTER =
-      "The running instance does the work. This command connects to it at `http.host` and `http.port`, refuses an instance that runs another configuration, and sends `http.token` or the variable HTTP_TOKEN. Without these, run it on the same machine as the same user. It does not apply to a copy of SOURCE TARGET.";
+      "The running instance does the work. This command does not apply to a copy of SOURCE TARGET.";
 
   /** More than an instance needs to store a stop, or to give that up. */
   private static final Duration STORES_WITHIN = Duration.ofMinutes(2);

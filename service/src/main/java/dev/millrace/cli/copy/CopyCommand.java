@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
     name = "copy",
     description = {
       "Copies a database into a target, without a configuration file.",
-      "Checks both sides, copies all that the source has at the start, and prints a summary. The same command resumes after an interruption, and later brings the target up to date: it then also DELETES what was deleted in the source. It only reads the source."
+      "Checks both sides, copies all that the source has at the start, and prints a summary. The same command resumes after an interruption, and later brings the target up to date: it then also deletes what was deleted in the source. It only reads the source."
     },
     exitCodeList = {
       "0:all collections have arrived; the summary names skipped views and time series",

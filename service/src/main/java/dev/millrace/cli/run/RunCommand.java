@@ -28,7 +28,7 @@ import picocli.CommandLine.Option;
     name = "run",
     description = {
       "Runs the pipelines until Ctrl-C or SIGTERM.",
-      "Each pipeline delivers the existing documents first (a snapshot; without a configuration file only if MONGO_SNAPSHOT is true), then every change. When a snapshot completes, Millrace DELETES rows and documents in the target that do not exist in the source. To keep them, use other names in the target. `millrace check` tests everything without moving data."
+      "Each pipeline delivers the existing documents first (a snapshot; without a configuration file only if MONGO_SNAPSHOT is true), then every change. When a snapshot completes, Millrace deletes rows and documents in the target that do not exist in the source. To keep them, use other names in the target. `millrace check` tests everything without moving data."
     },
     exitCodeList = {
       "0:every pipeline has `snapshot: only`, and all snapshots are complete",

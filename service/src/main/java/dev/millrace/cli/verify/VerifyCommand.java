@@ -62,7 +62,7 @@ import picocli.CommandLine.Parameters;
     },
     footer = {
       "",
-      "With --repair, if no instance runs the pipeline, this command runs it meanwhile, and first delivers its pending changes. Otherwise the instance does the work. This command connects to it at `http.host` and `http.port`, and sends `http.token` or the variable HTTP_TOKEN. Without these, run it on the same machine as the same user.",
+      "With --repair, if no instance runs the pipeline, this command runs it meanwhile, and first delivers its pending changes. Otherwise the instance does the work.",
       "",
       "Examples:",
       "  ./millrace verify -f millrace.yaml",

@@ -18,7 +18,7 @@ import picocli.CommandLine.TypeConversionException;
     name = CdcRelay.NAME,
     description = {
       "Replicates one MongoDB collection to one CrateDB table, until Ctrl-C or SIGTERM.",
-      "Delivers the existing documents first, then every change. After a restart it resumes where it stopped. When a snapshot completes, Millrace DELETES rows of the table whose documents do not exist in MongoDB."
+      "Delivers the existing documents first, then every change. After a restart it resumes where it stopped. When a snapshot completes, Millrace deletes rows of the table whose documents do not exist in MongoDB."
     },
     exitCodeList = {
       "0:with --snapshot only: the snapshot is complete",
