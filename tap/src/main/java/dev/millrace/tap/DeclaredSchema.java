@@ -56,6 +56,7 @@ final class DeclaredSchema {
     }
     JsonNode details = JsonMapper.shared().readTree(derived).path(PROPERTIES);
     found.kinds().forEach((name, kind) -> fields.set(name, describe(kind, details.path(name))));
+    fields.remove(found.kinds().keySet().stream().filter(found::isWithheld).toList());
     return JsonMapper.shared().writeValueAsBytes(schema);
   }
 

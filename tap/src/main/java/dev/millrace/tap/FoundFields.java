@@ -5,12 +5,15 @@ import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BinaryOperator;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -31,6 +34,12 @@ final class FoundFields {
   private final TapStream stream;
   private final Map<String, Kind> kinds = new LinkedHashMap<>();
 
+  /** The fields that have had a value of their kind in a record of this run. */
+  private final Set<String> confirmed = new HashSet<>();
+
+  /** The fields that the schema leaves out at present; see {@link #withhold}. */
+  private final Set<String> withheld = new HashSet<>();
+
   /** If a sample has several kinds in one field, the first of these applies. */
   enum Kind {
     TIME("date-time", "{\"type\": \"string\", \"format\": \"date-time\"}"),
@@ -50,6 +59,20 @@ final class FoundFields {
 
     JsonNode schema() {
       return JsonMapper.shared().readTree(schema);
+    }
+
+    /** Whether a loader can store a value of this BSON type in the column for this kind. */
+    private boolean holds(byte type) {
+      return switch (this) {
+        case TIME -> type == BsonBytes.DATE_TIME || type == BsonBytes.TIMESTAMP;
+        case NUMBER ->
+            type == BsonBytes.DOUBLE
+                || type == BsonBytes.DECIMAL128
+                || type == BsonBytes.INT32
+                || type == BsonBytes.INT64;
+        case ITEMS -> type == BsonBytes.ARRAY;
+        case OBJECT, ARRAY -> true;
+      };
     }
 
     private static Optional<Kind> of(String word) {
@@ -73,6 +96,45 @@ final class FoundFields {
 
   Map<String, Kind> kinds() {
     return kinds;
+  }
+
+  /** Whether the schema must leave out this field at present. */
+  boolean isWithheld(String name) {
+    return withheld.contains(name);
+  }
+
+  /**
+   * Keeps a field out of the schema from a value that its column cannot hold, such as {@code ""}
+   * for a date, until one that it can hold. The loader would otherwise fail at an old document,
+   * only because a newer one has given the field its kind. A field stays in the schema once this
+   * run has delivered a value of its kind: a loader commits at each new schema, so alternating
+   * values would take one transaction each.
+   *
+   * @param misfits gets each field whose column cannot hold the document's value
+   * @return whether the schema has changed
+   */
+  boolean withhold(RawValue document, Consumer<String> misfits) {
+    Set<String> before = Set.copyOf(withheld);
+    forEachValue(
+        document,
+        (name, type, offset) -> {
+          Kind kind = kinds.get(name);
+          if (kind == null || type == BsonBytes.NULL || type == BsonBytes.UNDEFINED) {
+            return;
+          }
+          if (kind.holds(type)) {
+            withheld.remove(name);
+            if (!confirmed.contains(name) && kindOf(type, document.bytes(), offset) == kind) {
+              confirmed.add(name);
+            }
+          } else {
+            misfits.accept(name);
+            if (!confirmed.contains(name)) {
+              withheld.add(name);
+            }
+          }
+        });
+    return !before.equals(withheld);
   }
 
   /** Notes a document before the first schema is sent, while a field's kind can still change. */
@@ -114,24 +176,39 @@ final class FoundFields {
   }
 
   private static void forEachField(RawValue document, BiConsumer<String, Kind> action) {
+    forEachValue(
+        document,
+        (name, type, offset) -> {
+          Kind kind = kindOf(type, document.bytes(), offset);
+          if (kind != null) {
+            action.accept(name, kind);
+          }
+        });
+  }
+
+  private interface ValueAction {
+    void accept(String name, byte type, int offset);
+  }
+
+  private static void forEachValue(RawValue document, ValueAction action) {
     byte[] bson = document.bytes();
     int last = BsonBytes.documentEnd(bson, document.offset(), bson.length) - 1;
     for (int at = document.offset() + 4; at < last; ) {
       byte type = bson[at];
       int value = BsonBytes.cstringEnd(bson, at + 1, last) + 1;
-      Kind kind =
-          switch (type) {
-            case BsonBytes.DATE_TIME, BsonBytes.TIMESTAMP -> Kind.TIME;
-            case BsonBytes.DOUBLE, BsonBytes.DECIMAL128 -> Kind.NUMBER;
-            case BsonBytes.DOCUMENT -> Kind.OBJECT;
-            case BsonBytes.ARRAY -> kindOfArray(bson, value);
-            default -> null;
-          };
-      if (kind != null) {
-        action.accept(new String(bson, at + 1, value - at - 2, StandardCharsets.UTF_8), kind);
-      }
+      action.accept(new String(bson, at + 1, value - at - 2, StandardCharsets.UTF_8), type, value);
       at = BsonBytes.skipValue(type, bson, value, last);
     }
+  }
+
+  private static @Nullable Kind kindOf(byte type, byte[] bson, int offset) {
+    return switch (type) {
+      case BsonBytes.DATE_TIME, BsonBytes.TIMESTAMP -> Kind.TIME;
+      case BsonBytes.DOUBLE, BsonBytes.DECIMAL128 -> Kind.NUMBER;
+      case BsonBytes.DOCUMENT -> Kind.OBJECT;
+      case BsonBytes.ARRAY -> kindOfArray(bson, offset);
+      default -> null;
+    };
   }
 
   /**

@@ -33,6 +33,7 @@ final class MessageWriter {
   private final Map<TapStream, byte[]> beginnings = new HashMap<>();
   private final Map<TapStream, SingerColumns> columns = new HashMap<>();
   private final Map<TapStream, FoundFields> found = new HashMap<>();
+  private final Map<TapStream, Set<String>> mixed = new HashMap<>();
   private final Set<TapStream> changed = new HashSet<>();
   private final Set<TapStream> retyped = new HashSet<>();
   private final WarnOnce warnings = new WarnOnce(MessageWriter.class);
@@ -121,7 +122,7 @@ final class MessageWriter {
     grow(stream, schema, line, addFoundFields(stream, document));
   }
 
-  /** Returns whether the document has added a field to a declared schema. */
+  /** Returns whether the document has changed the fields that the tap adds to a declared schema. */
   private boolean addFoundFields(TapStream stream, RawValue document) {
     FoundFields further = found.get(stream);
     if (further == null) {
@@ -140,7 +141,22 @@ final class MessageWriter {
             .log(MessageWriter.class);
       }
     }
-    return !added.isEmpty();
+    return further.withhold(document, field -> warnOfSeveralTypes(stream, field))
+        || !added.isEmpty();
+  }
+
+  private void warnOfSeveralTypes(TapStream stream, String field) {
+    if (mixed.computeIfAbsent(stream, any -> new HashSet<>()).add(field)) {
+      Warning.of(
+              "MR-TAP-FIELDS",
+              "{stream}: the field {field} has values of several types, so its column can lack values or keep old ones, or the loader can fail",
+              stream.id(),
+              field)
+          .advice(
+              "Correct those documents. Or declare the field as a string in the catalog, drop its column, and run a full refresh")
+          .about(stream.namespace())
+          .log(MessageWriter.class);
+    }
   }
 
   /** Returns the fields and values of a document that its record has. */
@@ -207,8 +223,8 @@ final class MessageWriter {
   }
 
   /** If the last record extended the schema, inserts a SCHEMA message before that record. */
-  private void grow(TapStream stream, SingerSchema schema, int line, boolean hasNewField) {
-    if (schema.grew() || hasNewField) {
+  private void grow(TapStream stream, SingerSchema schema, int line, boolean hasOtherFields) {
+    if (schema.grew() || hasOtherFields) {
       scratch.clear();
       scratch.raw(out.array(), line, out.size() - line);
       out.truncate(line);

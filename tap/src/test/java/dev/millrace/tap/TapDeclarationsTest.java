@@ -107,6 +107,27 @@ class TapDeclarationsTest extends TapFixture {
     assertThat(columns(second)).containsOnly(expected);
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"{$date: 5}", "9.5", "[{a: 1.5}]"})
+  void aFoundFieldIsNotInTheSchemaOfAnOlderValueThatItsColumnCannotHold(String newer) {
+    insert("a", "{_id: 1, x: 'n/a'}", "{_id: 2}", "{_id: 3, x: %s}".formatted(newer));
+    TapStream stream = declared("a", false, "{properties: {_id: {type: 'integer'}}}", "{}");
+
+    Told first = run(null, stream);
+    collection("a").updateOne(Filters.eq("_id", 1), Updates.set("name", "edited"));
+    Told second = run(first.state(), stream);
+    collection("a").updateOne(Filters.eq("_id", 3), Updates.unset("x"));
+    Told third = run(second.state(), stream);
+
+    assertThat(first.types())
+        .filteredOn(it -> it.equals("SCHEMA") || it.equals("RECORD"))
+        .startsWith("SCHEMA", "SCHEMA", "RECORD", "RECORD", "SCHEMA", "RECORD");
+    assertThat(columns(first)).map(it -> it.containsKey("x")).startsWith(true, false, true);
+    assertThat(first.of("RECORD", "a").getFirst().at("/record/x").asString()).isEqualTo("n/a");
+    assertThat(columns(second)).map(it -> it.containsKey("x")).containsExactly(true, false);
+    assertThat(columns(third)).map(it -> it.containsKey("x")).containsOnly(true);
+  }
+
   @Test
   void aFieldThatAppearsLaterIsDescribedBeforeItsFirstRecordAndFromThenOn() {
     insert("a", "{_id: 1}");
