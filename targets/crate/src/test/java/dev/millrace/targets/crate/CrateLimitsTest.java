@@ -161,6 +161,13 @@ class CrateLimitsTest extends ColumnsFixture {
     assertThat(select("data_misfit")).containsOnly("null");
   }
 
+  @Test
+  void daysBeyondTheBudgetMakeAMapAlsoIfEachDocumentHasThemAll() {
+    write(fenced(config()), "{_id: 1, sales: %s}".formatted(withKeys("1%03d-01-01", 900)));
+
+    assertThat(types()).containsOnlyKeys("_id", "sales");
+  }
+
   @ParameterizedTest
   @CsvSource({"1%03d-01-01, 900", "123456789012345%03d, 300"})
   void scatteredKeysBeyondTheBudgetAndLongNumbersMakeAMap(String format, int count) {

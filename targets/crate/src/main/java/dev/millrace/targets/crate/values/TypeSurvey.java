@@ -264,9 +264,13 @@ public final class TypeSurvey {
         && (descendants() <= KeyUsage.FEW || !keys.isMostly(KeyKinds::isLongNumber));
   }
 
-  /** Whether every object has all keys, so that the first row creates all their columns. */
-  public boolean hasSameKeysEverywhere() {
-    return children.values().stream().allMatch(it -> it.occurrences == objects);
+  /**
+   * Whether the first row creates the columns of all keys: every object has them all, and they are
+   * names. Further dates and numbers are likely to follow.
+   */
+  public boolean hasFixedKeys() {
+    return children.values().stream().allMatch(it -> it.occurrences == objects)
+        && !keys().isMostly(MapKeys::looksLikeValue);
   }
 
   /** Whether the field is an empty array or object in some document. */

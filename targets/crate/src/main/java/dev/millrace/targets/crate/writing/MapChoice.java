@@ -74,10 +74,10 @@ final class MapChoice {
         .orElse(false);
   }
 
-  /** Keys that arrive one by one get columns only within the {@link ColumnBudget}. */
+  /** Keys that arrive one by one, as days do, get columns only within the {@link ColumnBudget}. */
   private long roomFor(List<Addition> maps) {
     long limit = table.maxColumns();
-    boolean arriveAtOnce = maps.stream().allMatch(it -> it.values().hasSameKeysEverywhere());
+    boolean arriveAtOnce = maps.stream().allMatch(it -> it.values().hasFixedKeys());
     return (arriveAtOnce ? limit : ColumnBudget.forMaps(limit)) - table.columns().count();
   }
 
