@@ -4,6 +4,7 @@ import dev.millrace.source.mongo.MongoSourceOptions;
 import dev.millrace.source.mongo.Scope;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -25,7 +26,7 @@ public record PatternReading(
     return Stream.concat(Stream.of(source.scope(), listed), matched.stream())
         .anyMatch(it ->
             Objects.equals(it.database(), stored.database())
-                && it.patterns().equals(stored.patterns())
+                && haveSamePatterns(it, stored)
                 && stored.removed().containsAll(it.removed()));
   }
 
@@ -36,8 +37,13 @@ public record PatternReading(
    */
   public Scope widened(Scope stored) {
     return stored.database() == null
-            && matched.filter(it -> it.patterns().equals(stored.patterns())).isPresent()
+            && matched.filter(it -> haveSamePatterns(it, stored)).isPresent()
         ? new Scope(null, listed.patterns(), stored.own(), stored.removed())
         : stored;
+  }
+
+  /** A reordered list has the same fingerprint, so the stored scope can have the former order. */
+  private static boolean haveSamePatterns(Scope one, Scope other) {
+    return Set.copyOf(one.patterns()).equals(Set.copyOf(other.patterns()));
   }
 }

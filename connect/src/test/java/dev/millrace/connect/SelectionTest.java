@@ -72,6 +72,50 @@ class SelectionTest extends SwitchFixture {
   }
 
   @Test
+  void theOrderOfAListOfRelease12DoesNotMatter() {
+    List.of("items", "items_old", "users").forEach(name -> insert(name, 1));
+    worker.startAsRelease12(
+        new DebeziumSourceConnector(), debezium("collection.include.list=DB.users,DB.items*"));
+    awaitSnapshots(1);
+
+    run(debezium("collection.include.list=DB.items*,DB.users"), 1);
+    insert("items_old", 2);
+    deliver("items", 2);
+
+    assertThat(ids("items_old")).containsExactly(1, 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void anEditThatEndsAnExclusionOfRelease12GetsOneWarning(boolean ranUnedited) {
+    List.of("items", "secret_keys").forEach(name -> insert(name, 1));
+    Map<String, String> config = debezium("collection.exclude.list=DB.secret*");
+    worker.startAsRelease12(new DebeziumSourceConnector(), config);
+    awaitSnapshots(1);
+    if (ranUnedited) {
+      run(config, 1);
+    }
+
+    Map<String, String> edited = debezium("collection.exclude.list=DB.secre*,DB.logs");
+    run(edited, 1);
+    run(edited, 1);
+
+    assertThat(log()).containsOnlyOnce("the connector publishes " + database + ".secret_keys,");
+  }
+
+  @Test
+  void aRequestForASnapshotGetsAWarningIfSnapshotsAreOff() {
+    insert("items", 1);
+    run(mongoKafka("startup.mode=copy_existing"), 1);
+    worker.stopTasks();
+    worker.offsets().put(Map.of("collection", database + ".items"), Map.of("snapshot", "again"));
+
+    run(mongoKafka("startup.mode=latest"), 1);
+
+    assertThat(log()).contains("MR-CONNECT-NO-SNAPSHOT: consumers of " + database + ".items");
+  }
+
+  @Test
   void aNewConnectorKeepsDebeziumsHeartbeatsAfterARestart() {
     run(debezium(""), 1);
     run(debezium(""), 1);

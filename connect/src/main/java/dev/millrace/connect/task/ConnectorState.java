@@ -31,6 +31,9 @@ public final class ConnectorState {
   private final boolean hasNewStartTime;
   private final boolean hasNewDerivedName;
 
+  /** Whether this is the first start that reads the lists of release 1.2 as expressions. */
+  private final boolean endsPatterns;
+
   public ConnectorState(CapturePlan configured, OffsetStorageReader all) {
     this.configured = configured;
     OffsetName name =
@@ -41,6 +44,7 @@ public final class ConnectorState {
       areSettingsStored = true;
       hasNewStartTime = false;
       hasNewDerivedName = false;
+      endsPatterns = false;
       return;
     }
     Map<String, Object> pointer = all.offset(Pointer.partition(Pointer.CATCH_ALL));
@@ -56,6 +60,11 @@ public final class ConnectorState {
             .map(PatternReading::fingerprint)
             .filter(earlier.patternLists()::equals)
             .orElse("");
+    boolean readPatterns =
+        KeptSettings.in(pointer)
+            .map(it -> !it.patternLists().isEmpty())
+            .orElseGet(() -> Pointer.parseCatchAll(pointer) != null);
+    endsPatterns = readPatterns && uneditedLists.isEmpty();
     String startTime = startTime(configured);
     Optional<KeptSettings> stored =
         KeptSettings.in(
@@ -132,7 +141,8 @@ public final class ConnectorState {
    * @param isTakeover whether the connector starts at the offset of a replaced one
    */
   void warnOfSettings(boolean isTakeover) {
-    ListWarnings.of(configured.source(), keptPatterns(), isTakeover)
+    Optional<PatternReading> former = configured.patternReading().filter(any -> endsPatterns);
+    ListWarnings.of(configured.source(), keptPatterns(), former, isTakeover)
         .forEach(it -> it.log(ConnectorState.class));
     if (hasNewStartTime) {
       Warning.of(

@@ -27,10 +27,14 @@ final class ListWarnings {
   /**
    * @param source has the lists as regular expressions
    * @param kept the reading that the connector uses instead, if any
+   * @param former the reading that the connector gives up at this start, if any
    * @param isTakeover whether the connector starts at Debezium's offset
    */
   static List<Warning> of(
-      MongoSourceOptions source, Optional<PatternReading> kept, boolean isTakeover) {
+      MongoSourceOptions source,
+      Optional<PatternReading> kept,
+      Optional<PatternReading> former,
+      boolean isTakeover) {
     List<Warning> warnings = new ArrayList<>();
     if (source.scope().expressions().isAll()) {
       return warnings;
@@ -40,6 +44,10 @@ final class ListWarnings {
       warnings.addAll(
           kept.map(it -> ofDifferences(selected, collections(it.source(), it.listed())))
               .orElseGet(() -> ofUnusedExpressions(source.scope().expressions(), selected)));
+      former
+          .map(it -> collections(it.source(), it.listed()))
+          .filter(it -> !it.containsAll(selected))
+          .ifPresent(it -> warnings.add(newlyPublished(names(selected, it))));
       if (isTakeover) {
         ofPartialMatches(source).ifPresent(warnings::add);
       }
@@ -116,13 +124,23 @@ final class ListWarnings {
     return warnings;
   }
 
+  private static Warning newlyPublished(String names) {
+    return Warning.of(
+            "MR-CONNECT-LISTS",
+            "the connector publishes {}, which Millrace 1.2 would leave out, because its edited lists are regular expressions",
+            names)
+        .advice(
+            "If that is not intended, correct the lists, for example `secret*` to `secret.*`, and delete the topics of these collections")
+        .risk(Warning.Risk.EXPOSES);
+  }
+
   private static Warning difference(String effect) {
     return Warning.of(
             "MR-CONNECT-LISTS",
             "the connector {}, because it keeps reading its include and exclude lists as Millrace 1.2 did",
             effect)
         .advice(
-            "To read them as regular expressions that ignore case, edit one of them, such as `collection.include.list` or `collection.exclude.list`");
+            "To read them as regular expressions that ignore case, edit one of them, such as `collection.include.list` or `collection.exclude.list`. Then write `.*` for any text, also in the other lists");
   }
 
   private static String names(Set<Namespace> all, Set<Namespace> without) {

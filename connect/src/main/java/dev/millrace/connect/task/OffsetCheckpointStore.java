@@ -3,6 +3,7 @@ package dev.millrace.connect.task;
 import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.connect.CapturePlan;
 import dev.millrace.connect.offsets.Entry;
+import dev.millrace.connect.offsets.OffsetRequest;
 import dev.millrace.connect.offsets.Pointer;
 import dev.millrace.connect.offsets.RangeOffsets;
 import dev.millrace.connect.offsets.ResumedOpener;
@@ -10,6 +11,7 @@ import dev.millrace.connect.offsets.Resumption;
 import dev.millrace.connect.offsets.RunEntries;
 import dev.millrace.connect.offsets.TaskNames;
 import dev.millrace.connect.record.SchemaStore;
+import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
@@ -136,6 +138,9 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
     if (collections.isCatchAll()) {
       state.warnOfSettings(isFirst && found.checkpoint().isPresent());
     }
+    if (!plan.snapshot()) {
+      found.snapshotRequests().forEach(OffsetCheckpointStore::warnOfIgnoredRequest);
+    }
     List<Entry> updates = found.run().isPresent() ? state.toStore(missingEntries(all)) : List.of();
     begin(found, run -> initialEntries(collections, run, found, names, catchAll, reader.now()));
     updates.forEach(queue::store);
@@ -144,6 +149,15 @@ final class OffsetCheckpointStore implements CheckpointStore, SchemaStore {
             && found.checkpoint().filter(it -> it.copy().active()).isPresent();
     plan.predecessor()
         .ifPresent(it -> new OriginalOffset(plan, it, offsets).markIn(queue, tookSnapshots));
+  }
+
+  private static void warnOfIgnoredRequest(Namespace name) {
+    Warning.of(
+            "MR-CONNECT-NO-SNAPSHOT",
+            "consumers of {collection} can lack documents: you have requested its snapshot, but the connector's snapshots are off",
+            name)
+        .advice("To publish its documents, switch snapshots on. Then {}", OffsetRequest.STEPS)
+        .log(OffsetCheckpointStore.class);
   }
 
   /**
