@@ -78,6 +78,10 @@ abstract class ViewScenario {
   @TempDir Path folder;
   final String database = Lab.freshName("views");
   final Hooks hooks = new Hooks();
+
+  /** The address that the pipeline uses, if it does not connect to the servers directly. */
+  Optional<String> sourceUri = Optional.empty();
+
   private MillraceConfig config;
   private Supervisor supervisor;
   private int firstSnapshotsEnd;
@@ -147,7 +151,12 @@ abstract class ViewScenario {
         pipelines:
           - {name: %s, source: {uri: '%s', views: [bills, names]%s}, sink: %s%s}
         """
-            .formatted(database, servers().uri(database), ofSource, sink, ofPipeline));
+            .formatted(
+                database,
+                sourceUri.orElseGet(() -> servers().uri(database)),
+                ofSource,
+                sink,
+                ofPipeline));
     ConfigResult result = new ConfigReader(Map.of()).file(file());
     assertThat(result).isInstanceOf(ConfigResult.Valid.class);
     config = ((ConfigResult.Valid) result).config();

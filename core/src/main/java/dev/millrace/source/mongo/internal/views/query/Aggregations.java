@@ -6,6 +6,7 @@ import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
+import com.mongodb.connection.ServerType;
 import dev.millrace.json.BsonBytes;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.Namespace;
@@ -219,7 +220,18 @@ public final class Aggregations {
             .append("allowDiskUse", BsonBoolean.TRUE)
             .append("maxTimeMS", new BsonInt64(limit.toMillis()));
     return withFirstRows(
-        concern.isEmpty() ? command : command.append("readConcern", concern), firstRows);
+        concern.isEmpty() ? command : command.append("readConcern", concern),
+        readsThroughRouter() ? ALL_ROWS : firstRows);
+  }
+
+  /**
+   * Only the mongos that opened a cursor knows it, and behind a load balancer the pool's next
+   * connection may lead to another mongos. So such a read asks for as few replies as possible.
+   */
+  private boolean readsThroughRouter() {
+    return topology() == Topology.SHARDED
+        || client.getClusterDescription().getServerDescriptions().stream()
+            .anyMatch(it -> it.isShardRouter() || it.getType() == ServerType.LOAD_BALANCER);
   }
 
   private static BsonDocument withFirstRows(BsonDocument command, int rows) {
@@ -253,8 +265,8 @@ public final class Aggregations {
         if (reply.cursorId == 0) {
           return new Read(exactlyAt, reply.readAt(), true);
         }
-        BsonDocument more =
-            ReadCommands.more(on, reply.cursorId, nextRows(rows, reply.bytes.length, memory));
+        int next = readsThroughRouter() ? ALL_ROWS : nextRows(rows, reply.bytes.length, memory);
+        BsonDocument more = ReadCommands.more(on, reply.cursorId, next);
         reply = ServerTime.counting(client, () -> RawReply.run(database, session, more));
       }
     }
