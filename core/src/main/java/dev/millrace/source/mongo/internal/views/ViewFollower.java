@@ -55,6 +55,16 @@ final class ViewFollower implements AutoCloseable {
 
   private boolean exceedsMemory;
   private boolean isRunning;
+
+  /**
+   * Whether a view with totals can soon hand over its keys. If they exceed its memory, the stream
+   * then waits for that round, which costs less than a whole read and a new load.
+   */
+  private boolean expectsRound;
+
+  /** The cluster time of the last event that was taken from {@link #gathered}. */
+  private long takenUpTo = ClusterTime.NONE;
+
   private boolean awaitsEndOfTime;
 
   /**
@@ -104,6 +114,8 @@ final class ViewFollower implements AutoCloseable {
     }
     long last = events.getLast().event().clusterTime();
     dividedTime = gathered.isUnfinished(events.getLast(), frontier) ? last : dividedTime;
+    expectsRound &= !isDivided(frontier);
+    takenUpTo = last;
     if (isCovered(waiting.until)) {
       waiting.keepOnlyTimes();
     }
@@ -122,11 +134,19 @@ final class ViewFollower implements AutoCloseable {
       meter.count(workNanos);
     }
     countMemory();
-    if (!(view.way() instanceof Way.ByRow) && (hasTooManyKeys() || isBurst())) {
+    if (!(view.way() instanceof Way.ByRow) && (needsWholeRead() || isBurst())) {
       affectAll(last, "");
       differences().ifPresent(it -> it.bursts().noteBurst(last));
     }
     return true;
+  }
+
+  private boolean needsWholeRead() {
+    return expectsRound ? waiting.keys().size() >= MAX_KEYS : hasTooManyKeys();
+  }
+
+  private boolean isDivided(long frontier) {
+    return dividedTime != ClusterTime.NONE && !ClusterTime.isAfter(frontier, dividedTime);
   }
 
   /** Whether a whole read reflects the events up to this time. */
@@ -164,9 +184,13 @@ final class ViewFollower implements AutoCloseable {
     return refusesKeys() || gathered.isFull();
   }
 
-  /** Any other view is read whole instead, which needs no keys. */
+  /**
+   * A round of totals needs all events of its last cluster time. Any other view is read whole
+   * instead, which needs no keys.
+   */
   private boolean refusesKeys() {
-    return view.way() instanceof Way.ByRow && hasTooManyKeys();
+    return hasTooManyKeys()
+        && (view.way() instanceof Way.ByRow || (expectsRound && gathered.openSince() != takenUpTo));
   }
 
   /** The keys of one query may always wait, so that other views cannot stop this one. */
@@ -199,6 +223,10 @@ final class ViewFollower implements AutoCloseable {
       handedOver = new KeyChanges();
       countMemory();
     }
+    expectsRound =
+        (isRunning || takesChanges)
+            && !isDivided(frontier)
+            && differences().filter(Differences::isReadyForRounds).isPresent();
     boolean isReady =
         takesChanges
             && (!rules.hasBudget() || hasBacklog() || account.allowsRound(paysPerChange()));
@@ -206,8 +234,7 @@ final class ViewFollower implements AutoCloseable {
     while (hasMore && !refusesKeys() && (isReady || !gathered.canWait())) {
       hasMore = readKeys(reads, frontier) && !gathered.isEmpty();
     }
-    boolean isDivided =
-        dividedTime != ClusterTime.NONE && !ClusterTime.isAfter(frontier, dividedTime);
+    boolean isDivided = isDivided(frontier);
     boolean handsOver = isReady && !waiting.isEmpty() && !isDivided;
     awaitsEndOfTime = isReady && !handsOver && (isDivided || !gathered.isEmpty());
     if (handsOver) {

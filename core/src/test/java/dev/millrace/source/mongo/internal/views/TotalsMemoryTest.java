@@ -64,6 +64,20 @@ class TotalsMemoryTest extends OrderTotals {
   }
 
   @Test
+  void changesThatExceedOnlyTheMemoryKeepTheTotals() {
+    insert(0, 4_500, i -> "v: 1");
+    try (ViewTables tables = follow(TOTAL, rules)) {
+      costOfChange(0, tables);
+      long loadedAt = tables.lastWholeRead("v");
+
+      orders.updateMany(new BsonDocument(), Updates.inc("v", 1));
+
+      assertThat(tables.difference()).isEmpty();
+      assertThat(tables.lastWholeRead("v")).isEqualTo(loadedAt);
+    }
+  }
+
+  @Test
   void aBurstIsReadWholeAndTheTotalsReturnInAQuietTime() {
     insert(0, 8_000, i -> "v: 1");
     try (ViewTables tables = follow(TOTAL, rules)) {

@@ -65,6 +65,7 @@ public final class Differences implements AutoCloseable {
   private List<BsonDocument> loadedCover = List.of();
 
   private volatile boolean isLoadDue;
+  private volatile boolean isLoading;
   private int wholeReadsInARow;
   private long wholeNanos;
 
@@ -104,6 +105,11 @@ public final class Differences implements AutoCloseable {
   public boolean expectsCheapRounds() {
     Setback it = setback;
     return it == null || it.kind() == Setback.Kind.POSTPONED;
+  }
+
+  /** Whether the next changes need only a round: neither a load nor a whole read. */
+  public boolean isReadyForRounds() {
+    return totals != null && !isLoading && setback == null && !bursts.awaitsWholeRead();
   }
 
   public Bursts bursts() {
@@ -187,6 +193,7 @@ public final class Differences implements AutoCloseable {
       return;
     }
     isLoadDue = false;
+    isLoading = true;
     long began = rules.nanoTime();
     try (LoadTurn turn = new LoadTurn(rules.memory())) {
       Optional<Setback> outcome =
@@ -216,6 +223,8 @@ public final class Differences implements AutoCloseable {
             turn.results() > 1 && outcome.equals(Optional.of(Setback.LOST_HISTORY)));
       }
       outcome.ifPresentOrElse(this::suffer, () -> setback = null);
+    } finally {
+      isLoading = false;
     }
   }
 
