@@ -77,6 +77,33 @@ class ExtensionTypesTest extends ConversionFixture {
     assertConverts(type, value, "st_asewkt(v)", expected);
   }
 
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      quoteCharacter = '`',
+      textBlock =
+          """
+          geometry  | 'POINT(1 2)'
+          geography | 'POINT(1 2)'
+          geometry  | '{"type": "Point", "coordinates": [1, 2]}'
+          geometry  | {$binary: {base64: 'AQEAAAAAAAAAAADwPwAAAAAAAABA', subType: '00'}}
+          geography | {$binary: {base64: 'AQEAAAAAAAAAAADwPwAAAAAAAABA', subType: '00'}}
+          """)
+  void aColumnOfTextOrBytesThatAUserHasAlteredToAPlaceKeepsItsValues(String type, String value) {
+    String order = "{_id: %d, at: " + value + "}";
+    TableOptions options = settings("{history: true}");
+    open(options);
+    snapshot(order.formatted(1));
+    close();
+    execute("ALTER TABLE orders ALTER at TYPE %1$s USING at::%1$s".formatted(type));
+    open(options);
+    deliver(source.insert(ORDERS, BsonDocument.parse(order.formatted(2))));
+
+    assertThat(lines("SELECT st_astext(at) FROM orders"))
+        .containsExactly("POINT(1 2)", "POINT(1 2)");
+    assertAllSame(options, order.formatted(1), order.formatted(2));
+  }
+
   @Test
   void noValueCostsMoreThanItsField() {
     assertAnyValueFitsOrIsListed(

@@ -199,8 +199,14 @@ public final class TypeCatalog {
       return Optional.empty();
     }
     return Optional.of(
-        conversion instanceof Numbers.Whole whole
-            ? new Numbers.Whole(whole.bits(), true)
-            : conversion);
+        switch (conversion) {
+          case Numbers.Whole whole -> new Numbers.Whole(whole.bits(), true);
+          // PostGIS parses WKT, GeoJSON as text, and WKB by itself.
+          case GeometryOf it when column.type() == ColumnType.TEXT ->
+              new Scalars.Unknown(it.castType());
+          case GeometryOf it when column.type() == ColumnType.BINARY ->
+              new WellKnownBinary(it.castType());
+          default -> conversion;
+        });
   }
 }
