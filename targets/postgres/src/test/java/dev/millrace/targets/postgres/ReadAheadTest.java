@@ -268,6 +268,22 @@ class ReadAheadTest {
   }
 
   @Test
+  void leavesOutATableWhoseIndexCannotFindAKeyByText() {
+    start(-1);
+    // A probe cannot write, so it leaves a lock in its session as its trace.
+    reading.execute(
+        """
+        DROP POLICY storage ON orders;
+        ALTER TABLE orders ALTER id TYPE char(24);
+        CREATE POLICY trace ON orders USING (
+          CASE WHEN current_query() LIKE '%/* read ahead */%' THEN pg_try_advisory_lock_shared(24) ELSE true END)
+        """);
+    sendRound(1).await();
+
+    assertThat(sessions("pid IN (SELECT pid FROM pg_locks WHERE objid = 24)")).isEmpty();
+  }
+
+  @Test
   void readsAheadForAFullBatchOfFewRows() {
     start(-1);
     hold("writer");

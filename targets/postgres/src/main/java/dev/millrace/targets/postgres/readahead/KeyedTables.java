@@ -24,16 +24,18 @@ import java.util.stream.Collectors;
  */
 record KeyedTables(Dialect dialect, TableName template, int readers) {
   /**
-   * Without an index for the key, each short read would scan the table. And a read locks all
-   * partitions of a table with their indexes, so the readers together must stay within an eighth of
-   * the server's table of locks.
+   * Without an index for the key, each short read would scan the table. The same holds for a key of
+   * another type, such as {@code char(24)}, because the read compares it as text. And a read locks
+   * all partitions of a table with their indexes, so the readers together must stay within an
+   * eighth of the server's table of locks.
    */
   private static final String READABLE =
       """
       SELECT u.name FROM unnest(?::text[], ?::text[]) AS u(name, key_column)
       WHERE has_table_privilege(to_regclass(u.name), 'SELECT') AND EXISTS (
         SELECT 1 FROM pg_index i JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = i.indkey[0]
-        WHERE i.indrelid = to_regclass(u.name) AND i.indisvalid AND i.indpred IS NULL AND a.attname = u.key_column)
+        WHERE i.indrelid = to_regclass(u.name) AND i.indisvalid AND i.indpred IS NULL AND a.attname = u.key_column
+          AND a.atttypid IN ('text'::regtype, 'varchar'::regtype) AND i.indcollation[0] = a.attcollation)
       AND (
         WITH RECURSIVE part (id) AS (
           SELECT to_regclass(u.name)::oid UNION SELECT inhrelid FROM pg_inherits JOIN part ON inhparent = id)
