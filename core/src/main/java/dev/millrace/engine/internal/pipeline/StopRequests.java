@@ -101,12 +101,17 @@ public final class StopRequests {
     if (inForce().isPresent()) {
       return;
     }
-    boolean isForeign =
-        state instanceof PipelineState.Stopped(Failure why)
-            && (why instanceof Failure.Fenced || why.code().equals(PipelineIdentity.CODE));
+    boolean isForeign = state instanceof PipelineState.Stopped(Failure why) && isOfAnother(why);
     String reason = isForeign ? state.detail() : "Millrace is still storing it";
     Instant now = Instant.now().truncatedTo(ChronoUnit.SECONDS);
     last = new Stop(lead, new RequestedStop(now, Optional.of(reason)), !isForeign);
+  }
+
+  /** Whether the error shows that the stored state may be that of another process. */
+  private static boolean isOfAnother(Failure why) {
+    return why instanceof Failure.Fenced
+        || why.code().equals(PipelineIdentity.CODE)
+        || why.code().equals(ReplacedSource.CODE);
   }
 
   /** Stores the stop that is in force. The result says whether that has worked. */
