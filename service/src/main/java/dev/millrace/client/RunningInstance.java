@@ -13,6 +13,7 @@ import dev.millrace.config.HttpConfig;
 import dev.millrace.model.MillraceException;
 import dev.millrace.settings.Secret;
 import java.io.IOException;
+import java.net.HttpURLConnection;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -279,8 +280,13 @@ public final class RunningInstance {
     } catch (JacksonException e) {
       return new Response(
           response.statusCode(),
-          "",
-          "the instance returns HTTP status " + response.statusCode(),
+          "MR-REQUEST",
+          "the instance returns HTTP status %d%s"
+              .formatted(
+                  response.statusCode(),
+                  response.statusCode() == HttpURLConnection.HTTP_NOT_FOUND
+                      ? ", probably because it runs an older release that lacks this command: upgrade it first"
+                      : ""),
           ApiJson.MAPPER.createObjectNode());
     }
   }
