@@ -251,7 +251,7 @@ public final class EngineCodes implements CodeSection {
             "MR-SNAPSHOT-DELETES",
             Reaction.CONTINUES,
             "A snapshot will DELETE rows: you have requested it although the settings keep rows, the rules for documents have changed, or a table has no column `version`.",
-            "Nothing, if you intend that. Otherwise stop the pipeline, and back up the tables."),
+            "Nothing, if you intend that. Otherwise stop the pipeline with `millrace stop`, and back up the tables."),
         new Code(
             "MR-SNAPSHOT-AGAIN",
             Reaction.CONTINUES,

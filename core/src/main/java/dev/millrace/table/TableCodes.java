@@ -119,7 +119,7 @@ public final class TableCodes implements CodeSection {
             "MR-TABLE-NARROWED",
             Reaction.CONTINUES,
             "A pipeline takes over a table whose former owner had another filter or view. Its snapshot DELETES the rows that it does not select.",
-            "If that is not intended, stop the pipeline, and give it tables of its own or exclude the collection. Then start the former owner once with `--overwrite`, and its snapshot restores the rows."),
+            "If that is not intended, stop the pipeline with `millrace stop`, and give it tables of its own or exclude the collection. Then start the former owner once with `--overwrite`, and its snapshot restores the rows."),
         new Code(
             "MR-TABLE-INCOMPLETE",
             Reaction.CONTINUES,

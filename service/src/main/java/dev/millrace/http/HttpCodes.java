@@ -53,8 +53,8 @@ public final class HttpCodes implements CodeSection {
         new Code(
             "MR-REQUEST",
             Reaction.REFUSES,
-            "The request is not valid JSON, is larger than 1 MiB, or contains wrong names.",
-            "Follow the message."),
+            "The request is not valid JSON, is larger than 1 MiB, or contains wrong names. Or the instance runs an older release, which does not know it.",
+            "Correct what the message names. `/api/openapi.yaml` describes each request."),
         new Code(
             "MR-PIPELINE",
             Reaction.REFUSES,

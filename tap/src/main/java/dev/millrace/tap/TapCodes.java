@@ -54,8 +54,8 @@ public final class TapCodes implements CodeSection {
         new Code(
             "MR-TAP-FIELDS",
             Reaction.CONTINUES,
-            "The catalog's selection leaves out fields that you may expect, the schema has no room to describe all fields, or it gets a field that the rows of earlier runs lack.",
-            "If you need the fields that the message names, select them, or run a full refresh."),
+            "The catalog's selection leaves out fields that you may expect, the schema has no room to describe all fields, it gets a field that the rows of earlier runs lack, or an undeclared field has values of several types.",
+            "If you need the fields that the message names, select or declare them, and run a full refresh."),
         new Code(
             "MR-TAP-KEY",
             Reaction.CONTINUES,

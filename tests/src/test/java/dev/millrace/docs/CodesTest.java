@@ -10,10 +10,13 @@ import dev.millrace.testing.Repository;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
 /** Holds the catalogue of codes, the program and the manual together. */
@@ -25,6 +28,58 @@ class CodesTest {
       Pattern.compile("\\bMR-[A-Z][A-Z0-9]*(?:-[A-Z0-9]+)*\\b(?!-)");
 
   private static final Pattern DIALECT_CODE = Pattern.compile("\\bcode\\(\"([A-Z][A-Z-]*)\"\\)");
+
+  /** The page begins with these, because most users meet them. The others follow by title. */
+  private static final List<String> FIRST_SECTIONS =
+      List.of(
+          "The program",
+          "MongoDB as the source",
+          "Resume position and history",
+          "Every target",
+          "PostgreSQL",
+          "The copy command",
+          "Commands to a running instance",
+          "`verify`",
+          "The audit",
+          "Live views",
+          "TLS");
+
+  private static final List<Common> COMMON =
+      List.of(
+          new Common("Millrace does not start", "MR-CONFIG", "MR-RUNNING"),
+          new Common(
+              "It cannot connect to MongoDB",
+              "MR-SOURCE-UNAVAILABLE",
+              "MR-SOURCE-CREDENTIALS",
+              "MR-TLS-HANDSHAKE"),
+          new Common("MongoDB has no change stream", "MR-SOURCE-STANDALONE"),
+          new Common(
+              "It cannot write to PostgreSQL",
+              "MR-POSTGRES-AWAY",
+              "MR-POSTGRES-LOGIN",
+              "MR-POSTGRES-PRIVILEGE"),
+          new Common("A table already exists", "MR-POSTGRES-OVER", "MR-POSTGRES-TABLE"),
+          new Common("The target rejects a document", "MR-POSTGRES-MISFIT"),
+          new Common("A column lacks values", "MR-POSTGRES-MISMATCH"),
+          new Common("Another pipeline owns a table", "MR-TABLE-FOREIGN"),
+          new Common("Another instance has taken over", "MR-FENCED"),
+          new Common("The oplog no longer has the position", "MR-HISTORY-LOST"),
+          new Common(
+              "MongoDB was replaced or restored", "MR-POSITION-FOREIGN", "MR-SOURCE-RESTORED"),
+          new Common("Millrace runs out of memory", "MR-OUT-OF-MEMORY"));
+
+  /** A symptom and its codes, which {@link #everyCodeOfTheManualIsInTheCatalogue} checks. */
+  private record Common(String symptom, List<String> codes) {
+    Common(String symptom, String... codes) {
+      this(symptom, List.of(codes));
+    }
+
+    String row() {
+      return codes.stream()
+          .map(code -> "[`%s`](#%s)".formatted(code, LinksTest.anchorOf(code)))
+          .collect(Collectors.joining(", ", "| " + symptom + " | ", " |\n"));
+    }
+  }
 
   @Test
   void everyCodeOfTheProgramIsInTheCatalogue() {
@@ -101,29 +156,39 @@ class CodesTest {
             """
             # Codes
 
-            Every error, warning and finding has a code. `millrace explain CODE` shows the same text as this page, which
-            is generated from the source.
+            Every error, warning and finding has a code. Search this page for it, or run `millrace explain CODE`, which shows
+            the same text. This page is generated from the source.
 
-            The word in italics is what Millrace does by itself; the last line is what you do. If there is none, do nothing.
+            ## Common codes
 
+            | What you see | Codes |
+            |---|---|
             """);
+    COMMON.forEach(common -> page.append(common.row()));
+    page.append("\n## All codes\n\n");
+    List<CodeSection> sections =
+        Codes.all().sections().stream().sorted(Comparator.comparingInt(CodesTest::rank)).toList();
+    for (CodeSection section : sections) {
+      page.append("- [%s](#%s)\n".formatted(section.title(), LinksTest.anchorOf(section.title())));
+    }
+    page.append("\nThe words in italics say what Millrace does by itself:\n\n");
     for (Reaction reaction : Reaction.values()) {
       page.append("- *%s*: %s\n".formatted(reaction.label(), reaction.sentence()));
     }
-    page.append("\n## Contents\n\n");
-    for (CodeSection section : Codes.all().sections()) {
-      page.append("- [%s](#%s)\n".formatted(section.title(), LinksTest.anchorOf(section.title())));
-    }
-    for (CodeSection section : Codes.all().sections()) {
+    for (CodeSection section : sections) {
       page.append("\n## ").append(section.title()).append('\n');
       section.codes().forEach(code -> page.append(entry(code)));
     }
     return page.toString();
   }
 
+  private static int rank(CodeSection section) {
+    int rank = FIRST_SECTIONS.indexOf(section.title());
+    return rank < 0 ? FIRST_SECTIONS.size() : rank;
+  }
+
   private static String entry(Code code) {
-    String entry =
-        "\n### %s\n*%s:* %s\n".formatted(code.name(), code.reaction().label(), code.meaning());
-    return code.action().equals("Nothing.") ? entry : entry + "\n" + code.action() + "\n";
+    return "\n### %s\n*%s:* %s\n\n**What to do:** %s\n"
+        .formatted(code.name(), code.reaction().label(), code.meaning(), code.action());
   }
 }

@@ -46,7 +46,7 @@ public final class WriterCodes implements CodeSection {
             "MR-TABLES-TABLE-GONE",
             Reaction.SNAPSHOTS,
             "Another program dropped a table of the pipeline.",
-            "Nothing, or restore the table."),
+            "Nothing: the snapshot fills a new table. Only a backup has the rows that it kept for deleted documents."),
         new Code(
             "MR-TABLES-TABLE",
             Reaction.STOPS,
@@ -56,7 +56,7 @@ public final class WriterCodes implements CodeSection {
             "MR-TABLES-TABLE-NAME",
             Reaction.STOPS,
             "The collection's rows are in another table than `sink.table` says, or the name is taken.",
-            "Follow the message."),
+            "Set the former name in `sink.table` again, or rename the table as the message says. If the name is taken, choose another one."),
         new Code(
             "MR-TABLES-RECORD",
             Reaction.STOPS,

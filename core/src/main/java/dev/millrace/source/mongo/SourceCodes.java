@@ -285,7 +285,7 @@ public final class SourceCodes implements CodeSection {
             "MR-SOURCE-ROW",
             Reaction.STOPS,
             "MongoDB returned a document without an `_id` during a snapshot.",
-            "Report it."),
+            "Report it as a bug, with the collection's name and the version of MongoDB. To continue without this collection, exclude it and run `millrace reload`."),
         new Code(
             "MR-EVENT-TOO-LARGE",
             Reaction.STOPS,

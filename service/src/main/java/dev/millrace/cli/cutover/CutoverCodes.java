@@ -28,7 +28,7 @@ public final class CutoverCodes implements CodeSection {
             TARGET,
             Reaction.REFUSES,
             "The pipeline's target cannot replace the source.",
-            "Compare it with `millrace verify`, then stop the pipeline."),
+            "Compare it with `millrace verify`, then stop the pipeline with `millrace stop`."),
         new Code(
             WRITES,
             Reaction.REFUSES,

@@ -205,7 +205,7 @@ final class TablesUpgrade implements Callable<Integer> {
     console
         .err()
         .println(
-            "Some rows can LOSE their values in the changed columns, because a snapshot does not write them: %s. To keep these values, copy the tables first."
+            "Some rows can LOSE their values in the changed columns, because a snapshot does not write them: %s. They become NULL, or show the default of your column. To keep these values, copy the tables first."
                 .formatted(String.join("; ", rows)));
     confirm();
   }

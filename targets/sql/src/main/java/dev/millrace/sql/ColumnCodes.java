@@ -22,7 +22,7 @@ public final class ColumnCodes {
                     prefix + "COLUMNS",
                     Reaction.STOPS,
                     "`columns` or `document` does not match the pipeline's tables, or `tables upgrade` cannot change a type or name for the reason in the message.",
-                    "To convert the tables, stop the pipeline and run `millrace tables upgrade`. To leave the tables as they are, undo the change of the setting."),
+                    "To convert the tables, stop the pipeline with `millrace stop`, and run `millrace tables upgrade`. To leave the tables as they are, undo the change of the setting."),
                 new Code(
                     prefix + "FIELDS",
                     Reaction.CONTINUES,
@@ -32,17 +32,17 @@ public final class ColumnCodes {
                     prefix + "TABLE",
                     Reaction.STOPS,
                     "The only collection needs a table whose name another program's table has, without the columns `id` (unique) and `document`. Or its `id` or `version` is not text. Millrace has not changed it. Or Millrace lost its records, and a column has values that fit no field.",
-                    "For a column, follow the message. Otherwise rename that table, or choose other names with `sink.table`. Then run `millrace restart`."),
+                    "For a column, follow the message. If the table is meant for this collection, add the missing columns. Otherwise rename it, or choose other names with `sink.table`. Then run `millrace restart`."),
                 new Code(
                     prefix + "OVER",
                     Reaction.CONTINUES,
                     "A table contains rows that the pipeline did not write. A snapshot deletes those without a document in MongoDB, and saves rows of other programs in table `NAME_before_millrace`.",
-                    "To keep the table, stop the pipeline and choose other names with `sink.table`."),
+                    "To keep the table, stop the pipeline with `millrace stop`, and choose other names with `sink.table`."),
                 new Code(
                     prefix + "TABLE-GONE",
                     Reaction.SNAPSHOTS,
                     "Another program dropped a table of the pipeline.",
-                    "Nothing, or restore the table."),
+                    "Nothing: the snapshot fills a new table. Only a backup has the rows that it kept for deleted documents."),
                 new Code(
                     prefix + "TABLE-SUSPENDED",
                     Reaction.SNAPSHOTS,
@@ -62,7 +62,7 @@ public final class ColumnCodes {
                     prefix + "MISMATCH",
                     Reaction.CONTINUES,
                     "Values have another type than their column, for example the hashes of a number that became private. Or they cannot be converted to a type that you chose, or the row has no room for them. The column is NULL, or has numbers as text. `document` has the values.",
-                    "If the field has a new type, stop the pipeline and run `millrace tables upgrade --retype COLLECTION.FIELD`. For a type that you chose, correct the documents or the type."),
+                    "If the field has a new type, stop the pipeline with `millrace stop`, and run `millrace tables upgrade --retype COLLECTION.FIELD`. For a type that you chose, correct the documents or the type."),
                 new Code(
                     prefix + "COLUMN-STALE",
                     Reaction.CONTINUES,
@@ -72,7 +72,7 @@ public final class ColumnCodes {
                     prefix + "COLUMN-UNUSED",
                     Reaction.CONTINUES,
                     "A column that you declared does not get its field. Either its field is in another column, such as `amount_` beside `amount`, or `check` found no field for a column that needs a value.",
-                    "To move the field, stop the pipeline and run `millrace tables upgrade --join TABLE.COLUMN`. To give a column a field of another name, set `rename` or `snake_case`."),
+                    "To move the field, stop the pipeline with `millrace stop`, and run `millrace tables upgrade --join TABLE.COLUMN`. To give a column a field of another name, set `rename` or `snake_case`."),
                 new Code(
                     prefix + "TABLE-REPLACED",
                     Reaction.CONTINUES,
@@ -107,7 +107,7 @@ public final class ColumnCodes {
                     prefix + "HISTORY-OWNER",
                     Reaction.CONTINUES,
                     "A collection continues the history of a dropped collection whose database is unknown.",
-                    "If the older states belong to another database, stop the pipeline and rename the history table."),
+                    "If the older states belong to another database, stop the pipeline with `millrace stop`, and rename the history table."),
                 new Code(
                     prefix + "PRIVATE-HISTORY",
                     Reaction.CONTINUES,

@@ -39,6 +39,6 @@ public final class ConformanceCodes implements CodeSection {
             "MR-CONFORMANCE-NOTHING",
             Reaction.REFUSES,
             "No test ran: all were skipped, or `--only` matches none.",
-            "Follow the message."));
+            "Correct `--only`, or use a deployment that meets the requirements of the skipped tests."));
   }
 }

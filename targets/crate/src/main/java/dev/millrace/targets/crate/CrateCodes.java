@@ -44,7 +44,7 @@ public final class CrateCodes implements CodeSection {
             "MR-CRATE-TABLE-GONE",
             Reaction.SNAPSHOTS,
             "Another program dropped a table of the pipeline.",
-            "Nothing, or restore the table."),
+            "Nothing: the snapshot fills a new table. Only a backup has the rows that it kept for deleted documents."),
         new Code(
             "MR-CRATE-TABLE",
             Reaction.STOPS,
@@ -62,7 +62,7 @@ public final class CrateCodes implements CodeSection {
             Reaction.STOPS,
             "The collection's rows are in another table than `sink.table` says, or the "
                 + "name is taken.",
-            "Follow the message."),
+            "Set the former name in `sink.table` again, or rename the table as the message says. If the name is taken, choose another one."),
         new Code(
             "MR-CRATE-MISFIT",
             Reaction.REJECTS,
@@ -72,12 +72,12 @@ public final class CrateCodes implements CodeSection {
             "MR-CRATE-MISMATCH",
             Reaction.CONTINUES,
             "Queries miss values of a field, because its column cannot hold them exactly. `data_misfit` has the documents.",
-            "Stop the pipeline and run `millrace tables upgrade`; with `--retype` if the field has a new type."),
+            "Stop the pipeline with `millrace stop`, and run `millrace tables upgrade`; with `--retype` if the field has a new type."),
         new Code(
             "MR-CRATE-NOT-NATIVE",
             Reaction.CONTINUES,
             "A table stores dates and decimals as text, so comparisons without a cast give wrong answers.",
-            "Cast them in queries. Or set `native: true`, stop the pipeline, and run `millrace tables upgrade`."),
+            "Cast them in queries. Or set `native: true`, stop the pipeline with `millrace stop`, and run `millrace tables upgrade`."),
         new Code(
             "MR-CRATE-ROUNDED",
             Reaction.CONTINUES,
@@ -92,7 +92,7 @@ public final class CrateCodes implements CodeSection {
             "MR-CRATE-UPGRADE",
             Reaction.CONTINUES,
             "`tables upgrade` was interrupted, so `data` lacks values. `data_misfit` has the whole documents.",
-            "Stop the pipeline, and run `millrace tables upgrade` again."),
+            "Stop the pipeline with `millrace stop`, and run `millrace tables upgrade` again."),
         new Code(
             "MR-CRATE-SHARDS",
             Reaction.CONTINUES,
@@ -150,6 +150,6 @@ public final class CrateCodes implements CodeSection {
             "MR-CRATE",
             Reaction.RETRIES,
             "CrateDB returned an error that Millrace does not know. The message has it. If it persists, the document becomes a dead letter, or the collection is suspended.",
-            "If it stays, correct that cause."));
+            "If the error lasts, correct the cause that CrateDB names in the message."));
   }
 }

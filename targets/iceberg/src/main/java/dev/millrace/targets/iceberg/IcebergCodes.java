@@ -19,7 +19,7 @@ public final class IcebergCodes implements CodeSection {
             "MR-ICEBERG-UNAVAILABLE",
             Reaction.RETRIES,
             "The catalog or the storage failed, or the result of a commit is unknown.",
-            "Nothing, unless it lasts. Then fix the cause in the message."),
+            "Wait. If the error lasts, check the catalog and the storage, and fix the cause that the message names."),
         new Code(
             "MR-ICEBERG-ACCESS",
             Reaction.STOPS_AT_FIRST_START,

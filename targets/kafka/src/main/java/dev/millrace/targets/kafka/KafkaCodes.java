@@ -139,13 +139,13 @@ public final class KafkaCodes implements CodeSection {
         new Code(
             "MR-CONNECT-LISTS",
             Reaction.CONTINUES,
-            "The connector selects other collections than Debezium would. If Millrace 1.2 or older has run it, it keeps reading its include and exclude lists as case-sensitive names. Or `database.include.list` matches only a part of a database's name, which Debezium accepts for changes.",
+            "The connector selects other collections than Debezium would. If Millrace 1.2 or older has run it, it keeps reading its include and exclude lists as case-sensitive names, and after an edit it can select further collections. Or `database.include.list` matches only a part of a database's name, which Debezium accepts for changes.",
             "Edit the lists, so that they match the whole names that you need. After any edit, all lists are regular expressions that ignore case."),
         new Code(
             "MR-CONNECT-NO-SNAPSHOT",
             Reaction.CONTINUES,
-            "Consumers of a collection can lack documents or changes. It needs a new snapshot, for example after a restore or a lost position, but `snapshot.include.collection.list` or `copy.existing.namespace.regex` leaves it out.",
-            "Nothing, if consumers need only further changes. Otherwise add the collection to that key, and request its snapshot in the connector's offsets."),
+            "Consumers of a collection can lack documents or changes. It needs a new snapshot, for example after a restore or a lost position, but `snapshot.include.collection.list` or `copy.existing.namespace.regex` leaves it out. Or you have requested its snapshot while snapshots are off.",
+            "Nothing, if consumers need only further changes. Otherwise add the collection to that key, or switch snapshots on. Then request its snapshot in the connector's offsets."),
         new Code(
             "MR-CONNECT-OFFSET",
             Reaction.CONTINUES,

@@ -59,7 +59,7 @@ public final class MongoTargetCodes implements CodeSection {
             "MR-MONGODB-GONE",
             Reaction.SNAPSHOTS,
             "Another program dropped or created a target collection again.",
-            "Nothing, or restore the collection."),
+            "Nothing: the snapshot fills the collection again. Only a backup has the documents that it kept after their deletion."),
         new Code(
             "MR-MONGODB-MOVED",
             Reaction.STOPS,
@@ -76,7 +76,7 @@ public final class MongoTargetCodes implements CodeSection {
             "A target collection already contains documents. When the snapshot "
                 + "completes, Millrace DELETES every document in it that does not exist in "
                 + "the source.",
-            "To keep them, stop the pipeline now and map the collection to another name"
+            "To keep them, stop the pipeline now with `millrace stop`, and map the collection to another name"
                 + " with `sink.namespaces`."),
         new Code(
             "MR-MONGODB-RENAME",

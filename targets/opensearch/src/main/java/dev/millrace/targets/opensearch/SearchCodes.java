@@ -49,7 +49,7 @@ public final class SearchCodes implements CodeSection {
             "MR-SEARCH-INDEX",
             Reaction.RETRIES,
             "An index cannot hold a collection, or the server refuses its mapping.",
-            "Follow the message."),
+            "Correct the index, its template or the setting that the message names. To leave that index alone, choose another name with `sink.indexes`."),
         new Code(
             "MR-SEARCH-LOGIN",
             Reaction.STOPS_AT_FIRST_START,
@@ -109,6 +109,6 @@ public final class SearchCodes implements CodeSection {
             "MR-SEARCH-TABLE-NAME",
             Reaction.STOPS,
             "The collection's documents are in another index than `sink.table` says, or the name is taken.",
-            "Follow the message."));
+            "Set the former name in `sink.table` again, or move the documents as the message says. If the name is taken, choose another one."));
   }
 }

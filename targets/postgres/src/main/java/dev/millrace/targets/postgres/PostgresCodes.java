@@ -104,7 +104,7 @@ public final class PostgresCodes implements CodeSection {
             Reaction.RETRIES,
             "PostgreSQL returned an error that Millrace does not know. The message has "
                 + "its SQLSTATE.",
-            "Correct that cause."),
+            "Correct the cause that PostgreSQL names in the message. Its log may have more details."),
         new Code(
             "MR-POSTGRES-SLOW",
             Reaction.CONTINUES,

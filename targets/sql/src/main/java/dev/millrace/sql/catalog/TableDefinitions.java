@@ -71,7 +71,7 @@ final class TableDefinitions {
             .orElseThrow(() ->
                 Failure.fatal(
                     dialect.code("TABLE"),
-                    "%s: \"%s\" already exists, but is not a table with the columns that Millrace needs (id TEXT PRIMARY KEY, document, version). Rename it, or choose other table names with `sink.table`"
+                    "%s: \"%s\" already exists, but is not a table with the columns that Millrace needs (id TEXT PRIMARY KEY, document, version). If it is your table for this collection, give it these columns: see docs/guides/own-tables.md. Otherwise rename it, or choose other table names with `sink.table`"
                         .formatted(database, name)));
     if (typed.isPresent()) {
       typed.get().addOwnColumns(name);

@@ -69,7 +69,7 @@ public final class SqliteCodes implements CodeSection {
             "MR-SQLITE",
             Reaction.RETRIES,
             "SQLite returned an error that Millrace does not know. The message has it.",
-            "Correct that cause."),
+            "Correct the cause that SQLite names in the message."),
         new Code(
             "MR-SQLITE-NO-WAL",
             Reaction.CONTINUES,
