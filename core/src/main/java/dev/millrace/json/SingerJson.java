@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Values have the format of tap-mongodb 3.3.0, which existing targets expect: ids, UUIDs and
  * times as text (times in UTC with microseconds), decimals as numbers with all their digits, binary
- * data as Base64. docs/guides/tap.md lists the output for values on which that tap fails or writes
- * invalid JSON.
+ * data as Base64. docs/reference/tap.md lists the output for values on which that tap fails or
+ * writes invalid JSON.
  */
 @Unlisted
 public final class SingerJson {

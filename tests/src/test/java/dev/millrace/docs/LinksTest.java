@@ -63,10 +63,8 @@ class LinksTest {
             .results()
             .map(link -> index.resolveSibling(link.group(1)))
             .toList();
-    // Only users of a build before 1.0 need this page, and the upgrade guide leads them to it.
-    Path unlisted = index.resolveSibling("guides/upgrade-from-0x.md");
     assertThat(Repository.files(index.getParent(), ".md"))
-        .filteredOn(page -> !page.equals(index) && !page.equals(unlisted))
+        .filteredOn(page -> !page.equals(index))
         .isSubsetOf(listed);
   }
 

@@ -38,6 +38,19 @@ class MonitoringTest {
     assertThat(silent).as("silent").hasSameElementsAs(alerts);
   }
 
+  @Test
+  void theManualListsEachAlertWithItsSeverity() {
+    String manual = Repository.read(Repository.root().resolve("docs/reference/http.md"));
+    assertThat(new YAMLMapper().readTree(FOLDER.resolve("alerts.yml")).findParents("alert"))
+        .isNotEmpty()
+        .allSatisfy(rule ->
+            assertThat(manual)
+                .contains(
+                    "| `%s` | %s |"
+                        .formatted(
+                            rule.get("alert").asString(), rule.at("/labels/severity").asString())));
+  }
+
   @ParameterizedTest
   @ValueSource(strings = {"alerts.yml", "dashboard.json"})
   void namesOnlyMetricsThatTheManualLists(String file) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import dev.millrace.lab.Ports;
 import dev.millrace.lab.SearchServer;
 import dev.millrace.targets.opensearch.LiveSearch;
 import dev.millrace.testing.NeedsServers;
@@ -23,8 +24,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The examples of the README and of the page about files run as printed, and have the output that
- * the pages show.
+ * The examples of the README, the tutorial and the page about files run as printed, and have the
+ * output that the pages show.
  */
 @NeedsServers
 @SystemTest
@@ -64,11 +65,35 @@ class ManualExamplesTest {
         for (ShellExample example : examples) {
           String script =
               exports + example.commands().replace("opensearch://localhost:9200", searchAddress);
-          example.assertShownIn(example.runsUntilStopped() ? start(script) : run(script));
+          example.assertShownIn(example.runsUntilStopped() ? start(script, "Ctrl-C") : run(script));
         }
       }
       // A pipeline that still runs would create its indexes again after they are deleted.
       stop();
+    }
+  }
+
+  @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void theTutorialLeadsToAPipelineThatWasCheckedStoppedAndStarted() throws IOException {
+    for (ShellExample example : ShellExample.in("docs/getting-started/tutorial.md")) {
+      // The default port may be taken on this machine.
+      String script =
+          exports
+              + example
+                  .commands()
+                  .replace(
+                      "millrace check ",
+                      "echo 'http: {port: %d}' >> millrace.yaml; millrace check "
+                          .formatted(Ports.free()));
+      if (!example.runsUntilStopped()) {
+        example.assertShownIn(run(script));
+      } else if (script.contains("millrace run ")) {
+        example.assertShownIn(start(script, "is complete"));
+        run("until millrace status millrace.yaml | grep ' well, '; do :; done");
+      } else {
+        start(script, "Ctrl-C");
+      }
     }
   }
 
@@ -79,14 +104,14 @@ class ManualExamplesTest {
     }
   }
 
-  /** Returns when the command says how to stop it, which it does as soon as it is ready. */
-  private String start(String script) throws IOException {
+  /** Returns when the command prints the text that shows that it is ready. */
+  private String start(String script, String ready) throws IOException {
     // Millrace replaces the shell, so that it gets the signal that stops it.
     Program shell = shipped.shell(tools, script.replaceFirst("(?m)^millrace ", "exec millrace "));
     running.push(shell);
     await()
         .atMost(Patience.LIMIT.multipliedBy(2))
-        .until(() -> !shell.isAlive() || shell.output().contains("Ctrl-C"));
+        .until(() -> !shell.isAlive() || shell.output().contains(ready));
     assertThat(shell.isAlive()).as(() -> script + shell.output()).isTrue();
     shell
         .output()

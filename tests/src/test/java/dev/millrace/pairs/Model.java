@@ -21,7 +21,8 @@ import org.bson.Document;
 
 /**
  * Which tables and rows the manual promises. The rules are those of docs/guides/selecting.md,
- * docs/guides/columns.md and docs/reference/tables.md. They know nothing of the engine.
+ * docs/guides/columns.md, their pages in the reference, and docs/reference/tables.md. They know
+ * nothing of the engine.
  */
 final class Model {
   enum State {
