@@ -5,6 +5,7 @@ import dev.millrace.model.RawValue;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,6 +30,9 @@ final class FoundFields {
   /** Limits the schema and the state, because some documents use data as field names. */
   private static final int MAX_FIELDS = 2_000;
 
+  /** How often a field may leave the schema in one run; see {@link #withhold}. */
+  private static final int MAX_WITHHOLDINGS = 20;
+
   private static final int EMPTY_ARRAY_BYTES = 5;
 
   private final TapStream stream;
@@ -39,6 +43,8 @@ final class FoundFields {
 
   /** The fields that the schema leaves out at present; see {@link #withhold}. */
   private final Set<String> withheld = new HashSet<>();
+
+  private final Map<String, Integer> withholdings = new HashMap<>();
 
   /** If a sample has several kinds in one field, the first of these applies. */
   enum Kind {
@@ -104,17 +110,17 @@ final class FoundFields {
   }
 
   /**
-   * Keeps a field out of the schema from a value that its column cannot hold, such as {@code ""}
-   * for a date, until one that it can hold. The loader would otherwise fail at an old document,
-   * only because a newer one has given the field its kind. A field stays in the schema once this
-   * run has delivered a value of its kind: a loader commits at each new schema, so alternating
-   * values would take one transaction each.
+   * Keeps a field out of the schema for a value that its column cannot hold, such as {@code ""} for
+   * a date. The loader would otherwise fail at an old document, only because a newer one has given
+   * the field its kind. A loader commits at each new schema, so alternating values must not change
+   * it for long: once this run has delivered a value of its kind, the field stays in the schema.
+   * Until then, it stays out after {@link #MAX_WITHHOLDINGS}.
    *
    * @param misfits gets each field whose column cannot hold the document's value
    * @return whether the schema has changed
    */
   boolean withhold(RawValue document, Consumer<String> misfits) {
-    Set<String> before = Set.copyOf(withheld);
+    Set<String> unfit = new HashSet<>();
     forEachValue(
         document,
         (name, type, offset) -> {
@@ -122,19 +128,25 @@ final class FoundFields {
           if (kind == null || type == BsonBytes.NULL || type == BsonBytes.UNDEFINED) {
             return;
           }
-          if (kind.holds(type)) {
-            withheld.remove(name);
-            if (!confirmed.contains(name) && kindOf(type, document.bytes(), offset) == kind) {
-              confirmed.add(name);
-            }
-          } else {
+          if (!kind.holds(type)) {
             misfits.accept(name);
-            if (!confirmed.contains(name)) {
-              withheld.add(name);
-            }
+            unfit.add(name);
+          } else if (!confirmed.contains(name) && kindOf(type, document.bytes(), offset) == kind) {
+            confirmed.add(name);
           }
         });
-    return !before.equals(withheld);
+    boolean hasChanged = withheld.removeIf(name -> !unfit.contains(name) && mayReturn(name));
+    for (String name : unfit) {
+      if (!confirmed.contains(name) && withheld.add(name)) {
+        withholdings.merge(name, 1, Integer::sum);
+        hasChanged = true;
+      }
+    }
+    return hasChanged;
+  }
+
+  private boolean mayReturn(String name) {
+    return confirmed.contains(name) || withholdings.getOrDefault(name, 0) < MAX_WITHHOLDINGS;
   }
 
   /** Notes a document before the first schema is sent, while a field's kind can still change. */

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -121,11 +122,45 @@ class TapDeclarationsTest extends TapFixture {
 
     assertThat(first.types())
         .filteredOn(it -> it.equals("SCHEMA") || it.equals("RECORD"))
-        .startsWith("SCHEMA", "SCHEMA", "RECORD", "RECORD", "SCHEMA", "RECORD");
+        .startsWith("SCHEMA", "SCHEMA", "RECORD", "SCHEMA", "RECORD");
     assertThat(columns(first)).map(it -> it.containsKey("x")).startsWith(true, false, true);
     assertThat(first.of("RECORD", "a").getFirst().at("/record/x").asString()).isEqualTo("n/a");
     assertThat(columns(second)).map(it -> it.containsKey("x")).containsExactly(true, false);
     assertThat(columns(third)).map(it -> it.containsKey("x")).containsOnly(true);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"{$set: {x: null}}", "{$unset: {x: 1}}", "{$set: {x: 7}}"})
+  void aValueOfAnotherTypeLeavesTheColumnOfOtherDocumentsCurrent(String update) {
+    insert("a", "{_id: 1, x: ''}", "{_id: 2, x: 9.5}");
+    TapStream stream = declared("a", false, "{properties: {_id: {type: 'integer'}}}", "{}");
+    Told first = run(null, stream);
+    collection("a").updateOne(Filters.eq("_id", 1), Updates.set("name", "edited"));
+    collection("a").updateOne(Filters.eq("_id", 2), BsonDocument.parse(update));
+
+    Told second = run(first.state(), stream);
+
+    assertThat(columns(second)).map(it -> it.containsKey("x")).containsExactly(true, false, true);
+  }
+
+  @Test
+  void alternatingTypesCostFewSchemas() {
+    insert("a", "{_id: -2, x: 9.5}");
+    TapStream stream = declared("a", false, "{properties: {_id: {type: 'integer'}}}", "{}");
+    Told first = run(null, stream);
+    insert(
+        "a",
+        IntStream.range(0, 400)
+            .mapToObj(id -> "{_id: %d, x: %s}".formatted(id, id % 2 == 0 ? "7" : "''"))
+            .toArray(String[]::new));
+    insert("a", "{_id: -1, x: 8.5}");
+
+    Told second = run(first.state(), stream);
+
+    assertThat(columns(second))
+        .map(it -> it.containsKey("x"))
+        .hasSizeLessThan(50)
+        .endsWith(false, true);
   }
 
   @Test
