@@ -104,6 +104,20 @@ class SelectionTest extends SwitchFixture {
   }
 
   @Test
+  void anEditToAnExpressionThatRelease12CannotReadGetsOneWarning() {
+    List.of("items", "secret_keys").forEach(name -> insert(name, 1));
+    worker.startAsRelease12(
+        new DebeziumSourceConnector(), debezium("collection.exclude.list=DB.secret*"));
+    awaitSnapshots(1);
+
+    Map<String, String> edited = debezium("collection.exclude.list=DB.secret*,DB.log_[0-9]+");
+    run(edited, 1);
+    run(edited, 1);
+
+    assertThat(log()).containsOnlyOnce("can publish collections that Millrace 1.2 has left out");
+  }
+
+  @Test
   void aRequestForASnapshotGetsAWarningIfSnapshotsAreOff() {
     insert("items", 1);
     run(mongoKafka("startup.mode=copy_existing"), 1);

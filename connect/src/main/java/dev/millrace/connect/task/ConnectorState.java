@@ -144,6 +144,9 @@ public final class ConnectorState {
     Optional<PatternReading> former = configured.patternReading().filter(any -> endsPatterns);
     ListWarnings.of(configured.source(), keptPatterns(), former, isTakeover)
         .forEach(it -> it.log(ConnectorState.class));
+    if (endsPatterns && former.isEmpty() && !configured.source().scope().expressions().isAll()) {
+      ListWarnings.ofEditWithoutReading().log(ConnectorState.class);
+    }
     if (hasNewStartTime) {
       Warning.of(
               "MR-CONNECT-OFFSET",

@@ -124,11 +124,20 @@ final class ListWarnings {
     return warnings;
   }
 
+  /** The edited lists have no {@link PatternReading} that could name the collections. */
+  static Warning ofEditWithoutReading() {
+    return afterEdit("can publish collections that Millrace 1.2 has left out");
+  }
+
   private static Warning newlyPublished(String names) {
+    return afterEdit("publishes " + names + ", which Millrace 1.2 would leave out");
+  }
+
+  private static Warning afterEdit(String effect) {
     return Warning.of(
             "MR-CONNECT-LISTS",
-            "the connector publishes {}, which Millrace 1.2 would leave out, because its edited lists are regular expressions",
-            names)
+            "the connector {}, because its edited lists are regular expressions",
+            effect)
         .advice(
             "If that is not intended, correct the lists, for example `secret*` to `secret.*`, and delete the topics of these collections")
         .risk(Warning.Risk.EXPOSES);
