@@ -30,7 +30,10 @@ final class FoundFields {
   /** Limits the schema and the state, because some documents use data as field names. */
   private static final int MAX_FIELDS = 2_000;
 
-  /** How often a field may leave the schema in one run; see {@link #withhold}. */
+  /**
+   * Each change of the schema costs the loader a commit. So a field that has left the schema this
+   * often in one run returns only with a value of its kind.
+   */
   private static final int MAX_WITHHOLDINGS = 20;
 
   private static final int EMPTY_ARRAY_BYTES = 5;
@@ -112,9 +115,9 @@ final class FoundFields {
   /**
    * Keeps a field out of the schema for a value that its column cannot hold, such as {@code ""} for
    * a date. The loader would otherwise fail at an old document, only because a newer one has given
-   * the field its kind. A loader commits at each new schema, so alternating values must not change
-   * it for long: once this run has delivered a value of its kind, the field stays in the schema.
-   * Until then, it stays out after {@link #MAX_WITHHOLDINGS}.
+   * the field its kind. The field returns with the next record that has no such value, within
+   * {@link #MAX_WITHHOLDINGS}. Once this run has delivered a value of its kind, it stays in the
+   * schema.
    *
    * @param misfits gets each field whose column cannot hold the document's value
    * @return whether the schema has changed

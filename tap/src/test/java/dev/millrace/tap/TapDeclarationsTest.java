@@ -122,7 +122,7 @@ class TapDeclarationsTest extends TapFixture {
 
     assertThat(first.types())
         .filteredOn(it -> it.equals("SCHEMA") || it.equals("RECORD"))
-        .startsWith("SCHEMA", "SCHEMA", "RECORD", "SCHEMA", "RECORD");
+        .startsWith("SCHEMA", "SCHEMA", "RECORD", "SCHEMA", "RECORD", "SCHEMA", "RECORD");
     assertThat(columns(first)).map(it -> it.containsKey("x")).startsWith(true, false, true);
     assertThat(first.of("RECORD", "a").getFirst().at("/record/x").asString()).isEqualTo("n/a");
     assertThat(columns(second)).map(it -> it.containsKey("x")).containsExactly(true, false);

@@ -124,7 +124,10 @@ final class ListWarnings {
     return warnings;
   }
 
-  /** The edited lists have no {@link PatternReading} that could name the collections. */
+  /**
+   * Release 1.2 would refuse the edited lists, for example for {@code log_[0-9]+}. So there is no
+   * former selection to compare, and this warning cannot name the collections.
+   */
   static Warning ofEditWithoutReading() {
     return afterEdit("can publish collections that Millrace 1.2 has left out");
   }
