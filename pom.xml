@@ -500,12 +500,18 @@
             </execution>
           </executions>
         </plugin>
-        <!-- Compares the jars of core and writer with those of released versions. -->
+        <!-- Compares core and writer with the API of release 1.3.0. A baseline has only the types of core/src/api/types.txt
+             and their supertypes, so all other types can change. core/src/api/Shrink.java writes the baselines. -->
         <plugin>
           <groupId>com.github.siom79.japicmp</groupId>
           <artifactId>japicmp-maven-plugin</artifactId>
           <version>0.27.0</version>
           <configuration>
+            <oldVersion>
+              <file>
+                <path>${project.basedir}/src/api/${project.artifactId}-baseline.jar</path>
+              </file>
+            </oldVersion>
             <newVersion>
               <file>
                 <path>${project.build.directory}/${project.build.finalName}.jar</path>
@@ -516,7 +522,7 @@
               <excludes>
                 <exclude>*.internal</exclude>
               </excludes>
-              <!-- Private methods of released types name classes that are no API and may have another name. -->
+              <!-- Signatures in a baseline name types that are no API, and that may no longer exist. -->
               <ignoreMissingClasses>true</ignoreMissingClasses>
               <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
               <skipHtmlReport>true</skipHtmlReport>
@@ -524,6 +530,57 @@
               <skipXmlReport>true</skipXmlReport>
             </parameter>
           </configuration>
+          <executions>
+            <execution>
+              <id>callers</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <parameter>
+                  <!-- To japicmp, an unlisted type is new. It would name such types in each failure, beside the real cause. -->
+                  <overrideCompatibilityChangeParameters>
+                    <overrideCompatibilityChangeParameter>
+                      <compatibilityChange>METHOD_ABSTRACT_ADDED_IN_IMPLEMENTED_INTERFACE</compatibilityChange>
+                      <binaryCompatible>true</binaryCompatible>
+                      <sourceCompatible>true</sourceCompatible>
+                    </overrideCompatibilityChangeParameter>
+                  </overrideCompatibilityChangeParameters>
+                </parameter>
+              </configuration>
+            </execution>
+            <!-- Programs and plugins implement these, so a new method also needs a default. -->
+            <execution>
+              <id>implementers</id>
+              <phase>verify</phase>
+              <goals>
+                <goal>cmp</goal>
+              </goals>
+              <configuration>
+                <parameter>
+                  <includes>
+                    <include>dev.millrace.codes.CodeSection</include>
+                    <include>dev.millrace.embedded.BatchHandler</include>
+                    <include>dev.millrace.model.Probe</include>
+                    <include>dev.millrace.sink.Sink</include>
+                    <include>dev.millrace.sink.SinkDefaults</include>
+                    <include>dev.millrace.table.TableView</include>
+                    <include>dev.millrace.targets.DeadLetterTarget</include>
+                    <include>dev.millrace.targets.Target</include>
+                    <include>dev.millrace.targets.TargetDefaults</include>
+                    <include>dev.millrace.targets.TargetType</include>
+                    <include>dev.millrace.targets.VerifiableTarget</include>
+                    <include>dev.millrace.writer.TableTarget</include>
+                    <include>dev.millrace.writer.TargetWithTables</include>
+                    <include>dev.millrace.writer.storage.TableStorage</include>
+                    <include>dev.millrace.writer.storage.UserTables</include>
+                  </includes>
+                  <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
+                </parameter>
+              </configuration>
+            </execution>
+          </executions>
         </plugin>
       </plugins>
     </pluginManagement>

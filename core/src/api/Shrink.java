@@ -1,7 +1,10 @@
+import java.io.IOException;
+import java.lang.classfile.Attributes;
 import java.lang.classfile.ClassFile;
 import java.lang.classfile.ClassModel;
 import java.lang.classfile.CodeModel;
 import java.lang.classfile.FieldModel;
+import java.lang.classfile.Interfaces;
 import java.lang.classfile.MethodModel;
 import java.lang.classfile.attribute.BootstrapMethodsAttribute;
 import java.lang.classfile.attribute.NestMembersAttribute;
@@ -9,61 +12,109 @@ import java.lang.classfile.attribute.RuntimeInvisibleAnnotationsAttribute;
 import java.lang.classfile.attribute.RuntimeVisibleAnnotationsAttribute;
 import java.lang.classfile.attribute.RuntimeVisibleTypeAnnotationsAttribute;
 import java.lang.classfile.attribute.SourceFileAttribute;
+import java.lang.classfile.constantpool.ClassEntry;
 import java.lang.reflect.AccessFlag;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.LocalDateTime;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipFile;
 import java.util.zip.ZipOutputStream;
 
 /**
- * Leaves of a jar what other programs compile and link against: public classes with their public
- * and protected members, without code. {@code java Shrink.java FROM.jar TO.jar}, on JDK 24 or
- * newer.
+ * Writes the baselines of the API check: the types of {@code types.txt} with their nested types and
+ * supertypes, and their public and protected members without code. It leaves out packages named
+ * {@code internal} and methods marked {@code @Internal}.
+ *
+ * <p>Run {@code java core/src/api/Shrink.java CORE.jar WRITER.jar} in the project's folder, on JDK
+ * 24 or newer.
  */
 public final class Shrink {
-  public static void main(String[] args) throws Exception {
-    ClassFile files = ClassFile.of(ClassFile.ConstantPoolSharingOption.NEW_POOL);
-    try (ZipFile from = new ZipFile(args[0]);
-        ZipOutputStream to = new ZipOutputStream(Files.newOutputStream(Path.of(args[1])))) {
-      to.setLevel(9);
-      Map<String, ClassModel> open = new TreeMap<>();
+  private static final ClassFile FILES = ClassFile.of(ClassFile.ConstantPoolSharingOption.NEW_POOL);
+
+  public static void main(String[] args) throws IOException {
+    Map<String, ClassModel> core = publicTypes(args[0]);
+    Map<String, ClassModel> writer = publicTypes(args[1]);
+    // A type of writer can have a supertype in core.
+    Map<String, ClassModel> all = new HashMap<>(core);
+    all.putAll(writer);
+
+    Set<String> api = new TreeSet<>();
+    for (String line : Files.readAllLines(Path.of("core/src/api/types.txt"))) {
+      if (!line.isBlank() && !line.startsWith("#")) {
+        String name = line.replace('.', '/');
+        if (!all.containsKey(name)) {
+          throw new IllegalArgumentException(line + " is no public type of these jars");
+        }
+        addWithNestedTypes(name, all, api);
+      }
+    }
+    write("core", core, api);
+    write("writer", writer, api);
+  }
+
+  private static Map<String, ClassModel> publicTypes(String jar) throws IOException {
+    Map<String, ClassModel> types = new HashMap<>();
+    try (ZipFile from = new ZipFile(jar)) {
       for (ZipEntry entry : Collections.list(from.entries())) {
-        if (entry.getName().endsWith(".class")) {
-          ClassModel model = files.parse(from.getInputStream(entry).readAllBytes());
+        if (entry.getName().endsWith(".class") && !isInternal(entry.getName())) {
+          ClassModel model = FILES.parse(from.getInputStream(entry).readAllBytes());
           if (model.flags().has(AccessFlag.PUBLIC)) {
-            open.put(model.thisClass().asInternalName(), model);
+            types.put(model.thisClass().asInternalName(), model);
           }
         }
       }
-      for (Map.Entry<String, ClassModel> each : open.entrySet()) {
-        if (isReachable(each.getKey(), open.keySet())) {
-          ZipEntry kept = new ZipEntry(each.getKey() + ".class");
-          kept.setTime(0);
+    }
+    return types;
+  }
+
+  private static void addWithNestedTypes(String name, Map<String, ClassModel> all, Set<String> api) {
+    addWithSupertypes(name, all, api);
+    for (String other : all.keySet()) {
+      if (other.startsWith(name + "$") && other.lastIndexOf('$') == name.length()) {
+        addWithNestedTypes(other, all, api);
+      }
+    }
+  }
+
+  /** japicmp compares an inherited method only in the type that declares it. */
+  private static void addWithSupertypes(String name, Map<String, ClassModel> all, Set<String> api) {
+    ClassModel model = all.get(name);
+    if (model != null && api.add(name)) {
+      model.superclass().ifPresent(it -> addWithSupertypes(it.asInternalName(), all, api));
+      model.interfaces().forEach(it -> addWithSupertypes(it.asInternalName(), all, api));
+    }
+  }
+
+  private static void write(String module, Map<String, ClassModel> types, Set<String> api)
+      throws IOException {
+    Path jar = Path.of(module, "src/api/millrace-%s-baseline.jar".formatted(module));
+    try (ZipOutputStream to = new ZipOutputStream(Files.newOutputStream(jar))) {
+      to.setLevel(9);
+      for (String name : api) {
+        if (types.containsKey(name)) {
+          ZipEntry kept = new ZipEntry(name + ".class");
+          kept.setTimeLocal(LocalDateTime.of(2000, 1, 1, 0, 0));
           to.putNextEntry(kept);
-          to.write(shrunk(files, each.getValue()));
+          to.write(shrunk(types.get(name)));
         }
       }
     }
   }
 
-  /** A public class inside one that is not cannot be named from outside. */
-  private static boolean isReachable(String name, Set<String> open) {
-    int end = name.lastIndexOf('$');
-    return end < 0 || (open.contains(name.substring(0, end)) && isReachable(name.substring(0, end), open));
-  }
-
-  private static byte[] shrunk(ClassFile files, ClassModel model) {
-    return files.build(
+  private static byte[] shrunk(ClassModel model) {
+    return FILES.build(
         model.thisClass().asSymbol(),
         builder ->
             model.forEach(element -> {
               switch (element) {
-                case MethodModel it when isOpen(it.flags().flags()) ->
+                case MethodModel it when isOpen(it.flags().flags()) && !isInternal(it) ->
                     builder.transformMethod(
                         it,
                         (inner, part) -> {
@@ -74,6 +125,7 @@ public final class Shrink {
                 case FieldModel it when isOpen(it.flags().flags()) -> builder.with(it);
                 case MethodModel it -> {}
                 case FieldModel it -> {}
+                case Interfaces it -> builder.withInterfaces(withoutInternal(it.interfaces()));
                 default -> {
                   if (!isNote(element)) {
                     builder.with(element);
@@ -81,6 +133,20 @@ public final class Shrink {
                 }
               }
             }));
+  }
+
+  private static List<ClassEntry> withoutInternal(List<ClassEntry> types) {
+    return types.stream().filter(it -> !isInternal(it.asInternalName())).toList();
+  }
+
+  private static boolean isInternal(String type) {
+    return type.contains("/internal/");
+  }
+
+  private static boolean isInternal(MethodModel method) {
+    return method.findAttribute(Attributes.runtimeInvisibleAnnotations()).stream()
+        .flatMap(it -> it.annotations().stream())
+        .anyMatch(it -> it.className().equalsString("Ldev/millrace/internal/Internal;"));
   }
 
   private static boolean isOpen(Set<AccessFlag> flags) {

@@ -6,11 +6,11 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Marks a released public type that is not in the list of the API, {@code core/src/api/types.txt}.
- * The Javadoc omits it, and new programs and plugins should not use it. Such a type of {@code
- * millrace-core} keeps working in later releases. One of {@code millrace-writer} can change.
+ * Marks a public type that is not in the list of the API, {@code core/src/api/types.txt}. The
+ * Javadoc omits it, and programs and plugins should not use it. Any release may change it, except
+ * for the methods that a listed type inherits from it.
  *
- * <p>Do not put this mark on a new type. Put the type into a package named {@code internal}.
+ * <p>Prefer a package named {@code internal} for a new type.
  */
 @Retention(RetentionPolicy.SOURCE)
 @Target(ElementType.TYPE)

@@ -58,40 +58,30 @@ class ApiTest {
   }
 
   @Test
-  void aNewPublicTypeMustBeListed() throws IOException {
-    Set<String> released = releasedTypes();
-
-    assertThat(
-            PUBLIC_TYPES.keySet().stream()
-                .filter(type -> !LISTED.contains(type.getName()))
-                .flatMap(ApiTest::withNestedTypes)
-                .map(Class::getName)
-                .filter(name -> !released.contains(name)))
-        .as(
-            "New public types: move them to a package named `internal`, or add them to %s if users need them",
-            LIST)
-        .isEmpty();
-  }
-
-  @Test
   void theListHasExactlyThePublicTypesWithoutTheMark() {
     assertThat(
             PUBLIC_TYPES.entrySet().stream()
                 .filter(it -> Repository.read(it.getValue()).lines().noneMatch("@Unlisted"::equals))
                 .map(it -> it.getKey().getName()))
-        .as("A public type is either in %s or marked @Unlisted", LIST)
+        .as("A public type outside `internal` is either in %s or marked @Unlisted", LIST)
         .containsExactlyInAnyOrderElementsOf(LISTED);
   }
 
-  /** The build compares all of core with the releases, but only the named types of writer. */
+  /** japicmp compares the types of the baselines, and does not read the list. */
   @Test
-  void theListedTypesOfWriterAreComparedWithTheReleases() {
-    assertThat(
-            matches(
-                "<include>([\\w.]+)</include>", Repository.read(ROOT.resolve("writer/pom.xml"))))
-        .as("The types that japicmp checks in writer/pom.xml")
-        .hasSameElementsAs(
-            LISTED.stream().filter(it -> it.startsWith("dev.millrace.writer.")).toList());
+  void theBaselinesHaveOnlyListedTypesAndTheirSupertypes() throws IOException {
+    List<String> promised =
+        PUBLIC_TYPES.keySet().stream()
+            .filter(type -> LISTED.contains(type.getName()))
+            .flatMap(ApiTest::withNestedTypes)
+            .flatMap(ApiTest::withSupertypes)
+            .map(Class::getName)
+            .toList();
+
+    assertThat(releasedTypes())
+        .as("A released type must stay in %s", LIST)
+        .isNotEmpty()
+        .isSubsetOf(promised);
   }
 
   @Test
@@ -157,6 +147,13 @@ class ApiTest {
         Stream.of(type.getDeclaredClasses())
             .filter(ApiTest::isAccessible)
             .flatMap(ApiTest::withNestedTypes));
+  }
+
+  private static Stream<Class<?>> withSupertypes(Class<?> type) {
+    return Stream.concat(
+        Stream.of(type),
+        Stream.concat(Stream.ofNullable(type.getSuperclass()), Stream.of(type.getInterfaces()))
+            .flatMap(ApiTest::withSupertypes));
   }
 
   private static boolean isAccessible(Class<?> type) {
