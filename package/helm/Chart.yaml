@@ -1,5 +1,5 @@
 apiVersion: v2
 name: millrace
 description: Replicates MongoDB to PostgreSQL, Iceberg, Kafka, NATS and other targets
-version: 1.3.0
-appVersion: 1.3.0
+version: 2.0.0-SNAPSHOT
+appVersion: 2.0.0-SNAPSHOT
