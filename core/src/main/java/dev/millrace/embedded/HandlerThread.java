@@ -33,6 +33,13 @@ final class HandlerThread implements AutoCloseable {
   /** The last exception of the program's code; null if a call has succeeded since. */
   private volatile @Nullable Throwable lastError;
 
+  /**
+   * Whether a batch has failed since the last call of {@link #last}. The program may have committed
+   * it, or left half of it uncommitted. An empty batch would then set the position back, or commit
+   * that half. Only the handler's thread uses this field.
+   */
+  private boolean isBatchInDoubt;
+
   private volatile @Nullable Thread threadInHandler;
   private volatile boolean closing;
 
@@ -81,16 +88,24 @@ final class HandlerThread implements AutoCloseable {
 
   /** Passes a batch to the handler. The result completes when the handler has returned. */
   Future<Checkpoint> handle(List<ChangeEvent> events, Checkpoint through) {
-    return submit(() -> handleNow(events, through));
+    return submit(() -> {
+      isBatchInDoubt = true;
+      handleNow(events, through);
+      isBatchInDoubt = false;
+      return through;
+    });
   }
 
   /**
    * Sends an empty batch so that the program stores this position, and waits for the handler. Does
-   * nothing if the program has this or a later position, or if the replication is closing.
+   * nothing if the program has this or a later position, if the last batch has failed, or if the
+   * replication is closing.
    */
   void store(Checkpoint position) {
     if (!closing && !isHandled(position)) {
-      await(submit(() -> isHandled(position) ? position : handleNow(List.of(), position)));
+      await(
+          submit(() ->
+              isBatchInDoubt || isHandled(position) ? position : handleNow(List.of(), position)));
     }
   }
 
@@ -105,6 +120,7 @@ final class HandlerThread implements AutoCloseable {
             String text = call(lastPosition);
             handled = text == null ? null : Checkpoint.ofJson(text);
           }
+          isBatchInDoubt = false;
           return Optional.ofNullable(handled);
         }));
   }
