@@ -61,6 +61,7 @@ final class StorageSink extends TableWriter implements TimedSink {
   private final WritingThread thread;
   private final RetriedDocuments retries = new RetriedDocuments();
   private final JsonBuffer json = new JsonBuffer();
+  private volatile StorageCalls calls;
   private volatile StorageTables tables;
 
   /**
@@ -82,25 +83,13 @@ final class StorageSink extends TableWriter implements TimedSink {
     this.form = form;
     this.pipeline = pipeline;
     this.positions = positions;
-    this.tables =
-        new StorageTables(
-            new StorageCalls(storage, new Escalation()), options, pipeline, positions);
+    this.calls = new StorageCalls(storage, new Escalation());
+    this.tables = new StorageTables(calls, options, pipeline, positions);
     this.thread =
         new WritingThread(
             LogContext.singleThread("millrace-" + pipeline + "-tables"),
             storage.name(),
-            this::closedError);
-  }
-
-  private String errorCode(String suffix) {
-    return storage.codePrefix() + "-" + suffix;
-  }
-
-  private MillraceException closedError(RuntimeException cause) {
-    return Failure.transientFailure(
-        errorCode("CLOSED"),
-        "the connection to %s was closed before the work was done".formatted(storage.name()),
-        cause);
+            calls::closedError);
   }
 
   /**
@@ -109,7 +98,8 @@ final class StorageSink extends TableWriter implements TimedSink {
    */
   @Override
   public void escalateWith(Escalation escalation) {
-    tables = new StorageTables(new StorageCalls(storage, escalation), options, pipeline, positions);
+    calls = new StorageCalls(storage, escalation);
+    tables = new StorageTables(calls, options, pipeline, positions);
     if (storage instanceof RecoveringSink recovering) {
       recovering.escalateWith(escalation);
     }
@@ -149,7 +139,7 @@ final class StorageSink extends TableWriter implements TimedSink {
     // review() returns the collections whose tables are missing, and leftOut() marks their
     // snapshots as pending in the checkpoint.
     return stored.map(checkpoint ->
-        new MissingTables(storage.name(), errorCode("TABLE-GONE"))
+        new MissingTables(storage.name(), calls.errorCode("TABLE-GONE"))
             .leftOut(
                 thread.call(() ->
                     tables.catalog().review(checkpoint.copy().collections().keySet(), owners)),
@@ -249,8 +239,9 @@ final class StorageSink extends TableWriter implements TimedSink {
 
   @Override
   protected void disconnect() {
-    storage.close();
+    calls.refuseFurtherCalls();
     thread.close();
+    storage.close();
   }
 
   @Override

@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
@@ -62,6 +63,25 @@ class StorageSinkTest extends StorageContractTest {
     Sink sink = connected();
     deliverCopy(sink, copied, changes);
     return sink;
+  }
+
+  @Test
+  void aBatchEndsWithItsSinkAlthoughTheStorageIgnoresTheClose() throws InterruptedException {
+    Sink sink = started();
+    deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(1, "a")));
+    CompletableFuture<Thread> writing = new CompletableFuture<>();
+    target.beforeWrite =
+        () -> {
+          writing.complete(Thread.currentThread());
+          sink.close();
+        };
+
+    assertFailsWith(
+        Failure.Transient.class,
+        () -> deliver(sink, FIRST, source.insert(ORDERS, doc(2, "a")), source.drop(ITEMS)));
+    writing.join().join();
+
+    assertHolds(ITEMS, doc(1, "a"));
   }
 
   @Test

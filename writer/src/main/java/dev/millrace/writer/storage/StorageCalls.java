@@ -35,6 +35,7 @@ public final class StorageCalls {
   private final TableStorage storage;
   private final Escalation escalation;
   private final AtomicBoolean hasProgressed;
+  private final AtomicBoolean isClosed;
 
   /**
    * The collection whose table or documents are treated as the cause of an error that persists.
@@ -43,14 +44,16 @@ public final class StorageCalls {
   private final @Nullable Namespace collection;
 
   public StorageCalls(TableStorage storage, Escalation escalation) {
-    this(storage, escalation, new AtomicBoolean(), null);
+    this(storage, escalation, new AtomicBoolean(), new AtomicBoolean(), null);
   }
 
   private StorageCalls(
       TableStorage storage,
       Escalation escalation,
       AtomicBoolean hasProgressed,
+      AtomicBoolean isClosed,
       @Nullable Namespace collection) {
+    this.isClosed = isClosed;
     this.hasProgressed = hasProgressed;
     this.storage = storage;
     this.escalation = escalation;
@@ -59,7 +62,7 @@ public final class StorageCalls {
 
   /** Returns an instance that attributes persistent errors to this collection's table. */
   public StorageCalls of(Namespace name) {
-    return new StorageCalls(storage, escalation, hasProgressed, name);
+    return new StorageCalls(storage, escalation, hasProgressed, isClosed, name);
   }
 
   /**
@@ -78,6 +81,22 @@ public final class StorageCalls {
   /** Whether a call of the storage has succeeded since this method was last called. Thread-safe. */
   public boolean hasProgressed() {
     return hasProgressed.getAndSet(false);
+  }
+
+  /**
+   * Makes all further calls fail. A storage may ignore its own {@code close} and an interrupt, and
+   * the rest of a batch would then overwrite what the next start has written. Thread-safe.
+   */
+  public void refuseFurtherCalls() {
+    isClosed.set(true);
+  }
+
+  /** Returns the error for work that the closing of the storage has ended. */
+  public MillraceException closedError(@Nullable RuntimeException cause) {
+    return Failure.transientFailure(
+        errorCode("CLOSED"),
+        "the connection to %s was closed before the work was done".formatted(storage.name()),
+        cause);
   }
 
   public Predicate<String> existingTables() {
@@ -212,6 +231,9 @@ public final class StorageCalls {
   private <T> T call(String activity, String object, Callable<T> call) {
     Attempts attempts = escalation.attempts();
     while (true) {
+      if (isClosed.get()) {
+        throw closedError(null);
+      }
       try {
         T result = call.call();
         hasProgressed.set(true);
