@@ -133,16 +133,34 @@ final class RecordQueue {
   }
 
   /**
-   * Adds a batch without blocking. Call {@link #awaitRoom} first.
+   * Waits for room, and adds a batch. Both happen under one lock, so that a closed sink cannot add
+   * a batch after its successor has read {@link #last}.
    *
    * @param size the size of the records in bytes
    * @param through the checkpoint after the last record
+   * @param isSinkClosed whether the pipeline has closed its sink, the object that fills this queue
+   * @throws MillraceException {@code Transient} if the queue or the sink is closed, or the thread
+   *     is interrupted
    */
-  synchronized void add(List<OutgoingRecord> records, long size, Checkpoint through) {
+  synchronized void add(
+      List<OutgoingRecord> records, long size, Checkpoint through, BooleanSupplier isSinkClosed) {
+    awaitRoom(isSinkClosed);
     if (records.isEmpty()) {
       advance(through);
       return;
     }
+    try {
+      append(records, size, through);
+    } catch (RuntimeException | Error e) {
+      // The position has advanced without the records, so no heartbeat may store it. The task
+      // fails, and the next one resumes from the last stored offset.
+      close();
+      throw e;
+    }
+    onArrival.run();
+  }
+
+  private void append(List<OutgoingRecord> records, long size, Checkpoint through) {
     if (lastAttached == null) {
       // All records of a batch but the last carry the previous batch's offset. The first batch has
       // no previous one, so store the start position first.
@@ -166,7 +184,6 @@ final class RecordQueue {
     }
     batches.add(new Batch(batch, size));
     bytes += size;
-    onArrival.run();
   }
 
   /**
@@ -216,14 +233,7 @@ final class RecordQueue {
         record.headers());
   }
 
-  /**
-   * Waits until another batch may be added.
-   *
-   * @param isSinkClosed whether the pipeline has closed its sink, the object that fills this queue
-   * @throws MillraceException {@code Transient} if the queue or the sink is closed, or the thread
-   *     is interrupted
-   */
-  synchronized void awaitRoom(BooleanSupplier isSinkClosed) {
+  private void awaitRoom(BooleanSupplier isSinkClosed) {
     try {
       while (bytes > MAX_BYTES && !closed && !isSinkClosed.getAsBoolean()) {
         wait();
@@ -241,7 +251,7 @@ final class RecordQueue {
     return Failure.transientFailure("MR-NOT-RUNNING", "the task was closed", null);
   }
 
-  /** Wakes the threads in {@code awaitRoom}, so that they notice a closed sink. */
+  /** Wakes the threads in {@code add}, so that they notice a closed sink. */
   synchronized void wake() {
     notifyAll();
   }
@@ -276,7 +286,7 @@ final class RecordQueue {
     return records;
   }
 
-  /** Makes {@code awaitRoom} fail and {@code poll} return nothing. */
+  /** Makes {@code add} fail and {@code poll} return nothing. */
   synchronized void close() {
     closed = true;
     notifyAll();

@@ -119,8 +119,7 @@ final class RecordSink implements Sink {
 
     @Override
     public Delivery send(Checkpoint through) {
-      queue.awaitRoom(() -> closed);
-      queue.add(records, bytes(), through);
+      queue.add(records, bytes(), through, () -> closed);
       return () -> through;
     }
   }
