@@ -8,14 +8,19 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /** A leadership that a test gives and takes. */
-final class Elections implements Leadership {
+public final class Elections implements Leadership {
   private final BlockingQueue<Term> wins = new LinkedBlockingQueue<>();
 
   /** This instance leads from now on, until {@link Term#lose}. */
-  Term win() {
+  public Term win() {
     Term term = new Term();
     wins.add(term);
     return term;
+  }
+
+  /** Lets a further supervisor find this leadership. */
+  public void stillLeads(Term term) {
+    wins.add(term);
   }
 
   @Override
@@ -31,14 +36,14 @@ final class Elections implements Leadership {
   @Override
   public void close() {}
 
-  static final class Term implements Lead {
+  public static final class Term implements Lead {
     private final List<Runnable> actions = new ArrayList<>();
     private boolean lost;
 
     /** Asked for each parcel, before it is sent. */
     volatile Runnable beforeConfirm = () -> {};
 
-    void lose() {
+    public void lose() {
       List<Runnable> told;
       synchronized (this) {
         lost = true;

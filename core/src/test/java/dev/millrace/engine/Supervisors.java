@@ -3,6 +3,7 @@ package dev.millrace.engine;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.engine.internal.pipeline.IdleTimes;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.ha.Leadership;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.testing.Hooks;
 import dev.millrace.testing.Patience;
@@ -35,7 +36,12 @@ public final class Supervisors {
 
   /** Returns a supervisor whose watchdog has this clock. */
   public static Supervisor withClock(PipelinePlan plan, LongSupplier nanoClock) {
+    return withClock(plan, new SoloLeadership(), nanoClock);
+  }
+
+  public static Supervisor withClock(
+      PipelinePlan plan, Leadership leadership, LongSupplier nanoClock) {
     return new Supervisor(
-        plan, new SoloLeadership(), new Owner("test", ""), new PipelineMetrics(), nanoClock);
+        plan, leadership, new Owner("test", ""), new PipelineMetrics(), nanoClock);
   }
 }

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.DynamicTest.dynamicTest;
 
 import dev.millrace.lab.Lab;
-import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Repeats;
 import dev.millrace.testing.faults.FaultScenario.Purpose;
 import java.util.ArrayList;
@@ -19,7 +18,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
@@ -34,28 +32,15 @@ import org.junit.jupiter.api.TestFactory;
  * {@code -Dfaults.cover} keeps a small part of them that still reaches every request. Most of a run
  * is waiting, so {@code -Dfaults.parallel} of them run at the same time.
  */
-@NeedsServers
-public abstract class FaultContractTest {
+public abstract class FaultContractTest extends HeldBatchContractTest {
   private static final int RUNS =
       Integer.getInteger("faults.runs", Repeats.of(4, 6, Integer.MAX_VALUE));
-  private static final long SEED = Long.getLong("faults.seed", 1);
-  private static final Pattern ONLY = Pattern.compile(System.getProperty("faults.only", ""));
-  private static final int PARALLEL =
-      Integer.getInteger(
-          "faults.parallel", Repeats.of(1, 4 * Runtime.getRuntime().availableProcessors()));
 
   private record Run(Purpose purpose, int index, String request, Fault fault) {
     String name() {
       return "%s, %s at request %d, %s".formatted(purpose, fault, index, request);
     }
   }
-
-  /**
-   * Prepares an empty target.
-   *
-   * @param name of the pipeline and of the source's database; no other run in this JVM has it
-   */
-  protected abstract FaultyTarget newTarget(String name, FaultTrigger trigger) throws Exception;
 
   /** The errors that the server's documentation describes as passing, and one that is unknown. */
   protected abstract List<String> passingErrors();

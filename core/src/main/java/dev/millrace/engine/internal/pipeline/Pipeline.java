@@ -42,6 +42,13 @@ public final class Pipeline implements AutoCloseable {
 
   private volatile boolean closing;
 
+  /**
+   * Whether the delivering thread has ended, and the target has confirmed each batch that it sent.
+   * Only then may another thread use the sink. The end of that thread alone does not show this,
+   * because the sink can continue a batch on a thread of its own.
+   */
+  private volatile boolean isSinkIdle;
+
   private Pipeline(
       PipelinePlan plan, PipelineParts parts, StopRecord stopRecord, ActivityClock clock) {
     this.stopRecord = stopRecord;
@@ -133,6 +140,7 @@ public final class Pipeline implements AutoCloseable {
           case IDLE -> stage.awaitWork();
           case DONE -> {
             if (stage == parts.deliverer()) {
+              isSinkIdle = true;
               ended.complete(Optional.empty());
             }
             return;
@@ -188,8 +196,8 @@ public final class Pipeline implements AutoCloseable {
               name)
           .log(Pipeline.class);
     }
-    if (orderly && saved) {
-      // The checkpoint store may be elsewhere, so the target may still not answer.
+    if (orderly && saved && isSinkIdle) {
+      // The target may have stopped answering since the last batch.
       join(Thread.startVirtualThread(this::release), deadline);
     }
     close();

@@ -54,7 +54,7 @@ class CommitCostTest extends LakeFixture implements HttpFaults.Protocol {
       requests.add(it.getMethod() + " " + it.getRequestURI());
       return Fate.SERVED;
     });
-    proxy = new HttpFaults(URI.create(s3.endpoint()), new FaultTrigger("", 0, null), this);
+    proxy = new HttpFaults(URI.create(s3.endpoint()), FaultTrigger.never(), this);
     Map<String, String> properties = new HashMap<>(s3.icebergProperties());
     properties.putAll(Map.of("type", "rest", "uri", rest.uri(), "s3.endpoint", proxy.url()));
     lake =

@@ -13,15 +13,13 @@ import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.faults.FaultContractTest;
 import dev.millrace.testing.faults.FaultTrigger;
 import dev.millrace.testing.faults.FaultyTarget;
+import dev.millrace.testing.faults.LoggedEvents;
 import dev.millrace.testing.faults.SocketFaults;
 import java.io.IOException;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 
 @GuardsData
 class JetStreamFaultsTest extends FaultContractTest {
@@ -71,7 +69,7 @@ class JetStreamFaultsTest extends FaultContractTest {
           assertThat(events)
               .filteredOn(it -> it.containsKey("documentKey"))
               .doesNotHaveDuplicates();
-          return replay(events).getOrDefault(collection.collection(), Map.of()).values();
+          return LoggedEvents.documents(events, collection);
         }
       }
 
@@ -80,26 +78,5 @@ class JetStreamFaultsTest extends FaultContractTest {
         proxy.close();
       }
     };
-  }
-
-  /** The documents that a consumer has after these events, by collection and key. */
-  private static Map<String, Map<BsonValue, BsonDocument>> replay(List<BsonDocument> events) {
-    Map<String, Map<BsonValue, BsonDocument>> collections = new HashMap<>();
-    for (BsonDocument event : events) {
-      String name = event.getDocument("ns").getString("coll").getValue();
-      Map<BsonValue, BsonDocument> documents =
-          collections.computeIfAbsent(name, any -> new HashMap<>());
-      switch (event.getString("operationType").getValue()) {
-        case "read", "insert", "update", "replace" ->
-            documents.put(event.get("documentKey"), event.getDocument("fullDocument"));
-        case "delete" -> documents.remove(event.get("documentKey"));
-        case "drop", "reset" -> documents.clear();
-        case "rename" ->
-            collections.put(
-                event.getDocument("to").getString("coll").getValue(), collections.remove(name));
-        default -> {}
-      }
-    }
-    return collections;
   }
 }

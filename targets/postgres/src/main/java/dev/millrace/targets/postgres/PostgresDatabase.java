@@ -3,6 +3,7 @@ package dev.millrace.targets.postgres;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
 import dev.millrace.model.RawValue;
+import dev.millrace.sink.internal.TransactionLock;
 import dev.millrace.sql.database.EarlyWrites;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.ReadAhead;
@@ -75,6 +76,7 @@ final class PostgresDatabase implements SideDatabase {
   /** Limits the tables of one transaction, so that the server's lock table does not fill up. */
   private final LockBudget locks;
 
+  private final TransactionLock transactions = new TransactionLock();
   private final SideConnections sides;
   private final Readers readers;
   private final ReadAhead readAhead;
@@ -255,12 +257,25 @@ final class PostgresDatabase implements SideDatabase {
     return transaction(doing, () -> runAndCommit(doing, work));
   }
 
+  private <T> T transaction(String doing, Supplier<T> body) {
+    return transactions.run(() -> {
+      try {
+        return onLiveSession(doing, body);
+      } catch (Error e) {
+        // The driver may be in the middle of a message, so a rollback is not reliable. The next
+        // transaction would continue this one.
+        session.abort();
+        throw e;
+      }
+    });
+  }
+
   /**
    * Runs a transaction, and first reconnects if the session has ended while it was idle. The new
    * session may be on another server, as after a failover. That is safe, because each batch checks
    * that this instance is still the leader, and that the previous batch is stored.
    */
-  private <T> T transaction(String doing, Supplier<T> body) {
+  private <T> T onLiveSession(String doing, Supplier<T> body) {
     try {
       PostgresSession next =
           System.nanoTime() - usedAtNanos < TEST_AFTER_IDLE.toNanos() ? session : session.revived();
@@ -303,7 +318,10 @@ final class PostgresDatabase implements SideDatabase {
   public void afterBatch(boolean isSnapshotPending) {
     sides.trim(isSnapshotPending);
     if (sides.takeLostSession()) {
-      endStalledSessions();
+      transactions.run(() -> {
+        endStalledSessions();
+        return true;
+      });
     }
   }
 

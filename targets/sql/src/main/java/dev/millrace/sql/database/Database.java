@@ -10,9 +10,10 @@ import org.jspecify.annotations.Nullable;
  * One connection to a SQL database, which runs work in transactions. A transaction is durable when
  * {@link #write} returns.
  *
- * <p>Only one thread calls {@link #prepare}, {@link #write} and {@link #read}. Any thread may call
- * {@link #close}, which aborts the running work without a commit. That work and all later calls
- * fail with a {@code Failure.Transient}.
+ * <p>Only its own work can commit a transaction. So {@link #prepare}, {@link #write} and {@link
+ * #read} wait for the transaction of another thread, and fail inside their own thread's. Any thread
+ * may call {@link #close}, which aborts the running work without a commit. That work and all later
+ * calls fail with a {@code Failure.Transient}.
  *
  * <p>An implementation may borrow the connection of another {@code Database}, as SQLite's
  * checkpoint store borrows the sink's. Then only closing the lender aborts the running work.

@@ -24,8 +24,10 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -43,6 +45,12 @@ class SqliteFaultsTest extends FaultContractTest {
   @Override
   protected List<Fault> otherFaults() {
     return List.of(new Fault.AnswerReplaced("IOERR_FSYNC"));
+  }
+
+  /** A file always counts as making progress, so the watchdog ends no wait for it. */
+  @Override
+  protected Set<Ending> endings() {
+    return EnumSet.complementOf(EnumSet.of(Ending.WATCHDOG));
   }
 
   @Override

@@ -24,6 +24,7 @@ import dev.millrace.settings.Secret;
 import dev.millrace.sink.internal.Escalation;
 import dev.millrace.sink.internal.Escalation.Attempts;
 import dev.millrace.sink.internal.Escalation.Cure;
+import dev.millrace.sink.internal.TransactionLock;
 import dev.millrace.source.mongo.Members;
 import dev.millrace.source.mongo.internal.connection.ConnectionStrings;
 import dev.millrace.source.mongo.internal.connection.HandshakeFailures;
@@ -86,6 +87,7 @@ public final class TargetClient implements AutoCloseable {
 
   private final MongoClient client;
   private final ClientSession session;
+  private final TransactionLock transactions = new TransactionLock();
   private final String name;
   private final Secret uri;
   private final AtomicBoolean progressed = new AtomicBoolean();
@@ -206,7 +208,7 @@ public final class TargetClient implements AutoCloseable {
    * @param activity the words before the target's name in an error message, such as "writing to"
    */
   public <T> T inTransaction(String activity, Function<ClientSession, T> work) {
-    return translatingErrors(activity, () -> runWithRetries(work));
+    return transactions.run(() -> translatingErrors(activity, () -> runWithRetries(work)));
   }
 
   private <T> T runWithRetries(Function<ClientSession, T> work) {
