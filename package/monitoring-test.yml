@@ -18,7 +18,7 @@ tests:
         exp_alerts:
           - exp_labels: {severity: critical, job: a, pipeline: shop, state: stopped}
             exp_annotations:
-              summary: "Pipeline shop stopped and needs a person"
+              summary: "Pipeline shop has failed and needs a person"
               action: "Run `millrace status FILE`: it shows the error and what to do. Then run `millrace restart shop -f FILE`."
       - eval_time: 13m
         alertname: MillraceNotRunning

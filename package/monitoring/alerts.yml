@@ -7,7 +7,7 @@ groups:
         expr: millrace_state{state="stopped"} == 1
         labels: {severity: critical}
         annotations:
-          summary: "Pipeline {{ $labels.pipeline }} stopped and needs a person"
+          summary: "Pipeline {{ $labels.pipeline }} has failed and needs a person"
           action: "Run `millrace status FILE`: it shows the error and what to do. Then run `millrace restart {{ $labels.pipeline }} -f FILE`."
       - alert: MillraceNotRunning
         # The second line finds it even if another instance runs a pipeline of the same name.

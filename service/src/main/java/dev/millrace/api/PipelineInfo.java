@@ -41,6 +41,16 @@ public record PipelineInfo(
     Optional<HealthInfo> health,
     Optional<Stop> stop,
     Optional<Time> time) {
+  /** The state in words for people. The values of {@code state} are fixed by the API. */
+  public String stateLabel() {
+    return stop.isPresent() ? "stopped on request" : labelOf(state);
+  }
+
+  /** As {@link #stateLabel}, for a pipeline that is not stopped on request. */
+  public static String labelOf(String state) {
+    return state.equals("stopped") ? "failed" : state;
+  }
+
   /** A stop on request. */
   public record Stop(String since, boolean stored) {}
 

@@ -3,14 +3,14 @@ import { get, Poll } from "./page/api.js";
 import { showCluster } from "./page/cluster.js";
 import { $, make, setChildren, setMessage, setText, setTone } from "./page/dom.js";
 import { ago, clock, count, counted } from "./page/format.js";
-import { verdictOf, VERDICTS } from "./page/health.js";
+import { stateOf, verdictOf, VERDICTS } from "./page/health.js";
 import { Pipeline } from "./page/pipeline.js";
 
 /** More pipelines than this begin as a list, one line each. */
 const MOST_OPEN = 2;
 
-const STATES = ["stopped", "retrying", "starting", "waiting", "running", "ended"];
-const urgency = p => VERDICTS.indexOf(verdictOf(p)) * STATES.length + STATES.indexOf(p.state);
+const STATES = ["failed", "retrying", "starting", "waiting", "running", "stopped on request", "ended"];
+const urgency = p => VERDICTS.indexOf(verdictOf(p)) * STATES.length + STATES.indexOf(stateOf(p));
 
 /** By name, in the order of the page. */
 let pipelines = new Map();
@@ -32,7 +32,7 @@ const showPipelines = all => {
   $("#pipelines").classList.toggle("many", isList);
   setChildren($("#pipelines"), [...pipelines.values()].map(one => one.node));
   for (const p of all) pipelines.get(p.name).update(p);
-  const states = STATES.map(state => [all.filter(p => p.state === state).length, state]).filter(([n]) => n);
+  const states = STATES.map(state => [all.filter(p => stateOf(p) === state).length, state]).filter(([n]) => n);
   $("#overview").hidden = !isList;
   setText($("#overview p"), `${counted(all.length, "pipeline")}: ${states.map(([n, state]) => count(n) + " " + state).join(", ")}`);
   filter();

@@ -31,7 +31,7 @@ abstract class PageLayoutCases extends PageFixture {
     String names =
         "[...document.querySelectorAll('.pipeline:not([hidden]) h2 .name')].map(it => it.innerText)";
     browser.open(listener.url());
-    sees("30 pipelines: 1 stopped, 29 running");
+    sees("30 pipelines: 1 failed, 29 running");
     sees("MR-TEST: " + EVIL);
     assertThat(browser.texts(names)).hasSize(30).startsWith("tenant_20", "shop");
     assertThat(browser.texts("performance.getEntriesByType('resource').map(it => it.name)"))

@@ -63,7 +63,7 @@ public final class Messages {
 
   public static final MessageTemplate STOPPED_CANNOT_REPAIR =
       declare(
-          "pipeline %s is stopped, so it cannot repair rows: %s shows why; without --repair, this command only compares",
+          "pipeline %s has failed, so it cannot repair rows: %s shows why; without --repair, this command only compares",
           PIPELINE, advised("status"));
 
   public static final MessageTemplate COLLECTION_LOST_POSITION =

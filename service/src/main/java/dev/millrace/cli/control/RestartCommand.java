@@ -11,12 +11,12 @@ import picocli.CommandLine.Command;
 @Command(
     name = "restart",
     description = {
-      "Starts a stopped pipeline again, or restarts a running one.",
+      "Starts a failed or stopped pipeline again, or restarts a running one.",
       "Other pipelines continue. The pipeline uses the configuration file as it is now. If it is `retrying`, it tries again at once. A stop by `millrace stop` ends."
     },
     exitCodeList = {
       ExitCode.HELP_OK,
-      "1:the pipeline stopped again, or the instance refused",
+      "1:the pipeline failed again, or the instance refused",
       ExitCode.HELP_REQUEST_USAGE,
       ExitCode.HELP_NO_INSTANCE
     },

@@ -14,12 +14,12 @@ import picocli.CommandLine.Option;
 @Command(
     name = "start",
     description = {
-      "Starts a pipeline after `millrace stop`, or after an error has stopped it.",
+      "Starts a pipeline after `millrace stop`, or after it has failed.",
       "The pipeline uses the configuration file as it is now, and resumes where it stopped. Without --overwrite, a running pipeline just continues."
     },
     exitCodeList = {
       ExitCode.HELP_OK,
-      "1:the pipeline stopped again, or the instance or one of its followers refused",
+      "1:the pipeline failed again, or the instance or one of its followers refused",
       ExitCode.HELP_REQUEST_USAGE,
       ExitCode.HELP_NO_INSTANCE
     },

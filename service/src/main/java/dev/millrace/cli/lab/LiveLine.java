@@ -1,5 +1,6 @@
 package dev.millrace.cli.lab;
 
+import dev.millrace.api.PipelineInfo;
 import dev.millrace.demo.Demo;
 import dev.millrace.demo.WatchedPipeline;
 import dev.millrace.demo.WatchedPipeline.PipelineStatus;
@@ -46,7 +47,7 @@ final class LiveLine implements Demo.StatusLine {
   private ProgressRow row(PipelineStatus status, long operations, int kills) {
     int percent = Wording.percent(status.copied(), status.estimated());
     return new ProgressRow(
-        status.state(),
+        PipelineInfo.labelOf(status.state()),
         List.of(
             status.snapshotDone() ? "" : "snapshot " + percent + "%",
             "written " + Wording.number(operations),
@@ -60,7 +61,7 @@ final class LiveLine implements Demo.StatusLine {
   private String text(PipelineStatus status, long operations, int kills) {
     return "%s  written %,d  snapshot %s  delivered %,d  %,.0f/s  lag %d s%s  page %s"
         .formatted(
-            status.state(),
+            PipelineInfo.labelOf(status.state()),
             operations,
             status.snapshotDone()
                 ? Wording.number(status.copied())

@@ -22,7 +22,7 @@ record Overview(Console console) {
       rows.add(
           List.of(
               pipeline.name(),
-              pipeline.state(),
+              pipeline.stateLabel(),
               Long.toString(pipeline.events()),
               pipeline.lagSeconds().map(it -> it + " s").orElse("-"),
               pipeline

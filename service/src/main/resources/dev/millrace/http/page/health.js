@@ -9,6 +9,9 @@ export const VERDICTS = [
 /** Undefined on a follower, which cannot tell. */
 export const verdictOf = p => VERDICTS.find(it => it.name === p.health?.verdict);
 
+/** The API calls a failed pipeline "stopped", and one that is stopped on request "ended". */
+export const stateOf = p => p.stop ? "stopped on request" : p.state === "stopped" ? "failed" : p.state;
+
 const ACTIVITIES = {
   reading: "reading from MongoDB", looking_up: "looking up documents", converting: "converting", writing: "waiting for the target", idle: "idle" };
 

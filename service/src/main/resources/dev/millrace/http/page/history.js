@@ -3,7 +3,7 @@ import { get, pipelinePath, Poll } from "./api.js";
 import { $, fill, lines, setText } from "./dom.js";
 import { ago, count, duration } from "./format.js";
 
-const KINDS = { retry: ["error", "warn"], stop: ["stopped", "bad"], restart: ["restart"], failover: ["failover"] };
+const KINDS = { retry: ["error", "warn"], stop: ["failed", "bad"], restart: ["restart"], failover: ["failover"] };
 
 const cells = ({ kind, code, message, first, last, count: times, resumed }) => [
   lines([first], [times > 1 && "to " + last, "quiet"]),

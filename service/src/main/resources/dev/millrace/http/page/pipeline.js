@@ -6,7 +6,7 @@ import { Charts } from "./charts.js";
 import { Collections } from "./collections.js";
 import { $, fromTemplate, make, setMessage, setText, setTone } from "./dom.js";
 import { age, bytes, count, counted, duration, orDash, rate, secondsAgo } from "./format.js";
-import { timeText, verdictOf } from "./health.js";
+import { stateOf, timeText, verdictOf } from "./health.js";
 import { History } from "./history.js";
 import { DeadLetters } from "./letters.js";
 import { Notices } from "./notices.js";
@@ -135,7 +135,7 @@ export class Pipeline {
     show(".route", `${p.source} → ${p.sink}`, "quiet");
     const snapshot = this.snapshot = snapshotOf(p, this.#rates);
     show(".verdict", verdictOf(p)?.label ?? "", toneOf(p));
-    show(".state", snapshot?.title ?? p.state, "quiet");
+    show(".state", snapshot?.title ?? stateOf(p), "quiet");
     show(".since", snapshot ? "" : "for " + age(p.since), "quiet");
     show(".rate", orDash(speed, rate) + (snapshot?.speed ? " rows/s" : " changes/s"), speed ? "" : "quiet");
     // During a snapshot, the lag is only its duration. It matters again if the snapshot or the stream stands still.

@@ -42,11 +42,11 @@ class VerifyRepairTest extends VerifyFixture {
   }
 
   @Test
-  void repairRefusesAStoppedPipelineBeforeItCompares() throws Exception {
+  void repairRefusesAFailedPipelineBeforeItCompares() throws Exception {
     configure("{type: sqlite, file: %s}".formatted(folder.resolve("missing/rows.db")));
     try (RunningProgram running = start()) {
       running.supervisors().getFirst().end().join();
-      assertThat(verify("--repair").err()).startsWith("MR-NOT-RUNNING: pipeline rows is stopped");
+      assertThat(verify("--repair").err()).startsWith("MR-NOT-RUNNING: pipeline rows has failed");
     }
   }
 

@@ -119,7 +119,7 @@ public final class CrateCodes implements CodeSection {
             "MR-CRATE-PRIVILEGE",
             Reaction.STOPS_AT_FIRST_START,
             "The user lacks a privilege.",
-            "Run `GRANT DQL, DML, DDL ON SCHEMA … TO …`. If the pipeline is stopped, run"
+            "Run `GRANT DQL, DML, DDL ON SCHEMA … TO …`. If the pipeline has failed, run"
                 + " `millrace restart`."),
         new Code(
             "MR-CRATE-SCHEMA",

@@ -114,7 +114,7 @@ public final class MongoTargetCodes implements CodeSection {
             "MR-MONGODB-PRIVILEGE",
             Reaction.STOPS_AT_FIRST_START,
             "The user may not write to the target's database `millrace`.",
-            "Grant `readWrite` on the target databases and on `millrace`. If the pipeline is stopped,"
+            "Grant `readWrite` on the target databases and on `millrace`. If the pipeline has failed,"
                 + " run `millrace restart`."),
         new Code(
             "MR-MONGODB-CREDENTIALS",
@@ -170,7 +170,7 @@ public final class MongoTargetCodes implements CodeSection {
             "MR-MONGODB-REFUSED",
             Reaction.RETRIES,
             "The target returned an error; the message has it. Millrace retries an unknown error. It stops if the target refuses a command or an option that it requires.",
-            "Correct that cause. If the pipeline has stopped, run `millrace restart`."),
+            "Correct that cause. If the pipeline has failed, run `millrace restart`."),
         new Code(
             "MR-MONGODB-RELAXED",
             Reaction.CONTINUES,

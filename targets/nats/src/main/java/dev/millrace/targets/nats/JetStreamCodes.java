@@ -83,7 +83,7 @@ public final class JetStreamCodes implements CodeSection {
             Reaction.STOPS_AT_FIRST_START,
             "JetStream is not enabled for this account, or it runs in another domain.",
             "For a leaf node, set `sink.domain` or `NATS_JS_DOMAIN`. Otherwise start the server with `nats-server --jetstream`, or enable JetStream for "
-                + "the account. If the pipeline is stopped, run `millrace restart`."),
+                + "the account. If the pipeline has failed, run `millrace restart`."),
         new Code(
             "MR-NATS-SUBJECTS",
             Reaction.STOPS,
