@@ -67,7 +67,7 @@ final class RealTime {
           "cli.run.RunningProgram",
           "cli.status.StoredStatus",
           "cli.verify.BackgroundVerifications",
-          "engine.internal.pipeline.StopRequests",
+          "engine.internal.pipeline.SupervisorRequests",
           "engine.internal.pipeline.SupervisorStatus",
           "targets.mongodb.cutover.CutoverRecord",
           "targets.mongodb.cutover.MongoCutover",

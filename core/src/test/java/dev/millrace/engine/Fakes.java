@@ -1,6 +1,8 @@
 package dev.millrace.engine;
 
 import dev.millrace.checkpoint.CheckpointStore;
+import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.model.Batch;
 import dev.millrace.model.Change;
 import dev.millrace.model.Checkpoint;
@@ -263,12 +265,13 @@ public final class Fakes {
     public volatile Consumer<Checkpoint> beforeSave = c -> {};
     public final AtomicLong term = new AtomicLong();
     volatile boolean released;
+    private volatile Optional<Owner> termOwner = Optional.empty();
     public volatile @Nullable BsonTimestamp ownWrite;
     public volatile boolean costly;
     public volatile boolean writtenBySink;
 
     public CheckpointStore open() {
-      return new CheckpointStore() {
+      return new StoredStop.Keeper() {
         @Override
         public boolean hasCostlySaves() {
           return costly;
@@ -281,6 +284,8 @@ public final class Fakes {
 
         @Override
         public Begun begin(Owner owner) {
+          StoredStop.refuseStart(termOwner, owner);
+          termOwner = Optional.of(owner);
           return new Begun(new Term(term.incrementAndGet()), newest());
         }
 
@@ -300,12 +305,13 @@ public final class Fakes {
 
         @Override
         public Optional<Stored> read() {
-          return Optional.of(new Stored(new Term(term.get()), newest(), Optional.empty()));
+          return Optional.of(new Stored(new Term(term.get()), newest(), termOwner));
         }
 
         @Override
         public void release(Term mine) {
           released = true;
+          termOwner = Optional.empty();
         }
 
         @Override

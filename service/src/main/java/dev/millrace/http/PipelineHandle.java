@@ -180,7 +180,7 @@ public interface PipelineHandle {
 
       @Override
       public Optional<RequestedStop> requestedStop() {
-        return supervisor.requestedStop().filter(any -> state() instanceof PipelineState.Ended);
+        return supervisor.stopInForce();
       }
 
       @Override

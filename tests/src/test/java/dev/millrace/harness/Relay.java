@@ -321,7 +321,7 @@ public final class Relay implements AutoCloseable {
         () ->
             pipelines().stream()
                 .filter(it -> it.path("state").asString("").equals("stopped"))
-                .allMatch(it -> said().contains(it.path("name").asString() + ": stopped: ")));
+                .allMatch(it -> said().contains(it.path("name").asString() + ": failed: ")));
   }
 
   /** Waits until the first pipeline stopped, and returns what it says. */
@@ -382,7 +382,7 @@ public final class Relay implements AutoCloseable {
           .pollInSameThread()
           .ignoreExceptions()
           .failFast(
-              "ended or stopped", () -> alive && (!isAlive() || said().contains(": stopped: ")))
+              "ended or stopped", () -> alive && (!isAlive() || said().contains(": failed: ")))
           .until(condition);
     } catch (RuntimeException e) {
       throw new AssertionError(

@@ -116,8 +116,8 @@ class RelayKillTest extends RelayFixture {
     Relay second = relay("second", pipelines);
     second.run();
     first.awaitState("stopped");
-    assertThat(first.said()).contains("pipeline stream: stopped: MR-FENCED: ");
-    assertThat(first.said()).contains("pipeline table: stopped: MR-FENCED: ");
+    assertThat(first.said()).contains("pipeline stream: failed: MR-FENCED: ");
+    assertThat(first.said()).contains("pipeline table: failed: MR-FENCED: ");
     long restarts = first.restarts();
     second.awaitEvents(3 * EVENTS);
     workload.stop();

@@ -133,17 +133,10 @@ final class HeldBatchScenario implements AutoCloseable {
     checkHealth();
     switch (ending) {
       case STOP -> {
-        supervisor.requestStop();
-        supervisor.close();
-        Supervisor resting = supervisor.successor(plan);
-        elections.stillLeads(leadership);
-        resting.start();
-        trigger.disarm();
-        RequestedStop stop = resting.storeStop();
-        assertThat(stop.storeError()).isEmpty();
-        resting.close();
-        resting.requestStart();
-        startAgain(resting.successor(plan));
+        CompletableFuture<RequestedStop> stop = supervisor.stop();
+        releaseAfterRun();
+        assertThat(stop.join().storeError()).isEmpty();
+        supervisor.resume();
       }
       case EXIT -> {
         closeWhileHeld();

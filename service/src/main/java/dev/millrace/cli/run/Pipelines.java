@@ -9,11 +9,13 @@ import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.ClusterView;
 import dev.millrace.ha.Leadership;
 import dev.millrace.http.PipelineHandle;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.memory.MemoryBudget;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.wiring.Wiring;
 import java.time.Duration;
@@ -58,11 +60,19 @@ final class Pipelines implements Reloader.PipelineControl {
   private final Map<String, WiredPipeline> wired = new ConcurrentHashMap<>();
   private final Map<String, ScanLimiter> limiters = new ConcurrentHashMap<>();
 
-  /** Completes, and is replaced, when a reload begins or finishes changing the pipelines. */
+  /** Completes, and is replaced, when a reload or a stop on request begins or ends. */
   private CompletableFuture<Void> change = new CompletableFuture<>();
 
   private boolean changing;
   private boolean closed;
+
+  private enum Start {
+    /** A stop on request stays in force. */
+    AS_BEFORE,
+    ON_REQUEST,
+    /** On request, with {@code --overwrite}. */
+    OVERWRITING
+  }
 
   /**
    * @param whenChanged receives all configurations after pipelines were added, removed or
@@ -95,8 +105,7 @@ final class Pipelines implements Reloader.PipelineControl {
   public Set<String> stop(Collection<String> names) {
     synchronized (this) {
       changing = true;
-      change.complete(null);
-      change = new CompletableFuture<>();
+      announceChange();
     }
     List<Supervisor> selected =
         supervisors.stream().filter(one -> names.contains(one.name())).toList();
@@ -134,26 +143,22 @@ final class Pipelines implements Reloader.PipelineControl {
     WiredPipeline running =
         wired(name)
             .orElseThrow(() -> Failure.fatal("MR-PIPELINE", "there is no pipeline named " + name));
-    running.supervisor().requestStop();
-    try {
-      stop(List.of(name));
-      // The successor stays at rest, and watches the oplog.
-      start(running.inUse(), running.wiring());
-    } finally {
-      changed();
-    }
-    Supervisor resting = find(name).orElseThrow();
-    return ReloadAnswers.stopped(name, resting.storeStop(), resting.metrics().historyLeftSeconds());
+    RequestedStop stop = running.stopOnRequest();
+    return ReloadAnswers.stopped(name, stop, running.supervisor().metrics().historyLeftSeconds());
   }
 
   @Override
   public boolean isStoppedOnRequest(String name) {
-    return find(name).flatMap(Supervisor::requestedStop).isPresent();
+    return find(name).flatMap(Supervisor::stopInForce).isPresent();
   }
 
   @Override
   public Optional<String> storeStop(String name) {
-    return find(name).orElseThrow().storeStop().storeError();
+    try {
+      return wired(name).orElseThrow().stopOnRequest().storeError();
+    } catch (MillraceException e) {
+      return Optional.of(e.failure().code() + ": " + e.failure().message());
+    }
   }
 
   @Override
@@ -163,18 +168,17 @@ final class Pipelines implements Reloader.PipelineControl {
 
   @Override
   public CompletableFuture<PipelineState> start(PipelineConfig config, Wiring wiring) {
-    return start(config, wiring, false);
+    return start(config, wiring, Start.AS_BEFORE);
   }
 
   @Override
   public CompletableFuture<PipelineState> startOnRequest(
       PipelineConfig config, Wiring wiring, boolean overwrites) {
-    find(config.name()).ifPresent(Supervisor::requestStart);
-    return start(config, wiring, overwrites);
+    return start(config, wiring, overwrites ? Start.OVERWRITING : Start.ON_REQUEST);
   }
 
   private synchronized CompletableFuture<PipelineState> start(
-      PipelineConfig config, Wiring wiring, boolean overwrites) {
+      PipelineConfig config, Wiring wiring, Start start) {
     if (closed) {
       throw Failure.transientFailure("MR-NOT-RUNNING", "Millrace is stopping", null);
     }
@@ -190,7 +194,7 @@ final class Pipelines implements Reloader.PipelineControl {
             wiring,
             limiter(config),
             share,
-            overwrites,
+            start == Start.OVERWRITING,
             plan ->
                 before
                     .map(one -> one.successor(plan))
@@ -199,7 +203,10 @@ final class Pipelines implements Reloader.PipelineControl {
     wired.put(name, pipeline);
     Supervisor next = pipeline.supervisor();
     if (acceptsStops) {
-      next.acceptStops(this::publishConfigs);
+      next.acceptStops(this::stopChanged);
+    }
+    if (start != Start.AS_BEFORE) {
+      next.resume();
     }
     PipelineHandle handle = pipeline.handle();
     if (before.isPresent()) {
@@ -288,10 +295,19 @@ final class Pipelines implements Reloader.PipelineControl {
   @Override
   public synchronized void changed() {
     changing = false;
-    change.complete(null);
-    change = new CompletableFuture<>();
+    announceChange();
     HeapSize.warnIfTooSmall(configs());
     publishConfigs();
+  }
+
+  private synchronized void stopChanged() {
+    announceChange();
+    publishConfigs();
+  }
+
+  private void announceChange() {
+    change.complete(null);
+    change = new CompletableFuture<>();
   }
 
   private synchronized void publishConfigs() {
@@ -345,7 +361,7 @@ final class Pipelines implements Reloader.PipelineControl {
    * changes them.
    */
   synchronized CompletableFuture<?> nextEndOrReload() {
-    if (changing || !configs().stream().allMatch(WiredPipeline::canEnd)) {
+    if (!mayExit()) {
       return change;
     }
     CompletableFuture<?>[] ends =
@@ -353,15 +369,21 @@ final class Pipelines implements Reloader.PipelineControl {
     return CompletableFuture.anyOf(change, CompletableFuture.allOf(ends));
   }
 
-  /**
-   * Whether the process may exit: no reload is in progress, all pipelines have ended, and each only
-   * takes a snapshot or writes to stdout.
-   */
+  /** Whether all pipelines have ended, and the process may exit. */
   synchronized boolean isOver() {
-    return !changing
+    return mayExit()
         && !supervisors.isEmpty()
-        && configs().stream().allMatch(WiredPipeline::canEnd)
         && supervisors.stream().allMatch(one -> one.end().isDone());
+  }
+
+  /**
+   * Whether each pipeline only takes a snapshot or writes to stdout, and none waits for a start or
+   * a reload.
+   */
+  private boolean mayExit() {
+    return !changing
+        && configs().stream().allMatch(WiredPipeline::canEnd)
+        && supervisors.stream().allMatch(one -> one.stopInForce().isEmpty());
   }
 
   /** Stops all pipelines and prevents new starts. */

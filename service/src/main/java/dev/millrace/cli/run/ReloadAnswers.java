@@ -4,6 +4,7 @@ import dev.millrace.engine.PipelineState;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.progress.Wording;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,7 +29,7 @@ final class ReloadAnswers {
             ? "Millrace cannot tell how long MongoDB's oplog keeps the resume position. If it is lost"
             : "MongoDB's oplog keeps the resume position for about %s. After that"
                 .formatted(Wording.time(historyLeftSeconds));
-    return "pipeline %s is stopped: it writes nothing more, and has no connection to its target%s. %s. %s, the pipeline needs a new snapshot"
+    return "pipeline %s is stopped on request: it writes nothing more, and has no connection to its target%s. %s. %s, the pipeline needs a new snapshot"
         .formatted(
             pipeline,
             stop.hasOpenBatch()
@@ -36,6 +37,13 @@ final class ReloadAnswers {
                 : "",
             lasts,
             oplog);
+  }
+
+  static MillraceException stillStopping(String pipeline) {
+    return Failure.transientFailure(
+        "MR-NOT-RUNNING",
+        "pipeline %s is still stopping: run the command again in a few seconds".formatted(pipeline),
+        null);
   }
 
   static String started(String pipeline, PipelineState state, boolean overwrites) {
@@ -55,9 +63,11 @@ final class ReloadAnswers {
   }
 
   static String stateSuffix(PipelineState state) {
-    return state instanceof PipelineState.Running || state.detail().isEmpty()
-        ? ""
-        : " and is %s (%s)".formatted(state.name(), state.detail());
+    if (state instanceof PipelineState.Running || state.detail().isEmpty()) {
+      return "";
+    }
+    String verb = state instanceof PipelineState.Stopped ? "has failed" : "is " + state.name();
+    return " and %s (%s)".formatted(verb, state.detail());
   }
 
   /** Names the effect of discarding these results of {@code collections add} and {@code remove}. */

@@ -1,6 +1,7 @@
 package dev.millrace.cli.run;
 
 import static dev.millrace.cli.run.ReloadAnswers.stateSuffix;
+import static dev.millrace.cli.run.ReloadAnswers.stillStopping;
 
 import dev.millrace.config.ClusterConfig;
 import dev.millrace.config.ConfigResult;
@@ -237,13 +238,6 @@ final class Reloader implements Reload {
         return now;
       });
     });
-  }
-
-  private static MillraceException stillStopping(String name) {
-    return Failure.transientFailure(
-        "MR-NOT-RUNNING",
-        "pipeline %s is still stopping: run the command again in a few seconds".formatted(name),
-        null);
   }
 
   private <T> CompletableFuture<T> onReloadThread(Supplier<CompletableFuture<T>> work) {

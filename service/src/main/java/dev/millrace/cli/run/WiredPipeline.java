@@ -9,9 +9,11 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.http.PipelineHandle;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.internal.log.LogContext;
 import dev.millrace.internal.memory.MemoryShare;
 import dev.millrace.model.Failure;
+import dev.millrace.model.MillraceException;
 import dev.millrace.model.Probe;
 import dev.millrace.source.internal.ScanLimiter;
 import dev.millrace.verify.audit.Audit;
@@ -21,6 +23,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -29,6 +33,9 @@ import java.util.function.Function;
  */
 final class WiredPipeline implements LoginRotation.Rotated {
   private static final int PROBE_ATTEMPTS = 3;
+
+  /** Beyond {@code stop_within}, a stop ends a start that waits, and stores itself. */
+  private static final Duration STOP_TAKES_FURTHER = Duration.ofSeconds(40);
 
   private final Wiring wiring;
   private final Function<PipelineConfig, PipelinePlan> planner;
@@ -71,10 +78,6 @@ final class WiredPipeline implements LoginRotation.Rotated {
         || pipeline.copy().snapshot() == CopyPlan.Snapshot.ONLY;
   }
 
-  Wiring wiring() {
-    return wiring;
-  }
-
   Supervisor supervisor() {
     return supervisor;
   }
@@ -97,6 +100,26 @@ final class WiredPipeline implements LoginRotation.Rotated {
   private boolean isRotation(Failure failure) {
     return rotation.rotateAfterError(failure.code())
         || (!canEnd(config) && RefusedLogins.isRefusalOfFileLogin(failure.code(), config));
+  }
+
+  /**
+   * Stops the pipeline and its audit until a start, and stores that stop.
+   *
+   * @throws MillraceException if this instance is not the leader, or the stop takes too long
+   */
+  RequestedStop stopOnRequest() {
+    Duration limit = config.limits().stopWithin().plus(STOP_TAKES_FURTHER);
+    try {
+      return supervisor.stop().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
+    } catch (CompletionException e) {
+      throw e.getCause() instanceof MillraceException it
+          ? it
+          : ReloadAnswers.stillStopping(config.name());
+    } finally {
+      if (supervisor.stopInForce().isPresent()) {
+        audit.ifPresent(Audit::disconnect);
+      }
+    }
   }
 
   /** Begins to stop; returns the threads to wait for. */

@@ -90,7 +90,7 @@ class ScanCommandsTest extends CopyFixture {
       Path file = file("", sink, "");
       Path log = folder.resolve(Lab.freshName("log"));
       try (ProgramInThisJvm program = start(file, log)) {
-        await().until(() -> Files.readString(log).contains("stopped: "));
+        await().until(() -> Files.readString(log).contains("failed: "));
       }
       assertThat(
               List.of(Files.readString(log), Ran.of(List.of("check"), file.toString()).toString()))

@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +41,9 @@ public final class Audit implements AutoCloseable {
   private final Schedule schedule;
   private final RowCountCheck counts;
   private final Thread thread;
+
+  /** Held while the audit has connections. */
+  private final Lock inSession = new ReentrantLock();
 
   /** Null before the first session, and while another instance leads. */
   private volatile @Nullable AuditResults results;
@@ -110,19 +115,24 @@ public final class Audit implements AutoCloseable {
   }
 
   private void run() {
-    try {
-      while (!closed) {
-        Optional<Term> term = pipeline.runningTerm();
-        if (term.isPresent()) {
-          attempt(term.get());
-        } else {
-          forget();
+    while (!closed) {
+      try {
+        inSession.lock();
+        try {
+          Optional<Term> term = pipeline.runningTerm();
+          if (term.isPresent()) {
+            attempt(term.get());
+          } else {
+            forget();
+          }
+        } finally {
+          inSession.unlock();
         }
         Duration pause = errors == 0 ? LOOK_EVERY : Schedule.pauseAfter(Math.min(errors, 6));
-        TimeUnit.NANOSECONDS.sleep(pause.toNanos());
+        TimeUnit.NANOSECONDS.sleep(closed ? 0 : pause.toNanos());
+      } catch (InterruptedException e) {
+        // The audit is closed, or its pipeline has stopped.
       }
-    } catch (InterruptedException e) {
-      // The audit is closed.
     }
   }
 
@@ -178,6 +188,21 @@ public final class Audit implements AutoCloseable {
     if (++errors >= Session.ERRORS_BEFORE_WARNING && !now.equals(error)) {
       error = now;
       log.failed("cannot work", now);
+    }
+  }
+
+  /**
+   * Closes the connections now that the pipeline no longer runs. The audit would otherwise first
+   * complete its step. It continues when the pipeline runs again.
+   */
+  public void disconnect() {
+    thread.interrupt();
+    try {
+      if (inSession.tryLock(STOP_WITHIN.toMillis(), TimeUnit.MILLISECONDS)) {
+        inSession.unlock();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

@@ -1,12 +1,14 @@
 package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.checkpoint.CheckpointStore.Owner;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Failure;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -31,8 +33,13 @@ public final class Attempts implements AutoCloseable {
     record Stop(Failure failure) implements Next {}
   }
 
-  public Attempts(Owner owner, Lead lead, StopRecord stopRecord, EarlierStarts earlierStarts) {
-    this(new LeadershipTerm(owner, lead, stopRecord), new RestartPolicy(lead), earlierStarts);
+  public Attempts(
+      Owner owner,
+      Lead lead,
+      SupervisorRequests requests,
+      StopWriter stops,
+      EarlierStarts earlierStarts) {
+    this(new LeadershipTerm(owner, lead, requests, stops), new RestartPolicy(lead), earlierStarts);
   }
 
   Attempts(LeadershipTerm leadershipTerm, RestartPolicy policy, EarlierStarts earlierStarts) {
@@ -58,8 +65,9 @@ public final class Attempts implements AutoCloseable {
     return parts;
   }
 
-  StopRecord stopRecord() {
-    return leadershipTerm.stopRecord();
+  /** The stop on request that has kept an attempt from starting, if any. */
+  public Optional<StoredStop> storedStop() {
+    return leadershipTerm.storedStop();
   }
 
   /**
@@ -86,6 +94,6 @@ public final class Attempts implements AutoCloseable {
   /** Shows other pipelines on this machine that no further attempt follows. */
   @Override
   public void close() {
-    stopRecord().requests().endRun(leadershipTerm.run());
+    leadershipTerm.run().close();
   }
 }

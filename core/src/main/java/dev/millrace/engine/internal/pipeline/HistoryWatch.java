@@ -8,8 +8,9 @@ import dev.millrace.source.OplogState;
 import dev.millrace.source.internal.oplog.OplogForecast;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +24,7 @@ import org.slf4j.LoggerFactory;
 public final class HistoryWatch {
   private static final Logger LOG = LoggerFactory.getLogger(HistoryWatch.class);
   private static final Duration EVERY = Duration.ofSeconds(10);
-  private static final long FIRST_CHECK_SECONDS = 5;
+  private static final long LONGEST_WAIT_SECONDS = 5;
   private static final int CHECKS_BETWEEN_WARNINGS = 6;
   private static final long USUAL_LAG_SECONDS = 60;
 
@@ -31,8 +32,11 @@ public final class HistoryWatch {
   private final Supplier<Optional<CopySource>> shared;
   private final Supplier<CopySource> opener;
   private final MetricsRecorder metrics;
-  private final CountDownLatch stopped = new CountDownLatch(1);
-  private final CompletableFuture<Void> hasBegun = new CompletableFuture<>();
+
+  /** Each entry ends the pause before the next check, and completes after that check. */
+  private final BlockingQueue<CompletableFuture<Void>> wakeUps = new LinkedBlockingQueue<>();
+
+  private volatile boolean isStopped;
   private @Nullable CopySource own;
   private @Nullable OplogForecast forecast;
   private long checksSinceWarning = CHECKS_BETWEEN_WARNINGS;
@@ -55,13 +59,15 @@ public final class HistoryWatch {
   /** Watches until {@link #stop}. */
   public void run() {
     try {
-      if (metrics.isAwaitingStart()) {
-        // The answer to the stop says how long the oplog lasts.
+      while (true) {
+        CompletableFuture<Void> wakeUp = wakeUps.poll(EVERY.toMillis(), TimeUnit.MILLISECONDS);
+        if (isStopped) {
+          return;
+        }
         check();
-      }
-      hasBegun.complete(null);
-      while (!stopped.await(EVERY.toMillis(), TimeUnit.MILLISECONDS)) {
-        check();
+        if (wakeUp != null) {
+          wakeUp.complete(null);
+        }
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -70,14 +76,17 @@ public final class HistoryWatch {
     }
   }
 
-  /** Waits a short time for the first check of a pipeline that was stopped on request. */
-  public void awaitFirstCheck() {
-    hasBegun.copy().completeOnTimeout(null, FIRST_CHECK_SECONDS, TimeUnit.SECONDS).join();
+  /** Checks at once. The result completes after the check, or after a few seconds. Thread-safe. */
+  public CompletableFuture<Void> checkSoon() {
+    CompletableFuture<Void> checked = new CompletableFuture<>();
+    wakeUps.add(checked);
+    return checked.completeOnTimeout(null, LONGEST_WAIT_SECONDS, TimeUnit.SECONDS);
   }
 
   /** Ends {@link #run}. Thread-safe. */
   public void stop() {
-    stopped.countDown();
+    isStopped = true;
+    wakeUps.add(new CompletableFuture<>());
   }
 
   void check() {

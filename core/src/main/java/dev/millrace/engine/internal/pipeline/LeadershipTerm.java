@@ -4,6 +4,7 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Begun;
 import dev.millrace.checkpoint.CheckpointStore.Owner;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
+import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.Checkpoint;
@@ -30,8 +31,10 @@ final class LeadershipTerm {
   private final Owner owner;
   private final Lead lead;
   private final Run run;
-  private final StopRecord stop;
+  private final StoredStopCheck stopCheck;
+  private final StopWriter stops;
   private @Nullable Term term;
+  private Optional<StoredStop> storedStop = Optional.empty();
 
   /** Whether the target was fenced in this term. */
   private boolean fenced;
@@ -41,12 +44,14 @@ final class LeadershipTerm {
   /** Whether a start has stored its checkpoint, and with it what it was asked to overwrite. */
   boolean hasStarted;
 
-  LeadershipTerm(Owner owner, Lead lead, StopRecord stop) {
-    this(owner, lead, stop, new Run());
+  LeadershipTerm(Owner owner, Lead lead, SupervisorRequests requests, StopWriter stops) {
+    this(owner, lead, new StoredStopCheck(requests), stops, new Run());
   }
 
-  private LeadershipTerm(Owner owner, Lead lead, StopRecord stop, Run run) {
-    this.stop = stop;
+  private LeadershipTerm(
+      Owner owner, Lead lead, StoredStopCheck stopCheck, StopWriter stops, Run run) {
+    this.stopCheck = stopCheck;
+    this.stops = stops;
     this.run = run;
     this.owner = owner;
     this.lead = lead;
@@ -54,11 +59,7 @@ final class LeadershipTerm {
 
   /** Returns the object for the next term of the same leader. */
   LeadershipTerm next() {
-    return new LeadershipTerm(owner, lead, stop, run);
-  }
-
-  StopRecord stopRecord() {
-    return stop;
+    return new LeadershipTerm(owner, lead, stopCheck, stops, run);
   }
 
   /** Keeps this term from overwriting the target again, which an earlier one has done. */
@@ -124,9 +125,16 @@ final class LeadershipTerm {
     }
   }
 
-  /** See {@link StopRequests#findStored}. A stop cannot be stored under this leader's own term. */
+  /** See {@link StoredStopCheck#find}. A stop cannot be stored under this leader's own term. */
   Optional<Stored> findStoredStop(CheckpointStore store, MillraceException startError) {
-    return term == null ? stop.requests().findStored(store, lead, startError) : Optional.empty();
+    Optional<Stored> stored = term == null ? stopCheck.find(store, startError) : Optional.empty();
+    storedStop = stored.flatMap(StoredStop::in);
+    return stored;
+  }
+
+  /** The stop that {@link #findStoredStop} has found. */
+  Optional<StoredStop> storedStop() {
+    return storedStop;
   }
 
   Lead lead() {
@@ -149,7 +157,7 @@ final class LeadershipTerm {
       CheckpointStore store, Sink sink, boolean acceptsDataLoss, Runnable checkFirstStart) {
     lead.confirm();
     Term mine = term;
-    Begun begun = mine == null ? stop.requests().begin(store, owner) : resume(store, sink, mine);
+    Begun begun = mine == null ? stopCheck.begin(store, owner) : resume(store, sink, mine);
     Optional<Checkpoint> stored = begun.checkpoint();
     term = begun.term();
     hasRunBefore |= begun.checkpoint().isPresent();
@@ -173,8 +181,8 @@ final class LeadershipTerm {
     }
     fenced = true;
     boolean hasOwners = sink instanceof OwningSink it && it.owners().isPresent();
-    stop.becomesDue(
-        new StopRecord.Due(
+    stops.noteStart(
+        new StopWriter.Taken(
             begun.term(), Optional.of(run.id()).filter(any -> hasOwners), stored.isPresent()));
     return begun;
   }

@@ -71,13 +71,6 @@ public final class MetricsRecorder {
     this.interruptions = new Interruptions(clock);
   }
 
-  /**
-   * Records the end of a pipeline that an operator will start again. Call it after {@link #became}.
-   */
-  public void awaitsStart() {
-    awaitsStart = true;
-  }
-
   boolean isAwaitingStart() {
     return awaitsStart;
   }
@@ -87,8 +80,12 @@ public final class MetricsRecorder {
     return shouldRunHere() || awaitsStart;
   }
 
+  public void became(SupervisorState state) {
+    became(state.shown());
+    awaitsStart = state instanceof SupervisorState.Resting;
+  }
+
   public void became(PipelineState state) {
-    awaitsStart = false;
     lag.became(state);
     switch (state) {
       case PipelineState.Retrying(Failure error, Duration pause)

@@ -3,7 +3,6 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.engine.CopyRequest;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelinePlan;
-import dev.millrace.engine.internal.pipeline.StopRequests.LastBatch;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.internal.log.CodedLog;
 import dev.millrace.internal.log.LogContext;
@@ -19,6 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,7 +32,6 @@ public final class Pipeline implements AutoCloseable {
   private final String name;
   private final Duration stopWithin;
   private final PipelineParts parts;
-  private final StopRecord stopRecord;
   private final Thread deliverThread;
   private final Thread saveThread;
   private final List<Thread> readThreads = new ArrayList<>();
@@ -49,9 +48,30 @@ public final class Pipeline implements AutoCloseable {
    */
   private volatile boolean isSinkIdle;
 
-  private Pipeline(
-      PipelinePlan plan, PipelineParts parts, StopRecord stopRecord, ActivityClock clock) {
-    this.stopRecord = stopRecord;
+  /** What follows a run. */
+  public enum Ending {
+    /** A further attempt, after an error. */
+    RESTART,
+    /** A stop on request, during which the pipeline keeps its tables. */
+    REST,
+    /** Nothing, so other pipelines and instances may take over. */
+    EXIT
+  }
+
+  /** What became of the last batch of a run. */
+  enum LastBatch {
+    CONFIRMED,
+    /** It is unconfirmed, but checks the term in the store. So it cannot follow a stored stop. */
+    FENCED_BY_STORE,
+    OPEN
+  }
+
+  /**
+   * @param isReleased whether the run has released its term and its tables
+   */
+  public record Outcome(LastBatch lastBatch, boolean isReleased) {}
+
+  private Pipeline(PipelinePlan plan, PipelineParts parts, ActivityClock clock) {
     this.name = plan.name();
     this.stopWithin = plan.stopWithin();
     this.parts = parts;
@@ -70,7 +90,7 @@ public final class Pipeline implements AutoCloseable {
    */
   public static Pipeline open(PipelinePlan plan, Attempts attempts, MetricsRecorder metrics) {
     PipelineParts parts = attempts.open(plan, metrics, new SnapshotRules(), System::nanoTime);
-    return new Pipeline(plan, parts, attempts.stopRecord(), metrics.activities);
+    return new Pipeline(plan, parts, metrics.activities);
   }
 
   /** Starts the threads. The caller must stop or close the pipeline, also if this fails. */
@@ -164,10 +184,9 @@ public final class Pipeline implements AutoCloseable {
   /**
    * Stops reading, delivers the queued changes, and saves the position, also after an error.
    * Delivery may take three quarters of the time limit and is then interrupted.
-   *
-   * @param orderly true for a shutdown, which releases the term; false before a retry
    */
-  public void stop(boolean orderly) {
+  public Outcome stop(Ending ending) {
+    boolean orderly = ending != Ending.RESTART;
     closing = true;
     long deadline = System.nanoTime() + stopWithin.toNanos();
     long drainUntil = System.nanoTime() + stopWithin.toNanos() / 4 * 3;
@@ -188,7 +207,7 @@ public final class Pipeline implements AutoCloseable {
       saveThread.interrupt();
     }
     boolean open = parts.deliverer().hasOpenWork() && !endedOnRequest();
-    stopRecord.requests().noteLastBatch(lastBatch(drained));
+    LastBatch lastBatch = lastBatch(drained);
     if (orderly && (!drained || !saved || open)) {
       Warning.of(
               "MR-STOP-UNCONFIRMED",
@@ -196,11 +215,10 @@ public final class Pipeline implements AutoCloseable {
               name)
           .log(Pipeline.class);
     }
-    if (orderly && saved && isSinkIdle) {
-      // The target may have stopped answering since the last batch.
-      join(Thread.startVirtualThread(this::release), deadline);
-    }
+    // Otherwise the StopWriter records the end, with connections of its own.
+    boolean isRecorded = orderly && saved && isSinkIdle && recordEnd(ending, deadline);
     close();
+    return new Outcome(lastBatch, isRecorded && ending == Ending.EXIT);
   }
 
   /** After a timeout or a lost connection, the target may still have a batch to apply. */
@@ -227,19 +245,27 @@ public final class Pipeline implements AutoCloseable {
         .isPresent();
   }
 
-  private void release() {
-    try {
-      if (stopRecord.requests().inForce().isPresent()) {
-        // Do this while the connections are open, because their end counts as a stop of the owner.
-        opened().ownership().ifPresent(Ownership::keepTables);
-        return;
-      }
-      opened().store().release(opened().term());
-      opened().ownership().ifPresent(Ownership::release);
-      stopRecord.markStored();
-    } catch (RuntimeException e) {
-      LOG.debug("pipeline {}: could not store that it stopped", name, e);
-    }
+  /** Returns whether that has worked in time. The target may no longer answer. */
+  private boolean recordEnd(Ending ending, long deadline) {
+    AtomicBoolean isRecorded = new AtomicBoolean();
+    Runnable write =
+        () -> {
+          try {
+            if (ending == Ending.REST) {
+              // Do this while the connections are open, because their end counts as a stop of the
+              // owner.
+              opened().ownership().ifPresent(Ownership::keepTables);
+            } else {
+              opened().store().release(opened().term());
+              opened().ownership().ifPresent(Ownership::release);
+            }
+            isRecorded.set(true);
+          } catch (RuntimeException e) {
+            LOG.debug("pipeline {}: could not store that it stopped", name, e);
+          }
+        };
+    join(Thread.startVirtualThread(write), deadline);
+    return isRecorded.get();
   }
 
   private static boolean join(Thread thread, long deadline) {

@@ -4,106 +4,192 @@ import dev.millrace.checkpoint.CheckpointStore;
 import dev.millrace.checkpoint.CheckpointStore.Stored;
 import dev.millrace.checkpoint.internal.stop.StoredStop;
 import dev.millrace.engine.PipelinePlan;
+import dev.millrace.engine.internal.pipeline.Pipeline.LastBatch;
 import dev.millrace.ha.Leadership.Lead;
-import dev.millrace.internal.log.LogContext;
+import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Term;
+import dev.millrace.owner.internal.OwnerStore;
 import dev.millrace.owner.internal.OwningSink;
+import dev.millrace.owner.internal.PipelineIdentity;
 import dev.millrace.owner.internal.Writer;
-import dev.millrace.sink.Sink;
-import dev.millrace.sink.internal.CheckedOpener;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
-import java.util.function.UnaryOperator;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Writes a stop on request to the checkpoint store and to the owners of the tables, or removes it
- * from both. It uses connections of its own, and leaves none open.
+ * Records in the checkpoint store and among the owners of tables that a pipeline no longer runs.
+ * {@link #release} lets other pipelines take its tables, and {@link #hold} keeps them for its next
+ * start. Each write opens connections of its own, so it never meets a batch. Thread-safe.
  */
-record StopWriter(PipelinePlan plan, boolean mayHaveOwners) {
+public final class StopWriter {
+  private static final Logger LOG = LoggerFactory.getLogger(StopWriter.class);
+
+  /** The outage may be that of the target, which must not hold up the shutdown. */
+  private static final Duration LONGEST_RELEASE = Duration.ofSeconds(4);
+
   /** An operator waits for the answer, and the target may be frozen. */
-  private static final Duration LONGEST_WAIT = Duration.ofSeconds(20);
+  private static final Duration LONGEST_REQUEST = Duration.ofSeconds(20);
 
   private static final int MAX_ATTEMPTS = 5;
 
-  /** Returns why the stop is not stored; empty if it is. */
-  Optional<String> store(StoredStop stop, Lead lead) {
-    return attempt(connections -> {
-      CheckpointStore store = connections.keep(plan.store().get());
-      if (!(store instanceof StoredStop.Keeper)) {
-        throw Failure.fatal(
-            "MR-STOP-REFUSED", "the checkpoint store of this target cannot keep a stop");
-      }
-      lead.confirm();
-      Optional<Stored> before = store.read();
-      if (before.flatMap(StoredStop::in).isEmpty()) {
-        store.begin(stop.asOwner());
-      }
-      // Without a checkpoint, a record of this name belongs to a pipeline of another source.
-      if (before.flatMap(Stored::checkpoint).isPresent()) {
-        changeWriter(connections, Writer::stoppedOnRequest);
-      }
-      // A leader that was elected meanwhile may have started before the stop was stored.
-      lead.confirm();
-    });
+  /**
+   * What a start has taken, and its end must release.
+   *
+   * @param run the id under which the pipeline may have registered; empty if the target records no
+   *     owners
+   * @param hasResumed whether the term has fenced the target with a stored checkpoint. That has
+   *     ended all earlier runs, even if one was killed
+   */
+  record Taken(Term term, Optional<String> run, boolean hasResumed) {}
+
+  private final AtomicReference<@Nullable Taken> unreleased = new AtomicReference<>();
+  private volatile boolean mayHaveOwners = true;
+  private volatile LastBatch lastBatch = LastBatch.CONFIRMED;
+
+  /** Takes over what {@link #hold} needs. The predecessor's term may be of another store. */
+  public void continueAfter(StopWriter predecessor) {
+    mayHaveOwners = predecessor.mayHaveOwners;
+    lastBatch = predecessor.lastBatch;
   }
 
-  /** Returns why the stop could not be removed; empty if it was. */
-  Optional<String> lift() {
-    return attempt(connections -> {
-      CheckpointStore store = connections.keep(plan.store().get());
-      // Without a state, the target may have been deleted, and a sink could create it again.
-      if (store.read().isPresent()) {
-        changeWriter(connections, it -> it.isStoppedOnRequest() ? it.stopped() : it);
-      }
-      StoredStop.lift(store);
-    });
+  void noteStart(Taken taken) {
+    mayHaveOwners = taken.run().isPresent();
+    unreleased.set(taken);
   }
 
-  private void changeWriter(ResourceStack connections, UnaryOperator<Writer> change) {
-    if (!mayHaveOwners) {
+  public void noteEnd(Pipeline.Outcome outcome) {
+    lastBatch = outcome.lastBatch();
+    if (outcome.isReleased()) {
+      unreleased.set(null);
+    }
+  }
+
+  /**
+   * Releases the term and the tables, unless the run has done that with its own connections.
+   * Without that record, a successor on another machine would wait for ever.
+   */
+  public synchronized void release(PipelinePlan plan) {
+    Taken taken = unreleased.getAndSet(null);
+    if (taken == null) {
       return;
     }
-    Sink sink =
-        connections.keep(
-            (plan.sink() instanceof CheckedOpener it ? it.unchecked() : plan.sink()).get());
-    if (sink instanceof OwningSink owning) {
-      owning
-          .owners()
+    Duration limit = Collections.min(List.of(LONGEST_RELEASE, plan.stopWithin()));
+    // Write to the store and the target at once, because either can be unreachable.
+    try (LimitedWrite term =
+            LimitedWrite.start(plan, limit, it -> it.openStore().release(taken.term()));
+        LimitedWrite tables = LimitedWrite.start(plan, limit, it -> releaseTables(it, taken))) {
+      term.error().ifPresent(it -> LOG.debug("could not release the term: {}", it));
+      tables.error().ifPresent(it -> LOG.debug("could not release the tables: {}", it));
+    }
+  }
+
+  private void releaseTables(LimitedWrite write, Taken taken) {
+    if (taken.run().isEmpty()) {
+      return;
+    }
+    CheckpointStore store = write.openStore();
+    if (store.isWrittenBySink() && store.read().isEmpty()) {
+      // The target was deleted, and a sink could create it again.
+      return;
+    }
+    // A later run takes its term before it registers, so the term must be read second.
+    withOwnRecord(
+        write,
+        (owners, self) -> {
+          if (self.run().equals(taken.run().get())
+              || (taken.hasResumed() && isNewest(taken.term(), store))) {
+            owners.release(self);
+          }
+        });
+  }
+
+  private static boolean isNewest(Term term, CheckpointStore store) {
+    return store.read().filter(it -> it.term().equals(term)).isPresent();
+  }
+
+  /** Whether a start's error shows that the stored state may be that of another process. */
+  public static boolean isStateOfAnother(Failure why) {
+    return why instanceof Failure.Fenced
+        || why.code().equals(PipelineIdentity.CODE)
+        || why.code().equals(ReplacedSource.CODE);
+  }
+
+  /** Stores a stop on request. The result says whether that has worked. */
+  public RequestedStop hold(PipelinePlan plan, Instant time, Lead lead) {
+    Optional<String> error = onRequest(plan, it -> hold(it, new StoredStop(time), lead));
+    boolean hasOpenBatch =
+        lastBatch == LastBatch.OPEN
+            || (lastBatch == LastBatch.FENCED_BY_STORE && error.isPresent());
+    return new RequestedStop(time, error, hasOpenBatch);
+  }
+
+  private void hold(LimitedWrite write, StoredStop stop, Lead lead) {
+    CheckpointStore store = write.openStore();
+    if (!(store instanceof StoredStop.Keeper)) {
+      throw Failure.fatal(
+          "MR-STOP-REFUSED", "the checkpoint store of this target cannot keep a stop");
+    }
+    lead.confirm();
+    Optional<Stored> before = store.read();
+    if (before.flatMap(StoredStop::in).isEmpty()) {
+      store.begin(stop.asOwner());
+    }
+    // Without a checkpoint, a record of this name belongs to a pipeline of another source.
+    if (before.flatMap(Stored::checkpoint).isPresent()) {
+      withOwnRecord(write, (owners, self) -> owners.amend(self.run(), self.stoppedOnRequest()));
+    }
+    // A leader that was elected meanwhile may have started before the stop was stored.
+    lead.confirm();
+  }
+
+  /**
+   * Undoes {@link #hold} for a pipeline that will not run again.
+   *
+   * @return why that has failed; empty if it has not
+   */
+  public Optional<String> lift(PipelinePlan plan) {
+    return onRequest(
+        plan,
+        write -> {
+          CheckpointStore store = write.openStore();
+          // Without a state, the target may have been deleted, and a sink could create it again.
+          if (store.read().isPresent()) {
+            withOwnRecord(
+                write,
+                (owners, self) -> {
+                  if (self.isStoppedOnRequest()) {
+                    owners.release(self);
+                  }
+                });
+          }
+          StoredStop.lift(store);
+        });
+  }
+
+  private void withOwnRecord(LimitedWrite write, BiConsumer<OwnerStore, Writer> change) {
+    if (mayHaveOwners && write.openSink() instanceof OwningSink sink) {
+      sink.owners()
           .ifPresent(owners ->
               owners.read().writers().stream()
                   .filter(it -> it.pipeline().equals(owners.pipeline()))
-                  .forEach(it -> owners.amend(it.run(), change.apply(it))));
+                  .forEach(it -> change.accept(owners, it)));
     }
   }
 
-  /** Closing the connections after the time limit keeps the work from writing later. */
-  private Optional<String> attempt(Consumer<ResourceStack> work) {
-    CompletableFuture<Optional<String>> error = new CompletableFuture<>();
-    try (ResourceStack connections = new ResourceStack()) {
-      Runnable write =
-          () -> {
-            try {
-              repeating(() -> work.accept(connections));
-              error.complete(Optional.empty());
-            } catch (RuntimeException e) {
-              Failure why = (e instanceof MillraceException it ? it : Failure.fault(e)).failure();
-              error.complete(Optional.of(why.code() + ": " + why.message()));
-            }
-          };
-      Thread.ofPlatform()
-          .daemon()
-          .name("millrace-" + plan.name() + "-stop")
-          .start(LogContext.ofPipeline(plan.name(), write));
-      String silent =
-          "the target or the checkpoint store has not answered for %d s"
-              .formatted(LONGEST_WAIT.toSeconds());
-      return error
-          .completeOnTimeout(Optional.of(silent), LONGEST_WAIT.toMillis(), TimeUnit.MILLISECONDS)
-          .join();
+  private static Optional<String> onRequest(PipelinePlan plan, Consumer<LimitedWrite> work) {
+    try (LimitedWrite write =
+        LimitedWrite.start(plan, LONGEST_REQUEST, it -> repeating(() -> work.accept(it)))) {
+      return write.error();
     }
   }
 

@@ -2,7 +2,10 @@ package dev.millrace.engine.internal.pipeline;
 
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.engine.internal.pipeline.SupervisorState.Active;
+import dev.millrace.engine.internal.pipeline.SupervisorState.Resting;
 import java.time.Instant;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,11 +17,11 @@ import org.jspecify.annotations.Nullable;
  * @param running the present run; null from its end, which precedes the next state, until the next
  *     run
  * @param lastCopyView the snapshot progress at the end of the last run. It is cleared when this
- *     instance loses leadership or the supervisor is closed, because another instance may then
- *     advance the snapshots.
+ *     instance loses leadership, the pipeline is stopped on request, or the supervisor is closed,
+ *     because another instance or a command may then change the snapshots.
  */
 public record SupervisorStatus(
-    PipelineState state,
+    SupervisorState state,
     Instant since,
     long runs,
     @Nullable Pipeline running,
@@ -26,23 +29,35 @@ public record SupervisorStatus(
 
   public static SupervisorStatus waiting(long earlierRuns) {
     return new SupervisorStatus(
-        new PipelineState.Waiting(""), Instant.now(), earlierRuns, null, CopyView.NONE);
+        new Active(new PipelineState.Waiting("")), Instant.now(), earlierRuns, null, CopyView.NONE);
   }
 
-  public SupervisorStatus withState(PipelineState next) {
+  public SupervisorStatus withState(SupervisorState next) {
+    PipelineState before = state.shown();
     // Keep `since` across successive attempts to start, so that they show as one outage.
-    boolean continues = next.name().equals(state.name()) || (isTrying(next) && isTrying(state));
-    CopyView view = next instanceof PipelineState.Waiting ? CopyView.NONE : lastCopyView;
-    return new SupervisorStatus(next, continues ? since : Instant.now(), runs, running, view);
+    boolean continues =
+        (next.getClass() == state.getClass() && next.shown().name().equals(before.name()))
+            || (isTrying(next.shown()) && isTrying(before));
+    boolean isElsewhere = next instanceof Resting || next.shown() instanceof PipelineState.Waiting;
+    return new SupervisorStatus(
+        next,
+        continues ? since : Instant.now(),
+        runs,
+        running,
+        isElsewhere ? CopyView.NONE : lastCopyView);
   }
 
   public SupervisorStatus withRun(Pipeline pipeline) {
-    PipelineState next = new PipelineState.Running(pipeline.opened().term());
+    Active next = new Active(new PipelineState.Running(pipeline.opened().term()));
     return new SupervisorStatus(next, Instant.now(), runs + 1, pipeline, lastCopyView);
   }
 
   public SupervisorStatus afterRun(CopyView finalView) {
     return new SupervisorStatus(state, since, runs, null, finalView);
+  }
+
+  public Optional<Resting> resting() {
+    return state instanceof Resting it ? Optional.of(it) : Optional.empty();
   }
 
   public CopyView copy() {

@@ -71,7 +71,11 @@ class PipelineStartTest {
   private final Map<String, Claim> claims = new HashMap<>();
   private final Fakes.Store store = new Fakes.Store();
   private final LeadershipTerm term =
-      new LeadershipTerm(new Owner("test", ""), SoloLeadership.LEAD, new StopRecord());
+      new LeadershipTerm(
+          new Owner("test", ""),
+          SoloLeadership.LEAD,
+          new SupervisorRequests(() -> {}),
+          new StopWriter());
 
   private String scope = "shop/*";
 

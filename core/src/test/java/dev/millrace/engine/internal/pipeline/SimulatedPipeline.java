@@ -49,7 +49,8 @@ public final class SimulatedPipeline implements AutoCloseable {
     this.nanoClock = nanoClock;
     this.attempts =
         new Attempts(
-            new LeadershipTerm(new Owner(instance, ""), lead, new StopRecord()),
+            new LeadershipTerm(
+                new Owner(instance, ""), lead, new SupervisorRequests(() -> {}), new StopWriter()),
             fault.restartPolicy(lead),
             earlierStarts);
   }
