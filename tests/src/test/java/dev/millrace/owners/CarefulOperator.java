@@ -6,13 +6,17 @@ import com.mongodb.MongoException;
 import dev.millrace.cli.Ran;
 import dev.millrace.engine.CopyView;
 import dev.millrace.engine.PipelineState;
+import dev.millrace.testing.Patience;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionFactory;
 
@@ -35,6 +39,7 @@ final class CarefulOperator implements AutoCloseable {
     MOVE_THE_SOURCE,
     CHANGE_A_SETTING,
     STOP_DURING_AN_OUTAGE,
+    STOP_START_AND_RELOAD_UNDER_LOAD,
     DOWNTIME_BESIDE_A_WAITING_PIPELINE
   }
 
@@ -132,7 +137,34 @@ final class CarefulOperator implements AutoCloseable {
         });
         startUnderNewName();
       }
+      case STOP_START_AND_RELOAD_UNDER_LOAD -> interruptUnderLoad();
       case DOWNTIME_BESIDE_A_WAITING_PIPELINE -> goDownBesideAWaitingPipeline();
+    }
+  }
+
+  /** The limits are so short that they often run out in the middle of a batch. */
+  private void interruptUnderLoad() {
+    Random ofWrites = new Random(random.nextLong());
+    AtomicBoolean isWriting = new AtomicBoolean(true);
+    CompletableFuture<Void> load =
+        CompletableFuture.runAsync(
+            () -> {
+              while (isWriting.get()) {
+                source.write(ofWrites);
+              }
+            },
+            Thread::startVirtualThread);
+    try {
+      current.reload(Duration.ofMillis(random.nextInt(1, 20)));
+      current.stopOnRequest();
+      if (random.nextBoolean()) {
+        current.reload(Duration.ofMillis(random.nextInt(1, 20)));
+      }
+      current.resume();
+      current.reload(Patience.LIMIT);
+    } finally {
+      isWriting.set(false);
+      load.join();
     }
   }
 

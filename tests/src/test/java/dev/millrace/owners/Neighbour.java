@@ -10,6 +10,7 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyView;
+import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.ha.SoloLeadership;
@@ -22,6 +23,7 @@ import dev.millrace.wiring.Wiring;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,12 +67,56 @@ final class Neighbour implements AutoCloseable {
     supervisor =
         new Supervisor(
             wiring.plan(pipeline), new SoloLeadership(), new CheckpointStore.Owner("test", ""));
+    return run();
+  }
+
+  /** Restarts the pipeline with another time limit for its stops. A stop on request stays. */
+  void reload(Duration stopWithin) {
+    supervisor.close();
+    // With a short limit, close() can return before a slow start has ended.
+    supervisor.end().join();
+    PipelinePlan plan = wiring.plan(config);
+    supervisor =
+        supervisor.successor(
+            new PipelinePlan(
+                plan.name(),
+                plan.source(),
+                plan.sink(),
+                plan.store(),
+                plan.startFrom(),
+                plan.operations(),
+                plan.readAheadBytes(),
+                plan.transactionBytes(),
+                plan.saveEvery(),
+                stopWithin,
+                plan.copy(),
+                plan.memory(),
+                plan.settings(),
+                plan.gather()));
+    run();
+  }
+
+  void stopOnRequest() {
+    assertThat(supervisor.stop().join().storeError()).isEmpty();
+  }
+
+  void resume() {
+    long runs = supervisor.runs();
+    supervisor.resume();
+    await().atMost(Patience.LIMIT).until(() -> supervisor.runs() > runs);
+  }
+
+  private Neighbour run() {
+    supervisor.acceptStops(() -> {});
     supervisor.start();
     await()
         .atMost(Patience.LIMIT)
         .until(
             supervisor::state,
-            it -> it instanceof PipelineState.Running || it instanceof PipelineState.Stopped);
+            it ->
+                it instanceof PipelineState.Running
+                    || it instanceof PipelineState.Stopped
+                    || supervisor.stopInForce().isPresent());
     return this;
   }
 

@@ -101,6 +101,14 @@ final class Instance implements AutoCloseable {
     }
   }
 
+  void terminate() {
+    if (process != null) {
+      run();
+      process.stop(ANSWER_WITHIN);
+      process = null;
+    }
+  }
+
   private void requireAlive() {
     if (process != null && !process.isAlive()) {
       throw new Violation("Millrace has ended");

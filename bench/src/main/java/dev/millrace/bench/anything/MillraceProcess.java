@@ -23,6 +23,7 @@ final class MillraceProcess implements AutoCloseable {
   private final Path folder;
   private final String pipeline;
   private final List<Instance> instances = new ArrayList<>();
+  private boolean isStoppedOnRequest;
 
   MillraceProcess(String classPath, Path folder, String pipeline, int size) {
     this.folder = folder;
@@ -46,9 +47,35 @@ final class MillraceProcess implements AutoCloseable {
     instances.forEach(it -> it.configure(file));
   }
 
-  /** Starts all instances, or ends their pauses. */
+  /** Lets the pipeline run, whatever has ended, paused or stopped it. */
   void run() {
+    runInstances();
+    if (isStoppedOnRequest) {
+      repeatUntilAccepted("start", "{}");
+      isStoppedOnRequest = false;
+    }
+  }
+
+  /** Starts all instances, or ends their pauses. A stop on request stays in force. */
+  private void runInstances() {
     instances.forEach(Instance::run);
+  }
+
+  void stopOnRequest() {
+    runInstances();
+    repeatUntilAccepted("stop", "{}");
+    isStoppedOnRequest = true;
+  }
+
+  /** A stop on request stays in force. */
+  void reload() {
+    runInstances();
+    repeatUntilAccepted("reload", "{}");
+  }
+
+  /** Ends all instances with SIGTERM. */
+  void terminate() {
+    instances.forEach(Instance::terminate);
   }
 
   void pause() {
@@ -61,13 +88,13 @@ final class MillraceProcess implements AutoCloseable {
 
   /** Lets the leader fail, and requires that another instance takes over. */
   void failOver(Consumer<Instance> failure) {
-    run();
+    runInstances();
     failure.accept(awaitLeader());
     awaitLeader();
   }
 
   void killFollower() {
-    run();
+    runInstances();
     instances.get(instances.indexOf(awaitLeader()) == 0 ? 1 : 0).kill();
   }
 
@@ -97,7 +124,7 @@ final class MillraceProcess implements AutoCloseable {
   boolean reportsComplete() {
     Document status = status();
     if ("stopped".equals(status.get("state"))) {
-      throw new Violation("the pipeline has stopped: " + status.get("detail"));
+      throw new Violation("the pipeline has failed: " + status.get("detail"));
     }
     if (status.get("dead_letters") instanceof Number count && count.longValue() > 0) {
       // As a person would, instead of waiting for the next retry.
@@ -173,6 +200,10 @@ final class MillraceProcess implements AutoCloseable {
 
   void request(String what, String body) {
     run();
+    repeatUntilAccepted(what, body);
+  }
+
+  private void repeatUntilAccepted(String what, String body) {
     Poll.until(
         Oracle.TIMEOUT,
         () -> post(what, body),

@@ -1,8 +1,14 @@
 package dev.millrace.bench.anything;
 
+import com.mongodb.MongoException;
 import dev.millrace.bench.anything.Step.Kind;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /** Steps that act on Millrace. While it is killed or paused, the other steps become a backlog. */
 final class MillraceSteps {
@@ -16,6 +22,13 @@ final class MillraceSteps {
           PAUSE,
           new Kind("let Millrace run", 3, step -> step.walk().millrace().run()),
           new Kind("ask for a new snapshot", 2, step -> step.walk().snapshot()),
+          underLoad("stop the pipeline", 3, step -> step.walk().millrace().stopOnRequest()),
+          underLoad("start the pipeline", 2, step -> step.walk().millrace().run()),
+          underLoad("end Millrace with SIGTERM", 1, step -> step.walk().millrace().terminate()),
+          underLoad(
+              "reload with another stop_within",
+              2,
+              step -> step.walk().reloadWithStopWithin(step.random().nextInt(10, 400))),
           reload(Setup.Feature.FILTER).onlyForMirrors(),
           reload(Setup.Feature.PER_COLLECTION),
           reload(Setup.Feature.PROJECTION),
@@ -28,6 +41,32 @@ final class MillraceSteps {
           new Kind("kill a follower", 2, step -> step.walk().millrace().killFollower()));
 
   private MillraceSteps() {}
+
+  /** Acts while hundreds of documents arrive, so that the action often finds a batch in flight. */
+  private static Kind underLoad(String name, int weight, Consumer<StepContext> action) {
+    return new Kind(
+        name + " during inserts into %s",
+        weight,
+        step -> {
+          StepContext writer =
+              new StepContext(
+                  step.walk(),
+                  step.name(),
+                  step.other(),
+                  new SplittableRandom(step.random().nextLong()));
+          DocumentSteps.insertMany(writer);
+          CompletableFuture<Void> load =
+              CompletableFuture.runAsync(
+                  () -> IntStream.range(0, 3).forEach(any -> DocumentSteps.insertMany(writer)),
+                  Thread::startVirtualThread);
+          action.accept(step);
+          try {
+            load.join();
+          } catch (CompletionException e) {
+            throw e.getCause() instanceof MongoException refusal ? refusal : e;
+          }
+        });
+  }
 
   static Kind reload(Setup.Feature feature) {
     return new Kind(

@@ -28,6 +28,9 @@ final class Walk implements AutoCloseable {
   private final Oracle oracle;
   private Setup setup;
 
+  /** So short that a stop often comes to its limit in the middle of a batch. */
+  private int stopWithinMillis = 100;
+
   /**
    * @param steps those up to the one that revealed the failure
    * @param log the last lines of Millrace's log
@@ -105,7 +108,8 @@ final class Walk implements AutoCloseable {
   private void configure() {
     Document pipeline =
         new Document("source", setup.source(mongo.uri(name), name))
-            .append("sink", target.settings(setup).append("type", setup.sink()));
+            .append("sink", target.settings(setup).append("type", setup.sink()))
+            .append("limits", new Document("stop_within", stopWithinMillis + "ms"));
     if (setup.sink().equals("nats")) {
       // By default the position is stored in the source database, which a step may drop.
       pipeline.append(
@@ -124,7 +128,14 @@ final class Walk implements AutoCloseable {
   void reload(Setup.Feature switched) {
     setup = setup.toggled(switched);
     configure();
-    millrace.request("reload");
+    millrace.reload();
+  }
+
+  /** Restarts the pipeline with another limit, which applies to its next stop. */
+  void reloadWithStopWithin(int millis) {
+    stopWithinMillis = millis;
+    configure();
+    millrace.reload();
   }
 
   void snapshot() {
