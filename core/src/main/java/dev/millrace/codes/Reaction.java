@@ -13,7 +13,9 @@ public enum Reaction {
   REJECTS(
       "dead letter",
       "The document becomes a dead letter, and the pipeline continues. With `on_misfit: stop` it stops."),
-  STOPS("stops", "The pipeline stops until a person has acted. Other pipelines continue."),
+  STOPS(
+      "stops",
+      "The pipeline stops, and its state is `failed` until a person has acted. Other pipelines continue."),
   STOPS_AT_FIRST_START(
       "retries, but stops at first start",
       "If the pipeline has run before, Millrace tries again by itself, with growing pauses. At its first start, or if a new process cannot read the resume position, the pipeline stops, unless the refused login comes from a file."),

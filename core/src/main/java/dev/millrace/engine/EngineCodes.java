@@ -77,7 +77,7 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-HISTORY-SHORT",
             Reaction.CONTINUES,
-            "At the present rate, MongoDB's oplog will soon lose changes that the target lacks. The target is away or too slow, or the pipeline is stopped.",
+            "At the present rate, MongoDB's oplog will soon lose changes that the target lacks. The target is away or too slow, or the pipeline has failed or is stopped on request.",
             "Make the target available or faster, or the oplog larger with `replSetResizeOplog` (on Atlas: the cluster's setting Minimum Oplog Window)."),
         new Code(
             "MR-POSITION-INVALID",

@@ -87,12 +87,7 @@ public final class Supervisor implements AutoCloseable {
    */
   @Internal
   public CompletableFuture<RequestedStop> stop() {
-    CompletableFuture<RequestedStop> answer = loop.requests.stop();
-    if (loop.running().isEmpty()) {
-      // A start can wait long for a target that is down.
-      loop.watchdog.disconnect();
-    }
-    return answer;
+    return loop.requests.stop();
   }
 
   /** Ends a stop on request, and lets the next start lift a stored one. Ignored on a follower. */
@@ -115,7 +110,7 @@ public final class Supervisor implements AutoCloseable {
    */
   @Internal
   public Optional<String> abandonStop() {
-    loop.resting().ifPresent(Resting::closeAttempts);
+    loop.resting().ifPresent(Resting::closeRun);
     return loop.resting()
         .filter(it -> it.mayStore() && it.lead().held())
         .flatMap(any -> loop.stops.lift(loop.plan));
@@ -304,7 +299,7 @@ public final class Supervisor implements AutoCloseable {
     loop.requests.close();
     try {
       loop.thread.join(loop.plan.stopWithin().plusSeconds(5).toMillis());
-      // A stop on request must not hand over the tables. It is answered after it is in force.
+      // A pipeline that is stopped on request, or is about to be, keeps its tables.
       if (loop.requests.unansweredStop().isEmpty() && stopInForce().isEmpty()) {
         loop.stops.release(loop.plan);
       }

@@ -6,6 +6,7 @@ import dev.millrace.engine.internal.pipeline.Attempts;
 import dev.millrace.engine.internal.pipeline.EarlierStarts;
 import dev.millrace.engine.internal.pipeline.HistoryWatch;
 import dev.millrace.engine.internal.pipeline.MetricsRecorder;
+import dev.millrace.engine.internal.pipeline.PendingStart;
 import dev.millrace.engine.internal.pipeline.Pipeline;
 import dev.millrace.engine.internal.pipeline.Rehearsal;
 import dev.millrace.engine.internal.pipeline.StopWriter;
@@ -24,6 +25,7 @@ import dev.millrace.internal.memory.OutOfMemory;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
+import dev.millrace.owner.internal.Run;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -187,7 +189,10 @@ final class SupervisorLoop {
     return resting().isPresent() && requests.isStartAsked();
   }
 
-  /** Waits while the pipeline does not run. An operator can also stop it then, or once more. */
+  /**
+   * Waits while the pipeline does not run, and answers the stops that arrive meanwhile. An operator
+   * can stop a failed pipeline, or repeat a stop that was not stored.
+   */
   private void answerStops(Lead lead) {
     boolean isFinal = isDone() && !requests.acceptsStops();
     while (true) {
@@ -201,21 +206,22 @@ final class SupervisorLoop {
 
   /** Runs the pipeline, and enters the state that follows. */
   private void runPipeline(Lead lead) {
-    resting().ifPresent(Resting::closeAttempts);
+    resting().ifPresent(Resting::closeRun);
     Attempts attempts = new Attempts(owner, lead, requests, stops, earlierStarts);
     PipelineState outcome = runWhileLeader(lead, attempts);
     Optional<Stop> requested = requests.awaitStop(lead, () -> true);
     Optional<StoredStop> stored = attempts.storedStop();
+    Run run = attempts.run();
     if (requested.isPresent() || stored.isPresent()) {
-      lead.onLoss(attempts::close);
+      lead.onLoss(run::close);
     }
     if (requested.isPresent()) {
-      rest(requested.get(), new Active(outcome), Optional.of(attempts));
+      rest(requested.get(), new Active(outcome), Optional.of(run));
     } else if (stored.isPresent()) {
       RequestedStop stop = new RequestedStop(stored.get().time(), Optional.empty());
-      status.become(new Resting(stop, lead, Optional.of(attempts), true));
+      status.become(new Resting(stop, lead, Optional.of(run), true));
     } else {
-      attempts.close();
+      run.close();
       status.become(outcome);
       handOverIfOutdated(outcome, lead);
     }
@@ -225,16 +231,15 @@ final class SupervisorLoop {
    * Enters the state {@link Resting}, stores the stop, and answers the request.
    *
    * @param before the state in which the request has found the pipeline
-   * @param attempts those that the request has ended
+   * @param run the run that the request has ended
    */
-  private void rest(Stop request, SupervisorState before, Optional<Attempts> attempts) {
-    Resting resting =
-        before instanceof Resting it ? it : unstored(request, before.shown(), attempts);
+  private void rest(Stop request, SupervisorState before, Optional<Run> run) {
+    Resting resting = before instanceof Resting it ? it : unstored(request, before.shown(), run);
     status.become(resting);
     // The answer says how long the oplog keeps the resume position.
     CompletableFuture<?> oplogCheck = history.checkSoon();
     if (resting.mayStore()) {
-      resting = resting.with(stops.hold(plan, resting.stop().time(), request.lead()));
+      resting = resting.with(stops.storeStop(plan, resting.stop().time(), request.lead()));
       status.become(resting);
     }
     oplogCheck.join();
@@ -243,15 +248,12 @@ final class SupervisorLoop {
     }
   }
 
-  private static Resting unstored(Stop request, PipelineState before, Optional<Attempts> attempts) {
+  private static Resting unstored(Stop request, PipelineState before, Optional<Run> run) {
     boolean isForeign =
         before instanceof PipelineState.Stopped(Failure why) && StopWriter.isStateOfAnother(why);
     String reason = isForeign ? before.detail() : "Millrace is still storing it";
     return new Resting(
-        new RequestedStop(request.time(), Optional.of(reason)),
-        request.lead(),
-        attempts,
-        !isForeign);
+        new RequestedStop(request.time(), Optional.of(reason)), request.lead(), run, !isForeign);
   }
 
   /**
@@ -273,12 +275,8 @@ final class SupervisorLoop {
    */
   private PipelineState runWhileLeader(Lead lead, Attempts attempts) {
     String lastError = "";
-    for (int attempt = 1; ; attempt++) {
-      // A stop closes the watched connections. So watch first, and then look for a stop.
+    for (int attempt = 1; lead.held() && !requests.mustEndRun(); attempt++) {
       TargetWatchdog.Connections connections = watchdog.nextStart();
-      if (!lead.held() || requests.mustEndRun()) {
-        break;
-      }
       requests.connecting();
       PipelinePlan current = plan.watchedBy(connections);
       status.become(new PipelineState.Starting(attempt, lastError));
@@ -315,7 +313,7 @@ final class SupervisorLoop {
   /** Returns the error that ended the attempt; empty if a request ended it, or it is done. */
   private Optional<MillraceException> attempt(PipelinePlan current, Attempts attempts, Lead lead) {
     try {
-      Pipeline pipeline = Pipeline.open(current, attempts, metrics);
+      Pipeline pipeline = open(current, attempts);
       // Show the run before its threads start. Otherwise the target could have its changes while
       // the state is still Starting, and requests are refused.
       status.beginRun(pipeline);
@@ -338,11 +336,32 @@ final class SupervisorLoop {
     }
   }
 
+  private Pipeline open(PipelinePlan current, Attempts attempts) {
+    PendingStart start =
+        new PendingStart(current.name(), () -> Pipeline.open(current, attempts, metrics));
+    return requests.unlessRunMustEnd(start::await).orElseGet(() -> abort(start));
+  }
+
+  /** Ends a start because of a request. Returns the pipeline if it has succeeded meanwhile. */
+  private Pipeline abort(PendingStart start) {
+    if (requests.unansweredStop().isPresent()) {
+      // An operator waits for the answer, and the target may be down.
+      watchdog.disconnect();
+    }
+    try {
+      return start.interrupt(plan.stopWithin());
+    } catch (MillraceException e) {
+      watchdog.disconnect();
+      throw e;
+    }
+  }
+
   private Optional<MillraceException> runUntilEnd(Pipeline pipeline, Lead lead) {
     Pipeline.Ending ending = Pipeline.Ending.RESTART;
     try {
       pipeline.start();
-      Optional<MillraceException> failure = awaitEnd(pipeline);
+      Optional<MillraceException> failure =
+          requests.unlessRunMustEnd(pipeline::awaitEnd).flatMap(why -> why);
       if (failure.isEmpty()) {
         ending =
             requests.unansweredStop().isPresent() ? Pipeline.Ending.REST : Pipeline.Ending.EXIT;
@@ -350,31 +369,15 @@ final class SupervisorLoop {
       return failure;
     } finally {
       try {
+        // If leadership is lost, discard the queued changes. The new leader delivers them.
         if (lead.held()) {
-          stops.noteEnd(pipeline.stop(ending));
-        } else {
-          // Leadership is lost, so discard the queued changes. The new leader reads and delivers
-          // them.
-          pipeline.close();
+          stops.noteEnd(plan, ending, pipeline.finish(ending));
         }
       } finally {
+        pipeline.close();
         status.endRun(requests.isClosed() ? CopyView.NONE : pipeline.copy());
       }
     }
-  }
-
-  private Optional<MillraceException> awaitEnd(Pipeline pipeline) {
-    // A library can swallow the interrupt during the start, so look at the requests first.
-    while (!requests.mustEndRun()) {
-      try {
-        return pipeline.awaitEnd();
-      } catch (InterruptedException request) {
-        // The loop looks at the requests.
-      }
-    }
-    // The interrupt would otherwise abort the last delivery and save.
-    Thread.interrupted();
-    return Optional.empty();
   }
 
   /** Ends the running pipeline, so that it connects with the logins of a new plan. */

@@ -23,6 +23,7 @@ import dev.millrace.source.Source;
 import dev.millrace.source.SourceOpener;
 import dev.millrace.source.StartFrom;
 import dev.millrace.testing.Patience;
+import java.lang.ref.WeakReference;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -101,6 +102,7 @@ public final class Fakes {
     final AtomicInteger keptAlive = new AtomicInteger();
     final AtomicInteger polled = new AtomicInteger();
     final List<Position> openedAt = new CopyOnWriteArrayList<>();
+    final List<WeakReference<Source>> sources = new CopyOnWriteArrayList<>();
     volatile Consumer<Integer> beforePoll = n -> {};
     volatile Consumer<Integer> beforeDecode = n -> {};
     long bytesPerBatch = 100;
@@ -114,6 +116,12 @@ public final class Fakes {
     public Source open(Optional<Checkpoint> checkpoint, StartFrom first, CopyState.Edits edits) {
       Position from = checkpoint.map(Checkpoint::position).orElse(position(0));
       openedAt.add(from);
+      Source source = readFrom(from);
+      sources.add(new WeakReference<>(source));
+      return source;
+    }
+
+    private Source readFrom(Position from) {
       return new Source() {
         private int next = next(from);
         private volatile boolean closed;

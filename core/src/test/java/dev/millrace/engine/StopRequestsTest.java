@@ -11,6 +11,8 @@ import dev.millrace.engine.Fakes.Store;
 import dev.millrace.engine.Fakes.Stream;
 import dev.millrace.internal.RequestedStop;
 import dev.millrace.model.Failure;
+import dev.millrace.testing.Patience;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -30,7 +32,8 @@ class StopRequestsTest {
 
   private final Store store = new Store();
   private final Remembering sink = new Remembering();
-  private final PipelinePlan plan = Fakes.plan(new Stream(CHANGES, 5), sink, store);
+  private final Stream stream = new Stream(CHANGES, 5);
+  private final PipelinePlan plan = Fakes.plan(stream, sink, store);
   private final Elections elections = new Elections();
   private final Elections.Term leadership = elections.win();
   private final AtomicInteger reportedChanges = new AtomicInteger();
@@ -115,6 +118,49 @@ class StopRequestsTest {
 
     assertThat(supervisor.runs()).isZero();
     assertThat(isStopStored()).isTrue();
+  }
+
+  @Test
+  void aStopGivesUpAStartThatIgnoresTheInterrupt() {
+    CompletableFuture<Thread> starting = new CompletableFuture<>();
+    CompletableFuture<Boolean> login = new CompletableFuture<>();
+    sink.beforeFence =
+        term -> {
+          starting.complete(Thread.currentThread());
+          login.join();
+        };
+    Supervisor supervisor =
+        start(
+            new Supervisor(
+                Supervisors.withStopWithin(plan, Duration.ofMillis(10)),
+                elections,
+                new Owner("me", "")));
+    try {
+      starting.join();
+
+      assertThat(supervisor.stop()).succeedsWithin(Patience.LIMIT);
+    } finally {
+      login.complete(true);
+    }
+
+    await().until(() -> !starting.join().isAlive());
+    assertThat(isStopStored()).isTrue();
+    assertThat(supervisor.runs()).isZero();
+    assertThat(sink.durable).isEmpty();
+  }
+
+  @Test
+  void aStoppedPipelineFreesTheMemoryOfItsRun() {
+    Supervisor supervisor = start();
+    supervisor.begun().join();
+
+    supervisor.stop().join();
+
+    await()
+        .until(() -> {
+          System.gc();
+          return stream.sources.getFirst().refersTo(null);
+        });
   }
 
   @Test

@@ -26,6 +26,24 @@ public final class Supervisors {
         plan, new SoloLeadership(), new Owner("test", ""), metrics, System::nanoTime);
   }
 
+  public static PipelinePlan withStopWithin(PipelinePlan plan, Duration limit) {
+    return new PipelinePlan(
+        plan.name(),
+        plan.source(),
+        plan.sink(),
+        plan.store(),
+        plan.startFrom(),
+        plan.operations(),
+        plan.readAheadBytes(),
+        plan.transactionBytes(),
+        plan.saveEvery(),
+        limit,
+        plan.copy(),
+        plan.memory(),
+        plan.settings(),
+        plan.gather());
+  }
+
   /** Returns when the first attempt to start has succeeded or failed, or waits at a gate. */
   public static void start(Supervisor supervisor, Hooks hooks) {
     supervisor.start();

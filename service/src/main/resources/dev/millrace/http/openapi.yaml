@@ -256,7 +256,7 @@ paths:
   /api/pipelines/{name}/start:
     parameters: [{$ref: "#/components/parameters/pipeline"}]
     post:
-      summary: Starts a stopped pipeline, with the configuration file as it is
+      summary: Starts a pipeline that has failed or is stopped on request, with the configuration file as it is
       security: [{token: []}]
       requestBody: {content: {application/json: {schema: {type: object, properties: {overwrite: {type: boolean, description: "makes the target equal to the source, which DELETES other rows"}}}}}}
       responses:

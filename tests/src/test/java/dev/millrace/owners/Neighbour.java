@@ -10,9 +10,9 @@ import dev.millrace.config.ConfigResult;
 import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyView;
-import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.engine.Supervisor;
+import dev.millrace.engine.Supervisors;
 import dev.millrace.ha.SoloLeadership;
 import dev.millrace.model.Failure;
 import dev.millrace.model.MillraceException;
@@ -73,26 +73,9 @@ final class Neighbour implements AutoCloseable {
   /** Restarts the pipeline with another time limit for its stops. A stop on request stays. */
   void reload(Duration stopWithin) {
     supervisor.close();
-    // With a short limit, close() can return before a slow start has ended.
+    // With a short limit, close() can return first on a stalled machine.
     supervisor.end().join();
-    PipelinePlan plan = wiring.plan(config);
-    supervisor =
-        supervisor.successor(
-            new PipelinePlan(
-                plan.name(),
-                plan.source(),
-                plan.sink(),
-                plan.store(),
-                plan.startFrom(),
-                plan.operations(),
-                plan.readAheadBytes(),
-                plan.transactionBytes(),
-                plan.saveEvery(),
-                stopWithin,
-                plan.copy(),
-                plan.memory(),
-                plan.settings(),
-                plan.gather()));
+    supervisor = supervisor.successor(Supervisors.withStopWithin(wiring.plan(config), stopWithin));
     run();
   }
 

@@ -125,7 +125,7 @@ public final class PipelineProcess implements WatchedPipeline, AutoCloseable {
         pipeline.copy().map(SnapshotInfo::collections).orElse(List.of());
     boolean known = pipeline.copy().filter(it -> it.active() && it.listed()).isPresent();
     return new PipelineStatus(
-        pipeline.state(),
+        pipeline.stop().isPresent() ? pipeline.stateLabel() : pipeline.state(),
         pipeline.detail(),
         eventsBefore + pipeline.events(),
         pipeline.lagSeconds().orElse(-1L),

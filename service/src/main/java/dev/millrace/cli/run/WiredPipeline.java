@@ -34,8 +34,8 @@ import java.util.function.Function;
 final class WiredPipeline implements LoginRotation.Rotated {
   private static final int PROBE_ATTEMPTS = 3;
 
-  /** Beyond {@code stop_within}, a stop ends a start that waits, and stores itself. */
-  private static final Duration STOP_TAKES_FURTHER = Duration.ofSeconds(40);
+  /** How long a stop may take beyond {@code stop_within}, to close connections and to be stored. */
+  private static final Duration STORING_A_STOP_WITHIN = Duration.ofSeconds(40);
 
   private final Wiring wiring;
   private final Function<PipelineConfig, PipelinePlan> planner;
@@ -108,7 +108,7 @@ final class WiredPipeline implements LoginRotation.Rotated {
    * @throws MillraceException if this instance is not the leader, or the stop takes too long
    */
   RequestedStop stopOnRequest() {
-    Duration limit = config.limits().stopWithin().plus(STOP_TAKES_FURTHER);
+    Duration limit = config.limits().stopWithin().plus(STORING_A_STOP_WITHIN);
     try {
       return supervisor.stop().orTimeout(limit.toMillis(), TimeUnit.MILLISECONDS).join();
     } catch (CompletionException e) {

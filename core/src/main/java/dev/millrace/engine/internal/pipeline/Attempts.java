@@ -7,6 +7,7 @@ import dev.millrace.engine.PipelinePlan;
 import dev.millrace.engine.internal.snapshot.SnapshotRules;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.model.Failure;
+import dev.millrace.owner.internal.Run;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * next the term, the {@link RestartPolicy} and the use of {@code --overwrite}. It has no thread and
  * never waits, so the supervisor and the simulator both use it. Not thread-safe.
  */
-public final class Attempts implements AutoCloseable {
+public final class Attempts {
   private final EarlierStarts earlierStarts;
   private final RestartPolicy policy;
   private LeadershipTerm leadershipTerm;
@@ -91,9 +92,8 @@ public final class Attempts implements AutoCloseable {
     };
   }
 
-  /** Shows other pipelines on this machine that no further attempt follows. */
-  @Override
-  public void close() {
-    leadershipTerm.run().close();
+  /** Closing it shows other pipelines on this machine that no further attempt follows. */
+  public Run run() {
+    return leadershipTerm.run();
   }
 }

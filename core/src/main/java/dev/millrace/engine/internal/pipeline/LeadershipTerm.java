@@ -88,7 +88,7 @@ final class LeadershipTerm {
     }
   }
 
-  /** The {@link Run} that all terms of this leadership share. {@link Attempts} closes it. */
+  /** The {@link Run} that all terms of this leadership share. The supervisor closes it. */
   Run run() {
     return run;
   }

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One run of a pipeline, with a thread for each {@link Stage}. It ends at the first error of any
- * thread, when its work is done, or by {@link #stop}. A restart creates a new {@code Pipeline}.
+ * thread, when its work is done, or by {@link #finish}. A restart creates a new {@code Pipeline}.
  */
 public final class Pipeline implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
@@ -67,9 +67,9 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
-   * @param isReleased whether the run has released its term and its tables
+   * @param isRecorded whether the run has recorded its end. If not, the {@link StopWriter} must
    */
-  public record Outcome(LastBatch lastBatch, boolean isReleased) {}
+  public record Outcome(LastBatch lastBatch, boolean isRecorded) {}
 
   private Pipeline(PipelinePlan plan, PipelineParts parts, ActivityClock clock) {
     this.name = plan.name();
@@ -93,7 +93,7 @@ public final class Pipeline implements AutoCloseable {
     return new Pipeline(plan, parts, metrics.activities);
   }
 
-  /** Starts the threads. The caller must stop or close the pipeline, also if this fails. */
+  /** Starts the threads. The caller must close the pipeline, also if this fails. */
   public void start() {
     readThreads.forEach(Thread::start);
     deliverThread.start();
@@ -183,9 +183,10 @@ public final class Pipeline implements AutoCloseable {
 
   /**
    * Stops reading, delivers the queued changes, and saves the position, also after an error.
-   * Delivery may take three quarters of the time limit and is then interrupted.
+   * Delivery may take three quarters of the time limit and is then interrupted. The caller closes
+   * the pipeline afterwards.
    */
-  public Outcome stop(Ending ending) {
+  public Outcome finish(Ending ending) {
     boolean orderly = ending != Ending.RESTART;
     closing = true;
     long deadline = System.nanoTime() + stopWithin.toNanos();
@@ -215,10 +216,8 @@ public final class Pipeline implements AutoCloseable {
               name)
           .log(Pipeline.class);
     }
-    // Otherwise the StopWriter records the end, with connections of its own.
     boolean isRecorded = orderly && saved && isSinkIdle && recordEnd(ending, deadline);
-    close();
-    return new Outcome(lastBatch, isRecorded && ending == Ending.EXIT);
+    return new Outcome(lastBatch, isRecorded);
   }
 
   /** After a timeout or a lost connection, the target may still have a batch to apply. */
@@ -252,8 +251,6 @@ public final class Pipeline implements AutoCloseable {
         () -> {
           try {
             if (ending == Ending.REST) {
-              // Do this while the connections are open, because their end counts as a stop of the
-              // owner.
               opened().ownership().ifPresent(Ownership::keepTables);
             } else {
               opened().store().release(opened().term());

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records in the checkpoint store and among the owners of tables that a pipeline no longer runs.
- * {@link #release} lets other pipelines take its tables, and {@link #hold} keeps them for its next
- * start. Each write opens connections of its own, so it never meets a batch. Thread-safe.
+ * {@link #release} lets other pipelines take its tables, and {@link #storeStop} keeps them for its
+ * next start. Each write opens connections of its own, so it never meets a batch. Thread-safe.
  */
 public final class StopWriter {
   private static final Logger LOG = LoggerFactory.getLogger(StopWriter.class);
@@ -56,7 +56,7 @@ public final class StopWriter {
   private volatile boolean mayHaveOwners = true;
   private volatile LastBatch lastBatch = LastBatch.CONFIRMED;
 
-  /** Takes over what {@link #hold} needs. The predecessor's term may be of another store. */
+  /** Takes over what {@link #storeStop} needs. The predecessor's term may be of another store. */
   public void continueAfter(StopWriter predecessor) {
     mayHaveOwners = predecessor.mayHaveOwners;
     lastBatch = predecessor.lastBatch;
@@ -67,11 +67,25 @@ public final class StopWriter {
     unreleased.set(taken);
   }
 
-  public void noteEnd(Pipeline.Outcome outcome) {
+  /**
+   * Call it while the run's connections are open. Other pipelines take the end of these connections
+   * for the end of the owner, so a stop on request must mark the owner's record before.
+   */
+  public void noteEnd(PipelinePlan plan, Pipeline.Ending ending, Pipeline.Outcome outcome) {
     lastBatch = outcome.lastBatch();
-    if (outcome.isReleased()) {
+    if (ending == Pipeline.Ending.EXIT && outcome.isRecorded()) {
       unreleased.set(null);
+    } else if (ending == Pipeline.Ending.REST && !outcome.isRecorded()) {
+      // The last delivery has left a quarter of the limit. After an error, storeStop tries again.
+      Duration limit = Collections.min(List.of(LONGEST_RELEASE, plan.stopWithin().dividedBy(4)));
+      try (LimitedWrite write = LimitedWrite.start(plan, limit, this::keepTables)) {
+        write.error().ifPresent(it -> LOG.debug("could not keep the tables: {}", it));
+      }
     }
+  }
+
+  private void keepTables(LimitedWrite write) {
+    withOwnRecord(write, (owners, self) -> owners.amend(self.run(), self.stoppedOnRequest()));
   }
 
   /**
@@ -125,15 +139,15 @@ public final class StopWriter {
   }
 
   /** Stores a stop on request. The result says whether that has worked. */
-  public RequestedStop hold(PipelinePlan plan, Instant time, Lead lead) {
-    Optional<String> error = onRequest(plan, it -> hold(it, new StoredStop(time), lead));
+  public RequestedStop storeStop(PipelinePlan plan, Instant time, Lead lead) {
+    Optional<String> error = onRequest(plan, it -> storeStop(it, new StoredStop(time), lead));
     boolean hasOpenBatch =
         lastBatch == LastBatch.OPEN
             || (lastBatch == LastBatch.FENCED_BY_STORE && error.isPresent());
     return new RequestedStop(time, error, hasOpenBatch);
   }
 
-  private void hold(LimitedWrite write, StoredStop stop, Lead lead) {
+  private void storeStop(LimitedWrite write, StoredStop stop, Lead lead) {
     CheckpointStore store = write.openStore();
     if (!(store instanceof StoredStop.Keeper)) {
       throw Failure.fatal(
@@ -146,14 +160,14 @@ public final class StopWriter {
     }
     // Without a checkpoint, a record of this name belongs to a pipeline of another source.
     if (before.flatMap(Stored::checkpoint).isPresent()) {
-      withOwnRecord(write, (owners, self) -> owners.amend(self.run(), self.stoppedOnRequest()));
+      keepTables(write);
     }
     // A leader that was elected meanwhile may have started before the stop was stored.
     lead.confirm();
   }
 
   /**
-   * Undoes {@link #hold} for a pipeline that will not run again.
+   * Undoes {@link #storeStop} for a pipeline that will not run again.
    *
    * @return why that has failed; empty if it has not
    */

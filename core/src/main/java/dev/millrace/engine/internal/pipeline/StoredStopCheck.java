@@ -29,7 +29,7 @@ record StoredStopCheck(SupervisorRequests requests) {
       StoredStop.lift(store);
       begun = store.begin(owner);
     }
-    requests.startHasItsTerm();
+    requests.startIsDone();
     return begun;
   }
 

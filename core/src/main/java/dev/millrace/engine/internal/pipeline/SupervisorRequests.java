@@ -147,13 +147,33 @@ public final class SupervisorRequests {
     return startAskedIn != null && startAskedIn.held();
   }
 
-  synchronized void startHasItsTerm() {
+  /** Notes that a start has taken its term, so no stored stop is left to lift. */
+  synchronized void startIsDone() {
     startAskedIn = null;
   }
 
   /** Lets the supervising thread notice that it has lost its leadership. */
   public synchronized void wake() {
     notifyAll();
+  }
+
+  /** A wait that an interrupt ends. */
+  public interface Wait<T> {
+    T get() throws InterruptedException;
+  }
+
+  /** Returns the result of the wait; empty if a stop or a close comes first. */
+  public <T> Optional<T> unlessRunMustEnd(Wait<T> wait) {
+    while (!mustEndRun()) {
+      try {
+        return Optional.of(wait.get());
+      } catch (InterruptedException request) {
+        // The loop looks at the requests.
+      }
+    }
+    // The interrupt would otherwise abort the last delivery and save.
+    Thread.interrupted();
+    return Optional.empty();
   }
 
   /** Waits before the next attempt, unless a request or the loss of leadership comes first. */

@@ -3,6 +3,7 @@ package dev.millrace.engine.internal.pipeline;
 import dev.millrace.engine.PipelineState;
 import dev.millrace.ha.Leadership.Lead;
 import dev.millrace.internal.RequestedStop;
+import dev.millrace.owner.internal.Run;
 import java.util.Optional;
 
 /**
@@ -19,11 +20,11 @@ public sealed interface SupervisorState {
    * The pipeline is stopped on request. It has no connections, and keeps its tables.
    *
    * @param lead the state ends with this leadership. After that, the stored stop decides
-   * @param attempts stay open during the stop. That shows the pipelines on this machine that the
-   *     tables are in use, even if the stop could not be stored. Empty if they had ended before
+   * @param run stays open during the stop. That shows the pipelines on this machine that the tables
+   *     are in use, even if the stop could not be stored. Empty if the run had ended before
    * @param mayStore false if the stored state is another process's, which a new term would fence
    */
-  record Resting(RequestedStop stop, Lead lead, Optional<Attempts> attempts, boolean mayStore)
+  record Resting(RequestedStop stop, Lead lead, Optional<Run> run, boolean mayStore)
       implements SupervisorState {
     @Override
     public PipelineState shown() {
@@ -31,11 +32,11 @@ public sealed interface SupervisorState {
     }
 
     public Resting with(RequestedStop next) {
-      return new Resting(next, lead, attempts, mayStore);
+      return new Resting(next, lead, run, mayStore);
     }
 
-    public void closeAttempts() {
-      attempts.ifPresent(Attempts::close);
+    public void closeRun() {
+      run.ifPresent(Run::close);
     }
   }
 }

@@ -88,7 +88,7 @@ public final class SimulatedPipeline implements AutoCloseable {
     return opened;
   }
 
-  /** As {@link Pipeline#stop} begins: nothing more is read. */
+  /** As {@link Pipeline#finish} begins: nothing more is read. */
   public void stopReading() {
     parts().stopReading();
   }
@@ -112,7 +112,7 @@ public final class SimulatedPipeline implements AutoCloseable {
   /** Ends the leadership. */
   @Override
   public void close() {
-    attempts.close();
+    attempts.run().close();
   }
 
   public CompletableFuture<Void> request(CopyRequest request) {

@@ -203,7 +203,8 @@ public final class TargetClient implements AutoCloseable {
   }
 
   /**
-   * Runs the work in a transaction, and repeats it after a transient error. Not thread-safe.
+   * Runs the work in a transaction, and repeats it after a transient error. Waits for the
+   * transaction of another thread.
    *
    * @param activity the words before the target's name in an error message, such as "writing to"
    */
