@@ -282,6 +282,7 @@ final class SupervisorLoop {
       status.become(new PipelineState.Starting(attempt, lastError));
       Optional<MillraceException> error = attempt(current, attempts, lead);
       if (error.isEmpty()) {
+        // A request also ends a run without an error, but the pipeline's work is not done then.
         if (requests.mustEndRun() || !lead.held()) {
           break;
         }

@@ -92,7 +92,10 @@ public final class Attempts {
     };
   }
 
-  /** Closing it shows other pipelines on this machine that no further attempt follows. */
+  /**
+   * Returns the run that all these attempts share. The caller must close it when the pipeline gives
+   * up its tables. Until then, other pipelines on this machine do not take them.
+   */
   public Run run() {
     return leadershipTerm.run();
   }

@@ -132,7 +132,7 @@ final class LeadershipTerm {
     return stored;
   }
 
-  /** The stop that {@link #findStoredStop} has found. */
+  /** The stop on request that has kept the last attempt from taking a term, if any. */
   Optional<StoredStop> storedStop() {
     return storedStop;
   }

@@ -52,7 +52,7 @@ final class LimitedWrite implements AutoCloseable {
     return connections.keep(plan.store().get());
   }
 
-  /** Skips the checks that precede a start, because the sink only changes the owners. */
+  /** Opens the sink without the checks of a start, because a stop writes no rows with it. */
   Sink openSink() {
     return connections.keep(
         (plan.sink() instanceof CheckedOpener it ? it.unchecked() : plan.sink()).get());

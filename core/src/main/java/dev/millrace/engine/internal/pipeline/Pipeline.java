@@ -244,7 +244,10 @@ public final class Pipeline implements AutoCloseable {
         .isPresent();
   }
 
-  /** Returns whether that has worked in time. The target may no longer answer. */
+  /**
+   * Records the end of the run over its own connections, and returns whether that has succeeded
+   * before the deadline. Another thread writes, because the target may be frozen.
+   */
   private boolean recordEnd(Ending ending, long deadline) {
     AtomicBoolean isRecorded = new AtomicBoolean();
     Runnable write =

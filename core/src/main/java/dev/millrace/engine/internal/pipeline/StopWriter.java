@@ -68,8 +68,9 @@ public final class StopWriter {
   }
 
   /**
-   * Call it while the run's connections are open. Other pipelines take the end of these connections
-   * for the end of the owner, so a stop on request must mark the owner's record before.
+   * Notes how a run has ended. After a stop on request, this also marks the owner's record, unless
+   * the run has done that. Call it before the run's connections are closed, because other pipelines
+   * may take the tables of an unmarked owner that has no connection.
    */
   public void noteEnd(PipelinePlan plan, Pipeline.Ending ending, Pipeline.Outcome outcome) {
     lastBatch = outcome.lastBatch();

@@ -97,7 +97,7 @@ public final class SupervisorRequests {
     return stop;
   }
 
-  /** Does nothing on a follower. */
+  /** Asks a pipeline that is stopped on request to run again. Does nothing on a follower. */
   public synchronized void start() {
     startAskedIn = lastLead;
     notifyAll();
@@ -121,7 +121,7 @@ public final class SupervisorRequests {
     notifyAll();
   }
 
-  /** Notes that an attempt begins, which uses the newest logins. */
+  /** Clears a request to reconnect. Call it before an attempt reads the plan with the logins. */
   public synchronized void connecting() {
     isReconnectAsked = false;
   }
