@@ -23,11 +23,12 @@ public sealed interface CopyRequest {
    * Takes new snapshots, and removes the rows of deleted documents. No names means all.
    *
    * @param keepsRows whether rows of deleted documents stay if a setting such as {@code on_drop:
-   *     keep} preserves them, as they do in an automatic snapshot
+   *     keep} preserves them, as they do in an automatic snapshot. False is the user's consent to
+   *     delete them, and to empty a named table that a changed filter holds
    */
   record Again(List<String> names, boolean keepsRows) implements CopyRequest {
     public Again(List<String> names) {
-      this(names, false);
+      this(names, true);
     }
   }
 

@@ -46,7 +46,7 @@ public final class EngineCodes implements CodeSection {
             "MR-SOURCE-RESTORED",
             Reaction.HISTORY,
             "MongoDB's history lacks a write that Millrace has seen. It was restored from a backup, or replaced by a new replica set of the same name.",
-            "With `resnapshot`, nothing: tables become equal to the restored data, except for rows that the settings keep. With `fail`, run `millrace position set --now`, `millrace restart` and `millrace snapshot --keep-rows`."),
+            "With `resnapshot`, nothing: tables become equal to the restored data, except for rows that the settings keep. With `fail`, run `millrace position set --now`, `millrace restart` and `millrace snapshot`."),
         new Code(
             "MR-SINK-EMPTY",
             Reaction.CONTINUES,
@@ -250,7 +250,7 @@ public final class EngineCodes implements CodeSection {
         new Code(
             "MR-SNAPSHOT-DELETES",
             Reaction.CONTINUES,
-            "A snapshot will DELETE rows: you have requested it although the settings keep rows, the rules for documents have changed, or a table has no column `version`.",
+            "A snapshot will DELETE rows: you have requested it with `--overwrite` although the settings keep rows, the rules for documents have changed, or a table has no column `version`.",
             "Nothing, if you intend that. Otherwise stop the pipeline with `millrace stop`, and back up the tables."),
         new Code(
             "MR-SNAPSHOT-AGAIN",

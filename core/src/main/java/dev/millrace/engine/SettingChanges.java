@@ -154,7 +154,7 @@ public final class SettingChanges {
                 setting.key(),
                 setting.value())
             .advice(
-                "A new snapshot writes them again, and DELETES those that the source does not have: `millrace snapshot --keep-rows {}`{}",
+                "A new snapshot writes them again, and DELETES those that the source does not have: `millrace snapshot {}`{}",
                 older.stream()
                     .limit(MAX_NAMES)
                     .map(SettingChanges::shellWord)

@@ -33,7 +33,7 @@ public final class TableCodes implements CodeSection {
             "MR-ROWS-KEPT",
             Reaction.CONTINUES,
             "A snapshot or a refresh removes nothing, because `operations` or `on_drop: keep` keeps rows without documents. These rows keep their old values, also private ones. Rows whose delete was missed stay too. Or a rename has replaced a collection whose rows are kept, and the message names the table that has them.",
-            "Usually nothing. `millrace snapshot` DELETES all rows without documents."),
+            "Usually nothing. `millrace snapshot --overwrite` DELETES all rows without documents."),
         new Code(
             "MR-MAPPING-UNUSED",
             Reaction.STOPS,

@@ -28,11 +28,11 @@ class KeptRowsScenariosTest {
         s -> {
           startWithout(Operation.DELETE, s);
           s.delete(A, 0);
-          s.demand(new CopyRequest.Again(List.of("a"), true));
+          s.demand(new CopyRequest.Again(List.of("a")));
           s.untilCommitted();
           assertThat(s.inSink(A, 0)).isNotNull();
 
-          s.demand(new CopyRequest.Again(List.of("a")));
+          s.demand(new CopyRequest.Again(List.of("a"), false));
           s.crash();
           s.untilCommitted();
           assertThat(s.inSink(A, 0)).isNull();

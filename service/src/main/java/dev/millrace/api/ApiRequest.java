@@ -20,8 +20,16 @@ public sealed interface ApiRequest {
 
   record PauseOrResume(List<String> collections) implements ApiRequest {}
 
-  record Snapshot(List<String> collections, @JsonInclude(NON_DEFAULT) boolean keepRows)
-      implements ApiRequest {}
+  record Snapshot(
+      List<String> collections,
+      @JsonInclude(NON_DEFAULT) boolean keepRows,
+      @JsonInclude(NON_DEFAULT) boolean overwrite)
+      implements ApiRequest {
+    /** Names the default too, because an instance of 1.x deletes kept rows without that key. */
+    public static Snapshot of(List<String> collections, boolean overwrite) {
+      return new Snapshot(collections, !overwrite, overwrite);
+    }
+  }
 
   record Start(@JsonInclude(NON_DEFAULT) boolean overwrite) implements ApiRequest {}
 

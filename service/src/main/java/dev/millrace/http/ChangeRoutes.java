@@ -84,7 +84,11 @@ record ChangeRoutes(ControlOptions control, SlowRequests requests) {
   }
 
   private static CopyRequest snapshot(RequestBody body) {
-    return new CopyRequest.Again(collections(body), body.flag("keep_rows"));
+    boolean overwrites = body.flag("overwrite");
+    if (body.flag("keep_rows") && overwrites) {
+      throw RequestBody.badRequest("expected either keep_rows or overwrite");
+    }
+    return new CopyRequest.Again(collections(body), !overwrites);
   }
 
   private static CopyRequest renew(RequestBody body) {

@@ -53,7 +53,7 @@ record RequestEffects(CopyView copy, KeptRows kept) {
       return "At its end, Millrace deletes the rows whose documents no longer exist";
     }
     return (again.keepsRows()
-            ? "The rows that the settings keep (%s) stay"
+            ? "The rows that the settings keep (%s) stay; only `millrace snapshot --overwrite` deletes them"
             : "The snapshot will DELETE the rows that the settings keep (%s)")
         .formatted(kept.settings());
   }

@@ -185,7 +185,7 @@ paths:
     post:
       summary: Takes a new snapshot of collections
       security: [{token: []}]
-      requestBody: {content: {application/json: {schema: {type: object, properties: {collections: {type: array, items: {type: string}, description: "none means all"}, keep_rows: {type: boolean, description: "does not delete the rows that the settings keep"}}}}}}
+      requestBody: {content: {application/json: {schema: {type: object, properties: {collections: {type: array, items: {type: string}, description: "none means all"}, overwrite: {type: boolean, description: "also DELETES the rows that the settings keep"}, keep_rows: {type: boolean, description: "names the default: those rows stay, even if it is false"}}}}}}
       responses:
         "200": {$ref: "#/components/responses/done"}
         "202": {$ref: "#/components/responses/accepted"}

@@ -128,7 +128,8 @@ class OtherVersionsTest {
           restart                  | {}
           pause a b                | {"collections":["a","b"]}
           resume                   | {"collections":[]}
-          snapshot a               | {"collections":["a"]}
+          snapshot a               | {"collections":["a"],"keep_rows":true}
+          snapshot --overwrite     | {"collections":[],"overwrite":true}
           snapshot --keep-rows     | {"collections":[],"keep_rows":true}
           collections add a        | {"add":["a"]}
           collections remove a     | {"remove":["a"]}

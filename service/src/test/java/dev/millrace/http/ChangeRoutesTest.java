@@ -103,6 +103,21 @@ class ChangeRoutesTest {
   }
 
   @Test
+  void aSnapshotDeletesKeptRowsOnlyWithOverwrite() throws Exception {
+    told("snapshot", "{}");
+    told("snapshot", "{\"keep_rows\": false}");
+    told("snapshot", "{\"overwrite\": true}");
+    assertThat(ask("snapshot", "{\"overwrite\": true, \"keep_rows\": true}").statusCode())
+        .isEqualTo(400);
+
+    assertThat(pipeline.asked)
+        .containsExactly(
+            new CopyRequest.Again(List.of(), true),
+            new CopyRequest.Again(List.of(), true),
+            new CopyRequest.Again(List.of(), false));
+  }
+
+  @Test
   void everyRequestReachesThePipeline() throws Exception {
     told("collections", "{\"add\": [\"a\", \"b_*\"]}");
     told("collections", "{\"remove\": [\"a.b\"]}");

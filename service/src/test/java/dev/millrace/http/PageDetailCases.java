@@ -122,7 +122,7 @@ abstract class PageDetailCases extends PageFixture {
     sees("DELETED");
     confirmWithToken(TOKEN, "New snapshot");
     sees("New snapshot of shop.users: requested a new snapshot");
-    assertThat(shop.asked).containsExactly(new CopyRequest.Again(List.of("shop.users"), false));
+    assertThat(shop.asked).containsExactly(new CopyRequest.Again(List.of("shop.users"), true));
   }
 
   @Test

@@ -247,7 +247,7 @@ class SingleDocumentsTest {
     assertThat(ask(0, "2").states()).containsExactly("users 2 equal");
 
     assertThat(command("pause", "orders", "-p", "main").code()).isZero();
-    assertThat(command("snapshot", "orders", "-p", "main", "--keep-rows").code()).isZero();
+    assertThat(command("snapshot", "orders", "-p", "main").code()).isZero();
     sql(Target.SQLITE, "DELETE FROM orders");
     await()
         .untilAsserted(() -> assertThat(ask(4, "o1").text()).contains("on its way: the snapshot"));

@@ -79,7 +79,7 @@ final class Trial implements AutoCloseable {
     pipeline.stop();
     forEachEvent((event, name) -> event.whileStopped(shop, name));
     if (target.events().contains(Event.UPGRADE)) {
-      Ran upgrade = pipeline.command("tables", "upgrade");
+      Ran upgrade = pipeline.command("tables", "upgrade", "--overwrite");
       assertThat(upgrade.code()).as(upgrade.toString()).isZero();
     }
     pipeline.start();
@@ -88,7 +88,7 @@ final class Trial implements AutoCloseable {
   private void snapshot(boolean keepsRows) {
     pipeline.requestSnapshots(keepsRows);
     model.snapshotAll(keepsRows);
-    compare(keepsRows ? "`snapshot --keep-rows`" : "`snapshot`");
+    compare(keepsRows ? "`snapshot`" : "`snapshot --overwrite`");
   }
 
   /** Changes each collection, and creates the dropped and renamed ones again. */

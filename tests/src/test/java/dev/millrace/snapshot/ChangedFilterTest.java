@@ -28,8 +28,8 @@ class ChangedFilterTest extends Scenario {
     pipe.start().awaitDelivered(Change.Upsert.class, "b", 1);
     // A pipeline can deliver before its supervisor shows it and accepts requests.
     assertHeld(pipe, "a");
-    pipe.request(new CopyRequest.Again(List.of()));
-    pipe.request(new CopyRequest.Again(List.of("a"), true));
+    pipe.request(new CopyRequest.Again(List.of(), false));
+    pipe.request(new CopyRequest.Again(List.of("a")));
     assertHeld(pipe, "a");
 
     restartWith(pipe, "{_id: {$lt: 5}}");
@@ -45,7 +45,7 @@ class ChangedFilterTest extends Scenario {
     origin().rename("a", "a2");
     assertHeld(pipe, "a2");
 
-    pipe.request(new CopyRequest.Again(List.of("a2")));
+    pipe.request(new CopyRequest.Again(List.of("a2"), false));
 
     pipe.awaitCommit();
     assertThat(rows(pipe, "a2")).isZero();
@@ -88,7 +88,8 @@ class ChangedFilterTest extends Scenario {
   private static void assertHeld(Pipe pipe, String name) {
     pipe.await(
         "the request for consent",
-        view -> view.waitingFor().contains("`millrace snapshot " + pipe.named(name) + "`"));
+        view ->
+            view.waitingFor().contains("`millrace snapshot --overwrite " + pipe.named(name) + "`"));
     pipe.until("all rows", () -> rows(pipe, name) == 20);
     assertThat(pipe.delivered(Change.Delete.class, name)).isZero();
   }

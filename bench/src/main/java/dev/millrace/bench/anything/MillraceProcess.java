@@ -134,8 +134,12 @@ final class MillraceProcess implements AutoCloseable {
     HELD_BY_FILTER
         .matcher(status.getEmbedded(List.of("copy", "waiting_for"), ""))
         .results()
-        .forEach(
-            it -> post("snapshot", new Document("collections", List.of(it.group(1))).toJson()));
+        .forEach(it ->
+            post(
+                "snapshot",
+                new Document("collections", List.of(it.group(1)))
+                    .append("overwrite", true)
+                    .toJson()));
     return "running".equals(status.get("state"))
         && status.getEmbedded(List.of("copy", "commit", "consistent"), false);
   }

@@ -139,7 +139,7 @@ final class Walk implements AutoCloseable {
   }
 
   void snapshot() {
-    millrace.request("snapshot", setup.has(Setup.Feature.ARCHIVE) ? "{\"keep_rows\": true}" : "{}");
+    millrace.request("snapshot", "{}");
   }
 
   void compare() {

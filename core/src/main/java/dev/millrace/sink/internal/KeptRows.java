@@ -11,7 +11,7 @@ import org.bson.BsonDocument;
 
 /**
  * The rows that a pipeline's settings keep although MongoDB no longer has their documents. They may
- * exist nowhere else, so only a command that has warned of it may remove them. Soft deletes and
+ * exist nowhere else, so only a command with the user's consent may remove them. Soft deletes and
  * histories need no such care, because a removal only marks their rows.
  *
  * @param operations those that the target receives

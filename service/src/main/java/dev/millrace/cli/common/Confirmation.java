@@ -6,7 +6,11 @@ import java.util.Optional;
 public final class Confirmation {
   private Confirmation() {}
 
-  /** Prompts the user, and returns whether the answer is anything but "yes". */
+  /**
+   * Prompts the user, and returns whether the answer is anything but "yes". Without a terminal, the
+   * command continues. So use it only if no data is lost, or if the deletion is the command's
+   * purpose.
+   */
   public static boolean isRefused() {
     return !ask().orElse(true);
   }

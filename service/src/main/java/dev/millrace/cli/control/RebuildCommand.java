@@ -127,7 +127,7 @@ public final class RebuildCommand implements Callable<Integer> {
             pipeline.source().database().isPresent() ? collection.collection() : name;
         requests.ask(
             Instances.path(pipeline.name(), "snapshot"),
-            new ApiRequest.Snapshot(List.of(configured), true));
+            ApiRequest.Snapshot.of(List.of(configured), /* overwrite= */ false));
       } catch (RuntimeException e) {
         rebuild.cancel();
         console

@@ -39,9 +39,6 @@ public abstract class RequestCommand implements Callable<Integer> {
 
   abstract ApiRequest body();
 
-  /** Warns before the request is sent, if it can delete data. */
-  void warn(MillraceConfig config, @Nullable String pipeline) {}
-
   /**
    * Whether the command makes the instance apply its file. It then covers all pipelines if none is
    * named, and asks the followers of a cluster too.
@@ -71,7 +68,6 @@ public abstract class RequestCommand implements Callable<Integer> {
                 config,
                 options,
                 console)) {
-      warn(config, pipelineOption.pipeline());
       int exitCode = requests.finish(requests.ask(path, body));
       return appliesFile() && !requests.reloadFollowers(path) ? ExitCode.FAILED : exitCode;
     }

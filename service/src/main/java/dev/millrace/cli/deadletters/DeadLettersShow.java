@@ -91,9 +91,7 @@ final class DeadLettersShow implements Callable<Integer> {
     String document = deadLetter.document();
     line("document", document == null ? "not stored" : document);
     if (deadLetter.key().isEmpty()) {
-      line(
-          "replay",
-          "not possible, because the _id is unknown; use `millrace snapshot --keep-rows`");
+      line("replay", "not possible, because the _id is unknown; use `millrace snapshot`");
     }
   }
 

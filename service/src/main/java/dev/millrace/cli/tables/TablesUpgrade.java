@@ -77,6 +77,12 @@ final class TablesUpgrade implements Callable<Integer> {
           "Write a field to the unused TABLE.COLUMN that you declared for it, and DROP the column that Millrace added beside it, such as amount_. The next start fills your column with a new snapshot. Can be repeated. Default: each field keeps its column.")
   private List<String> joined = new ArrayList<>();
 
+  @Option(
+      names = "--overwrite",
+      description =
+          "Continue although kept, soft-deleted or rejected rows can LOSE their values in the changed columns. Default: Millrace asks in a terminal, and otherwise refuses.")
+  private boolean overwrite;
+
   TablesUpgrade(Console console) {
     this.console = console;
   }
@@ -207,7 +213,10 @@ final class TablesUpgrade implements Callable<Integer> {
         .println(
             "Some rows can LOSE their values in the changed columns, because a snapshot does not write them: %s. They become NULL, or show the default of your column. To keep these values, copy the tables first."
                 .formatted(String.join("; ", rows)));
-    confirm();
+    if (!dryRun && !overwrite && !Confirmation.isGiven()) {
+      throw CommandFailure.usage(
+          "nothing has changed, because the loss of these values was not confirmed: add --overwrite to confirm it");
+    }
   }
 
   private void confirmReaders(List<String> readers) {
@@ -223,10 +232,6 @@ final class TablesUpgrade implements Callable<Integer> {
         .err()
         .println(
             "Change them to read the columns. To get whole documents back, run this command without `document: rest`.");
-    confirm();
-  }
-
-  private void confirm() {
     if (!dryRun && Confirmation.isRefused()) {
       throw CommandFailure.usage("the upgrade was not confirmed, so nothing has changed");
     }

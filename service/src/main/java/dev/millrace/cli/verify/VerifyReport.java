@@ -100,7 +100,7 @@ public final class VerifyReport implements Report {
     }
     if (!found.complete()) {
       lines.add(
-          "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot --keep-rows`");
+          "too many rows differ, so the comparison stopped: take a new snapshot with `millrace snapshot`");
     }
     return Stream.concat(
             lines.stream().map(Remark::plain),

@@ -101,12 +101,11 @@ export class Collections {
     $("thead tr", node).append(...COLUMNS.map(column => this.#heading(column)));
   }
 
-  /** The question repeats the reason, because a snapshot by name overrides the check of a filter that matches nothing. */
-  snapshotRequest({ name, reason }) {
+  snapshotRequest({ name }) {
     const title = "New snapshot of " + name;
     return {
       address: pipelinePath(this.pipeline, "snapshot"), body: { collections: [name] }, title, subject: title,
-      consequence: snapshotWarning(name) + (reason && " Its present state: " + reason),
+      consequence: snapshotWarning(name),
     };
   }
 

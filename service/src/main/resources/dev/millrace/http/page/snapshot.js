@@ -30,5 +30,5 @@ export const showSnapshot = (node, snapshot) => {
 };
 
 export const snapshotWarning = what =>
-  "When a collection is complete, rows whose documents no longer exist are DELETED from the target, also those that an archive keeps."
+  "When a collection is complete, rows whose documents no longer exist are DELETED from the target, except those that an archive keeps."
   + ` Millrace reads all documents of ${what} again, which loads MongoDB and the target.`;

@@ -96,16 +96,18 @@ class RequestCommandTest {
   }
 
   @Test
-  void snapshotWarnsBeforeItDeletesKeptRows() throws IOException {
-    Files.writeString(
-        file, Files.readString(file).replace("collections:", "operations: [insert], collections:"));
-    done("snapshot", "--keep-rows");
-    assertThat(text(err)).isEmpty();
+  void snapshotDeletesKeptRowsOnlyWithOverwrite() {
     done("snapshot");
-    assertThat(text(err)).contains("will DELETE", "without delete", "--keep-rows");
+    done("snapshot", "--keep-rows");
+    done("snapshot", "--overwrite");
+    assertThat(execute(Map.of(), "snapshot", "--overwrite", "--keep-rows", "-f", file.toString()))
+        .isEqualTo(ExitCode.USAGE);
+
     assertThat(pipeline.asked)
         .containsExactly(
-            new CopyRequest.Again(List.of(), true), new CopyRequest.Again(List.of(), false));
+            new CopyRequest.Again(List.of(), true),
+            new CopyRequest.Again(List.of(), true),
+            new CopyRequest.Again(List.of(), false));
   }
 
   @Test

@@ -152,6 +152,28 @@ class KeptRowsCommandsTest extends CopyFixture {
   }
 
   @Test
+  void upgradeWithoutATerminalClearsValuesOfKeptRowsOnlyWithOverwrite() throws Exception {
+    runOnce(configure(NO_DELETES, ""));
+    Path file = configure(NO_DELETES, "collections: {users: {types: {name: json}}}");
+
+    assertThat(output(2, file, "tables", "upgrade")).contains("can LOSE", "--overwrite");
+    assertThat(sql("SELECT name FROM users")).containsExactlyInAnyOrder("Ada", "Linus");
+    assertThat(output(0, file, "tables", "upgrade", "--overwrite")).contains("Complete");
+  }
+
+  @Test
+  void snapshotDeletesKeptRowsOnlyWithOverwrite() throws Exception {
+    copied("--set", "on_drop=keep");
+    source.getCollection("users").drop();
+    source.getCollection("users").insertOne(document(3, "Grace"));
+
+    assertThat(run("snapshot", "--set", "on_drop=keep").code()).isZero();
+    assertThat(sql("SELECT name FROM users")).containsExactlyInAnyOrder("Ada", "Linus", "Grace");
+    assertThat(run("snapshot", "--set", "on_drop=keep", "--overwrite").code()).isZero();
+    assertThat(sql("SELECT name FROM users")).containsExactly("Grace");
+  }
+
+  @Test
   void checkDoesNotAnnounceTheDeletionOfRowsThatStay() throws Exception {
     sql("CREATE TABLE users (id TEXT PRIMARY KEY, document TEXT)");
     sql("INSERT INTO users VALUES ('9', '{}')");

@@ -109,7 +109,8 @@ final class FilterGuard {
   }
 
   /**
-   * Takes a request for a snapshot as consent, but only after the operator could see the warning.
+   * Takes {@code snapshot --overwrite} as consent, but only after the operator could see the
+   * warning.
    */
   void consent(CollectionSnapshot it) {
     if (checkOf(it) == FilterCheck.FAILED) {
@@ -188,7 +189,7 @@ final class FilterGuard {
                   "the changed filter would DELETE every row of {collection}, because it matches no document",
                   it.namespace)
               .advice(
-                  "The rows stay, and get no changes, until a document matches. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot {collection}`",
+                  "The rows stay, and get no changes, until a document matches. Correct the filter, and run `millrace reload`. To DELETE the rows, run `millrace snapshot --overwrite {collection}`",
                   Shell.word(it.namespace.toString()))
               .risk(Warning.Risk.DELETES);
       warning.log(FilterGuard.class);

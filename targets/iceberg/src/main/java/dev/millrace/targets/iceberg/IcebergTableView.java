@@ -209,7 +209,7 @@ final class IcebergTableView implements TableView {
 
   private static MissingPart missingColumn(Namespace collection, String field) {
     String advice =
-        "the table of %1$s lacks the column for %2$s. To restore it, run `millrace snapshot %1$s --keep-rows`. To do without it, add %2$s to `exclude` in `sink.collections`"
+        "the table of %1$s lacks the column for %2$s. To restore it, run `millrace snapshot %1$s`. To do without it, add %2$s to `exclude` in `sink.collections`"
             .formatted(collection, field);
     return new MissingPart("column " + field, Optional.of(advice));
   }

@@ -132,7 +132,7 @@ public final class AdoptedTables {
   /** Returns the words that complete the warning "a snapshot … every row without a document". */
   public static String effect(TableOptions config) {
     return config.keepsRows()
-        ? "will REPLACE rows with the same id. The others stay, but `millrace snapshot` would DELETE"
+        ? "will REPLACE rows with the same id. The others stay, but `millrace snapshot --overwrite` would DELETE"
         : "will DELETE";
   }
 }

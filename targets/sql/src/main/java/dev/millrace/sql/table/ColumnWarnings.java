@@ -502,7 +502,7 @@ public final class ColumnWarnings {
                 table,
                 condition,
                 areKeptBySettings
-                    ? "the settings keep them and a snapshot cannot read their documents. Update them yourself, or DELETE them with `millrace snapshot`"
+                    ? "the settings keep them and a snapshot cannot read their documents. Update them yourself, or DELETE them with `millrace snapshot --overwrite`"
                     : "the table rejects the new versions of their documents. Run `millrace deadletters list` and remove the cause, or update these rows yourself")
             .risk(Warning.Risk.EXPOSES));
   }
