@@ -258,7 +258,14 @@ final class StorageTables implements Tables<RuntimeException> {
 
   @Override
   public void rename(TableStep.Rename step, DropAction replaced) {
-    dropsAndRenames.rename(step.from(), step.to(), replaced, step.version());
+    dropsAndRenames.rename(
+        step.from(), step.to(), replaced, /* isSweptLater= */ false, step.version());
+  }
+
+  @Override
+  public void renameBeforeSnapshot(TableStep.Rename step) {
+    dropsAndRenames.rename(
+        step.from(), step.to(), DropAction.REMOVE, /* isSweptLater= */ true, step.version());
   }
 
   /**

@@ -112,6 +112,17 @@ public abstract class AttachedTableCases {
   }
 
   @Test
+  void keepsOwnValuesWhenAnotherCollectionReplacesItsOwn() {
+    execute("ALTER TABLE orders ADD COLUMN owner TEXT DEFAULT 'none'");
+    execute("UPDATE orders SET owner = 'Ada'");
+    deliver(source.insert(TEMPORARY, doc(1, "b")), source.insert(TEMPORARY, doc(3, "b")));
+    deliver(source.rename(TEMPORARY, ORDERS));
+
+    assertHolds(ORDERS, "1|b", "3|b");
+    assertThat(lines("SELECT owner FROM orders ORDER BY id")).containsExactly("Ada", "none");
+  }
+
+  @Test
   void movesTheRowsAndNotTheTableWhenTheCollectionIsRenamed() {
     deliver(source.rename(ORDERS, ITEMS));
     assertHolds(ITEMS, "1|a", "2|a");

@@ -4,6 +4,8 @@ import static dev.millrace.sql.ColumnSetup.settings;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.millrace.model.Change;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.table.MissingValues;
 import dev.millrace.table.TableOptions;
@@ -416,5 +418,72 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
     assertThatThrownBy(() -> upgradeAll(settings("{}"), "orders.amonut"))
         .hasMessageContaining("orders.amonut");
     assertThat(lines("SELECT amount, amount_ FROM orders")).containsExactly("5|12.5");
+  }
+
+  private Change arriving(String json) {
+    return source.insert(TEMPORARY, BsonDocument.parse(json));
+  }
+
+  private void fillWithOwners(boolean isDeclared) {
+    if (isDeclared) {
+      declare("email TEXT");
+    }
+    open(settings("{}"));
+    snapshot("{_id: 1, email: 'a'}", "{_id: 2, email: 'b'}", "{_id: 3, email: 'c'}");
+    execute("ALTER TABLE orders ADD COLUMN owner TEXT");
+    execute("UPDATE orders SET owner = 'of ' || id");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void outKeepsOwnValuesAlthoughUniqueValuesMove(boolean isDeclared) {
+    fillWithOwners(isDeclared);
+    execute("CREATE UNIQUE INDEX one_email ON orders (email)");
+    deliver(
+        arriving("{_id: 1, email: 'b'}"),
+        arriving("{_id: 2, email: 'a'}"),
+        arriving("{_id: 4, email: 'c'}"),
+        source.rename(TEMPORARY, ORDERS));
+
+    assertThat(lines("SELECT id, email, owner FROM orders ORDER BY id"))
+        .containsExactly("1|b|of 1", "2|a|of 2", "4|c|null");
+    assertThat(lines("SELECT id FROM millrace_dead_letters")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void outKeepsOwnValuesIfASnapshotBringsItsRows(boolean hasArrivedPartly) {
+    fillWithOwners(false);
+    if (hasArrivedPartly) {
+      deliver(arriving("{_id: 1, email: 'x'}"));
+    }
+    Change rename = source.rename(TEMPORARY, ORDERS);
+    Generation snapshot = source.generation();
+    deliver(
+        rename,
+        new Change.Reset(ORDERS, snapshot),
+        order("{_id: 1, email: 'x'}"),
+        order("{_id: 2}"),
+        new Change.Swept(ORDERS, snapshot));
+
+    assertThat(lines("SELECT id, email, owner FROM orders ORDER BY id"))
+        .containsExactly("1|x|of 1", "2|null|of 2");
+  }
+
+  @Test
+  void outMovesManyUniqueValuesInATableWithoutOwnValues() {
+    begin("{}", "place INTEGER UNIQUE, unused TEXT");
+    snapshot(
+        IntStream.range(0, 250)
+            .mapToObj("{_id: %1$d, place: %1$d}"::formatted)
+            .toArray(String[]::new));
+    deliver(
+        IntStream.range(0, 250)
+            .mapToObj(id -> arriving("{_id: %d, place: %d}".formatted(id, 249 - id)))
+            .toArray(Change[]::new));
+    deliver(source.rename(TEMPORARY, ORDERS));
+
+    assertThat(lines("SELECT count(*) FROM orders WHERE CAST(id AS INTEGER) + place = 249"))
+        .containsExactly("250");
   }
 }

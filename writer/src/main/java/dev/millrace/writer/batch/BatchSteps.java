@@ -1,5 +1,6 @@
 package dev.millrace.writer.batch;
 
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.deadletters.internal.DeadLetterRules;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
@@ -73,21 +74,21 @@ public final class BatchSteps<T, E extends Exception> {
     }
     // End the suspensions of the collections that the engine resumes with this batch.
     suspensions.resume();
-    for (TableStep step : steps) {
-      apply(step);
+    for (int i = 0; i < steps.size(); i++) {
+      apply(steps.get(i), steps.subList(i + 1, steps.size()));
     }
     tables.runQueued();
     guard.settle(suspensions, checkpoint);
   }
 
-  private void apply(TableStep step) throws E {
+  private void apply(TableStep step, List<TableStep> later) throws E {
     switch (step) {
       case TableStep.Rows rows -> tables.write(withoutSuspended(rows));
       case TableStep.Create(Namespace name) -> attempt(name, () -> tables.create(name));
       case TableStep.Drop(Namespace name, String version) -> drop(name, version);
       case TableStep.DropDatabase(String database, String version) ->
           dropDatabase(database, version);
-      case TableStep.Rename rename -> rename(rename);
+      case TableStep.Rename rename -> rename(rename, later);
       case TableStep.Reset reset -> {
         suspensions.beginSnapshot(reset.namespace(), RowVersion.time(reset.version()));
         attempt(reset.namespace(), () -> tables.beginSnapshot(reset));
@@ -152,7 +153,7 @@ public final class BatchSteps<T, E extends Exception> {
     }
   }
 
-  private void rename(TableStep.Rename step) throws E {
+  private void rename(TableStep.Rename step, List<TableStep> later) throws E {
     Namespace from = step.from();
     Namespace to = step.to();
     if (isReplacedAfter(from, step.version())) {
@@ -167,7 +168,12 @@ public final class BatchSteps<T, E extends Exception> {
           if (!isRepeated) {
             deadLetters.dropped(transaction, to);
           }
-          tables.rename(step, DropAction.of(options, step));
+          DropAction replaced = DropAction.of(options, step);
+          if (replaced == DropAction.REMOVE && isSweptLater(to, later)) {
+            tables.renameBeforeSnapshot(step);
+          } else {
+            tables.rename(step, replaced);
+          }
           deadLetters.moved(transaction, from, to);
           if (!isRepeated || suspensions.contains(from)) {
             suspensions.move(from, to);
@@ -179,6 +185,15 @@ public final class BatchSteps<T, E extends Exception> {
     if (PrivateFields.isTemporary(from) && suspensions.contains(from)) {
       drop(from, step.version());
     }
+  }
+
+  /** Whether the end of a snapshot, in this batch or a later one, removes the stale rows. */
+  private boolean isSweptLater(Namespace collection, List<TableStep> later) {
+    CollectionCopy copy = checkpoint.copy().collections().get(collection);
+    return !options.keepsRows()
+        && ((copy != null && copy.isPending())
+            || later.stream()
+                .anyMatch(it -> it instanceof TableStep.Sweep sweep && sweep.namespace().equals(collection)));
   }
 
   /**

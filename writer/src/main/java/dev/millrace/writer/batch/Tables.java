@@ -48,6 +48,14 @@ public interface Tables<E extends Exception> {
    */
   void rename(TableStep.Rename step, DropAction replaced) throws E;
 
+  /**
+   * Applies a rename that replaces a collection, if a snapshot of the new name follows and removes
+   * the stale rows. A table with values of the user's should keep its rows until then.
+   */
+  default void renameBeforeSnapshot(TableStep.Rename step) throws E {
+    rename(step, DropAction.REMOVE);
+  }
+
   /** Prepares the collection's table for a new snapshot. */
   void beginSnapshot(TableStep.Reset step) throws E;
 

@@ -126,8 +126,11 @@ public final class DropsAndRenames {
    *
    * @param onReplaced what happens to the rows of the collection that was named {@code to} until
    *     now
+   * @param isSweptLater whether a snapshot of {@code to} follows, and removes the stale rows. A
+   *     user's table keeps its rows until then, because they can have values of the user's
    */
-  public void rename(Namespace from, Namespace to, DropAction onReplaced, String version) {
+  public void rename(
+      Namespace from, Namespace to, DropAction onReplaced, boolean isSweptLater, String version) {
     finishInheritedSteps(from);
     finishInheritedSteps(to);
     if (entries.of(to).filter(it -> it.renameVersion().compareTo(version) >= 0).isPresent()) {
@@ -140,11 +143,15 @@ public final class DropsAndRenames {
     Optional<String> oldTable = entries.tableOf(from);
     if (oldTable.isPresent() && !calls.storage().canRenameTables()) {
       requireNoUnrelatedRows(from, to);
-      renameByCopying(from, to, onReplaced, version);
+      renameByCopying(from, to, onReplaced, isSweptLater, version);
       return;
     }
     if (oldTable.isPresent() && hasUserTable(to) && calls.existingTables().test(oldTable.get())) {
-      renameByCopying(from, to, onReplaced, version);
+      renameByCopying(from, to, onReplaced, isSweptLater, version);
+      return;
+    }
+    if (oldTable.isEmpty() && isSweptLater && hasUserTable(to)) {
+      rows.missingValues().forget(to);
       return;
     }
     drop(to, onReplaced, version);
@@ -210,14 +217,14 @@ public final class DropsAndRenames {
    * rows and the copied rows share one table.
    */
   private void renameByCopying(
-      Namespace from, Namespace to, DropAction onReplaced, String version) {
+      Namespace from, Namespace to, DropAction onReplaced, boolean isSweptLater, String version) {
     UserTables tables = userTables.orElseThrow();
     String source = catalog.open(from);
     String table = catalog.open(to);
     rows.missingValues().forget(to);
     if (onReplaced == DropAction.REMOVE || !calls.storage().canRenameTables()) {
       tables.readForCopy(source, table, version, page -> rows.write(to, table, page));
-      if (onReplaced != DropAction.KEEP) {
+      if (onReplaced != DropAction.KEEP && !isSweptLater) {
         // The copied documents have the rename's version, so the rows with a lower version are
         // left over from the replaced collection, or are already marked as deleted.
         rows.remove(to, table, new StaleRows(version, false, Set.of()));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import dev.millrace.json.JsonMode;
 import dev.millrace.model.Change;
 import dev.millrace.model.Generation;
+import dev.millrace.model.Namespace;
 import dev.millrace.sink.Sink;
 import dev.millrace.table.TableName;
 import dev.millrace.table.TableOptions;
@@ -192,5 +193,31 @@ class CrateUserTablesTest extends CrateFixture {
       view.rows(ORDERS, List.of("1", "2"), (key, row, version) -> shown.put(key, row != null));
     }
     return shown;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void outKeepsTheValuesOfAnOwnColumn(boolean needsSnapshot) {
+    Sink sink = started();
+    deliver(sink, source.insert(ORDERS, doc(1, "a")), source.insert(ORDERS, doc(2, "a")));
+    crate.run("ALTER TABLE %s ADD COLUMN note TEXT".formatted(table(ORDERS)));
+    crate.run("UPDATE %s SET note = 'mine' WHERE oid = '1'".formatted(table(ORDERS)));
+    Namespace out = new Namespace("shop", "tmp.agg_out.1");
+    if (needsSnapshot) {
+      Change rename = source.rename(out, ORDERS);
+      Generation snapshot = source.generation();
+      deliver(
+          sink,
+          rename,
+          new Change.Reset(ORDERS, snapshot),
+          source.update(ORDERS, doc(1, "b")),
+          new Change.Swept(ORDERS, snapshot));
+    } else {
+      deliver(sink, source.insert(out, doc(1, "b")), source.rename(out, ORDERS));
+    }
+
+    assertHolds(ORDERS, doc(1, "b"));
+    assertThat(crate.query("SELECT note FROM %s WHERE oid = '1'".formatted(table(ORDERS))))
+        .containsExactly(List.of("mine"));
   }
 }

@@ -2,6 +2,7 @@ package dev.millrace.targets.postgres;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.millrace.model.Namespace;
 import dev.millrace.sql.AttachedTableCases;
 import dev.millrace.sql.FreshDatabase;
 import dev.millrace.targets.postgres.dialect.PostgresAttachments;
@@ -86,5 +87,16 @@ class PostgresAttachedTableTest extends AttachedTableCases {
     deliver(source.insert(ORDERS, doc(1, "again")));
     assertHolds(ORDERS, "1|again", "3|b");
     assertThat(lines("SELECT id FROM millrace_dead_letters")).isEmpty();
+  }
+
+  @Test
+  void keepsTheNumbersOfAnIdentityColumnThroughOut() {
+    execute("ALTER TABLE orders ADD COLUMN number bigint GENERATED ALWAYS AS IDENTITY");
+    List<String> numbers = lines("SELECT number FROM orders WHERE id = '2'");
+    Namespace out = new Namespace("shop", "tmp.agg_out.2");
+    deliver(source.insert(out, doc(2, "b")), source.rename(out, ORDERS));
+
+    assertHolds(ORDERS, "2|b");
+    assertThat(lines("SELECT number FROM orders")).isEqualTo(numbers);
   }
 }

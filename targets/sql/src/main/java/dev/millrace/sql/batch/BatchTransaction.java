@@ -2,11 +2,11 @@ package dev.millrace.sql.batch;
 
 import dev.millrace.internal.time.RecentTimes;
 import dev.millrace.model.Checkpoint;
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.TableGuard;
 import dev.millrace.sink.internal.sweep.SweepCheck;
 import dev.millrace.sql.catalog.Catalog;
+import dev.millrace.sql.catalog.DropsAndRenames;
 import dev.millrace.sql.catalog.ForeignKeys;
 import dev.millrace.sql.database.Database;
 import dev.millrace.sql.database.Dialect;
@@ -324,17 +324,26 @@ public final class BatchTransaction implements Tables<SQLException> {
 
   @Override
   public void rename(TableStep.Rename step, DropAction replaced) throws SQLException {
+    rename(step, replaced, /* isSweptLater= */ false);
+  }
+
+  @Override
+  public void renameBeforeSnapshot(TableStep.Rename step) throws SQLException {
+    rename(step, DropAction.REMOVE, /* isSweptLater= */ true);
+  }
+
+  private void rename(TableStep.Rename step, DropAction replaced, boolean isSweptLater)
+      throws SQLException {
     ForeignKeys keys = currentKeys();
     tables.rowSecurity().noteDrop(step.to());
     tables.rowSecurity().noteMove(step.from());
     tables.rowSecurity().verify();
-    if (replaced == DropAction.REMOVE && keys.isReferenced(step.to())) {
-      CollectionCopy copy = through.copy().collections().get(step.to());
-      tables
-          .dropsAndRenames()
-          .refillReferenced(step, copy != null && copy.isPending(), this::oneByOne);
+    DropsAndRenames renames = tables.dropsAndRenames();
+    boolean isReferenced = keys.isReferenced(step.to());
+    if (replaced == DropAction.REMOVE && (isReferenced || renames.hasUserValues(step.to()))) {
+      renames.refill(step, isReferenced, isSweptLater, this::oneByOne);
     } else {
-      tables.dropsAndRenames().rename(step, replaced, this::oneByOne);
+      renames.rename(step, replaced, this::oneByOne);
     }
     restoreAfterCascades(step.from(), keys);
   }

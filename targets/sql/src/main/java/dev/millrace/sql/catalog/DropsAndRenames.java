@@ -245,48 +245,60 @@ public final class DropsAndRenames {
     transferCollection(step.from(), step.to(), step.version(), oneByOne, () -> {});
   }
 
+  /** Whether the collection's table has values that no document could restore. */
+  public boolean hasUserValues(Namespace collection) throws SQLException {
+    Optional<String> name = tables.nameOf(collection);
+    return name.isPresent() && definitions.hasUserValues(name.get());
+  }
+
   /**
-   * A {@link #rename} that replaces the rows of a table that foreign keys refer to. The rows of
-   * documents that are in both collections are updated, because their delete would fail or cascade.
+   * A {@link #rename} that updates the rows of documents that are in both collections. Deleting
+   * such a row would lose the user's values in it, or fail or cascade because of a foreign key.
    *
-   * @param isSnapshotDue whether the rename brings only some rows, and a snapshot the others
+   * @param isReferenced whether foreign keys refer to the table
+   * @param isSweptLater whether a snapshot brings further rows, and removes the stale ones
    */
-  public void refillReferenced(TableStep.Rename step, boolean isSnapshotDue, RowsOneByOne oneByOne)
+  public void refill(
+      TableStep.Rename step, boolean isReferenced, boolean isSweptLater, RowsOneByOne oneByOne)
       throws SQLException {
     Namespace to = step.to();
-    Optional<String> name = tables.nameOf(to);
-    Optional<String> arriving = tables.nameOf(step.from());
-    boolean isSweptLater = isSnapshotDue && !config.keepsRows();
-    if (name.isEmpty() || (arriving.isEmpty() && !isSweptLater)) {
+    if (tables.nameOf(to).isEmpty() || (tables.nameOf(step.from()).isEmpty() && !isSweptLater)) {
       rename(step, DropAction.REMOVE, oneByOne);
       return;
     }
     renewTimes(step.from(), to, step.version());
     forgetNotes(to);
     tables.close(to);
+    Task afterCopy = () -> {};
     if (!isSweptLater) {
-      dropRelated(to, name.get(), step.version());
+      dropRelated(to, tables.nameOf(to).orElseThrow(), step.version());
+      if (isReferenced) {
+        // A row that stays may refer to a stale row of this table until the copy has updated it.
+        afterCopy = () -> deleteMissing(step, oneByOne);
+      } else {
+        // A new row may need a unique value that a stale row has.
+        deleteMissing(step, oneByOne);
+      }
     }
-    transferCollection(
-        step.from(),
-        to,
-        step.version(),
-        oneByOne,
-        () -> {
-          if (!isSweptLater) {
-            String missing =
-                "NOT EXISTS (SELECT 1 FROM %s AS millrace_new WHERE millrace_new.id = %s.id %s)"
-                    .formatted(
-                        dialect.quoted(arriving.orElseThrow()),
-                        dialect.quoted(name.get()),
-                        KeyRanges.ROW_BY_ROW);
-            String delete =
-                "DELETE FROM %s WHERE %s".formatted(dialect.quoted(name.get()), missing);
-            tables
-                .rows(name.get(), definitions.columns(name.get()))
-                .remove(ranges -> ranges.execute(delete), missing, to, step.version(), oneByOne);
-          }
-        });
+    transferCollection(step.from(), to, step.version(), oneByOne, afterCopy);
+  }
+
+  /** Deletes the rows of the replaced collection whose ids the renamed one lacks. */
+  private void deleteMissing(TableStep.Rename step, RowsOneByOne oneByOne) throws SQLException {
+    if (tables.awaitsRecreation(step.from())) {
+      tables.table(step.from());
+    }
+    String name = tables.nameOf(step.to()).orElseThrow();
+    String missing =
+        "NOT EXISTS (SELECT 1 FROM %s AS millrace_new WHERE millrace_new.id = %s.id %s)"
+            .formatted(
+                dialect.quoted(tables.nameOf(step.from()).orElseThrow()),
+                dialect.quoted(name),
+                KeyRanges.ROW_BY_ROW);
+    String delete = "DELETE FROM %s WHERE %s".formatted(dialect.quoted(name), missing);
+    tables
+        .rows(name, definitions.columns(name))
+        .remove(ranges -> ranges.execute(delete), missing, step.to(), step.version(), oneByOne);
   }
 
   /**

@@ -8,6 +8,7 @@ import dev.millrace.sql.state.PostponedChanges;
 import dev.millrace.sql.state.TableNumbers;
 import dev.millrace.sql.table.PrivateRows;
 import dev.millrace.sql.table.TypedTables;
+import dev.millrace.sql.table.UserValues;
 import dev.millrace.table.Row;
 import dev.millrace.table.TableOptions;
 import dev.millrace.writer.columns.FieldColumn;
@@ -112,6 +113,12 @@ final class TableDefinitions {
   /** Describes the attachments for which the table stays when this collection is gone. */
   List<String> reasonsToKeep(Namespace namespace, String name) throws SQLException {
     return dialect.metadata().reasonsToKeep(connection, namespace, name, ownColumns(name));
+  }
+
+  /** See {@link UserValues#existIn}. False if the table does not exist. */
+  boolean hasUserValues(String name) throws SQLException {
+    return dialect.metadata().exists(connection, name)
+        && UserValues.existIn(dialect, connection, name, fieldColumns(name).orElse(List.of()));
   }
 
   private Collection<String> ownColumns(String name) throws SQLException {

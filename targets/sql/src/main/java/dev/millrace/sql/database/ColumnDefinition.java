@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param isRequired whether the table rejects a row that has no value for it
  * @param constantDefault the SQL of its default, if that is the same for every row
  * @param hasComputedDefault whether it has any other default, such as the time or a sequence
+ * @param isIdentity whether it is declared {@code AS IDENTITY}
  */
 public record ColumnDefinition(
     String name,
@@ -20,4 +21,5 @@ public record ColumnDefinition(
     boolean isWritable,
     boolean isRequired,
     Optional<String> constantDefault,
-    boolean hasComputedDefault) {}
+    boolean hasComputedDefault,
+    boolean isIdentity) {}

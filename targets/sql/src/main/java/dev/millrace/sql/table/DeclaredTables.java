@@ -49,7 +49,7 @@ public record DeclaredTables(Dialect dialect, Connection connection, String pipe
     return new StateTable(dialect, pipeline).layout(connection);
   }
 
-  private static boolean isMillraces(Dialect dialect, String column) {
+  static boolean isMillraces(Dialect dialect, String column) {
     return NewColumns.isMillraces(
         dialect.isSameName("a", "A") ? column.toLowerCase(Locale.ROOT) : column);
   }

@@ -2,6 +2,7 @@ package dev.millrace.sql.table;
 
 import dev.millrace.sql.database.ColumnDefinition;
 import dev.millrace.sql.database.Dialect;
+import dev.millrace.sql.database.KeyRanges;
 import dev.millrace.sql.database.ManyIds;
 import dev.millrace.sql.database.Queries;
 import dev.millrace.table.Row;
@@ -32,6 +33,28 @@ public final class UserValues {
     this.dialect = dialect;
     this.connection = connection;
     this.table = table;
+  }
+
+  /**
+   * Whether any row has such a value. Reads the whole table if it has an unused column.
+   *
+   * @param fields the columns that store fields
+   */
+  public static boolean existIn(
+      Dialect dialect, Connection connection, String table, List<FieldColumn> fields)
+      throws SQLException {
+    for (ColumnDefinition column :
+        dialect.metadata().columnDefinitions(connection, table).values()) {
+      boolean storesField = fields.stream().anyMatch(it -> it.name().equals(column.name()));
+      if ((column.isWritable() || column.isIdentity())
+          && !DeclaredTables.isMillraces(dialect, column.name())
+          && (!storesField || column.hasComputedDefault())
+          && new KeyRanges(connection, dialect, table)
+              .hasRowWhere(DeclaredTables.hasValueSql(dialect, column))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** Reads the columns that store no field. */

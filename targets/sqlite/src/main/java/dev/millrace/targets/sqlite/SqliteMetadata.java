@@ -154,7 +154,8 @@ final class SqliteMetadata implements SqlMetadata {
                   row.getBoolean(3),
                   row.getBoolean(4),
                   constant,
-                  defaultSql.isPresent() && constant.isEmpty()));
+                  defaultSql.isPresent() && constant.isEmpty(),
+                  /* isIdentity= */ false));
         },
         table);
     return columns;

@@ -125,7 +125,8 @@ public final class TypeCatalog {
         row.getBoolean(3),
         row.getBoolean(4) && defaultSql.isEmpty(),
         constant,
-        defaultSql.isPresent() && constant.isEmpty());
+        defaultSql.isPresent() && constant.isEmpty(),
+        defaultSql.equals(Optional.of("identity")));
   }
 
   /**
