@@ -3,6 +3,10 @@ package dev.millrace.writer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import dev.millrace.deadletters.DeadLetter;
 import dev.millrace.deadletters.DeadLetterId;
 import dev.millrace.deadletters.DeadLetterStore;
@@ -12,6 +16,7 @@ import dev.millrace.model.Checkpoint;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Failure;
+import dev.millrace.model.Generation;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.Ownership;
 import dev.millrace.sink.Sink;
@@ -24,6 +29,7 @@ import dev.millrace.table.TableOptions;
 import dev.millrace.table.TableView;
 import dev.millrace.testing.CopyStates;
 import dev.millrace.testing.Guards;
+import dev.millrace.writer.batch.BatchSteps;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,6 +38,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
+import org.slf4j.LoggerFactory;
 
 class StorageSinkTest extends StorageContractTest {
   private final MemoryTarget target = new MemoryTarget();
@@ -278,5 +285,40 @@ class StorageSinkTest extends StorageContractTest {
     ownership.seize(Map.of(temporary, UUID.randomUUID()));
 
     assertThat(Guards.register(started()).owners().isOwn(temporary)).isTrue();
+  }
+
+  @Test
+  void logsDropsAndRenamesExceptThoseOfTemporaryCollections() {
+    Namespace out = new Namespace("shop", "tmp.agg_out.1");
+    Namespace old = new Namespace("shop", "old");
+    Sink sink = started();
+    deliver(sink, FIRST, source.insert(ORDERS, doc(1, "a")), source.insert(ITEMS, doc(1, "a")));
+    Logger logger = (Logger) LoggerFactory.getLogger(BatchSteps.class);
+    ListAppender<ILoggingEvent> log = new ListAppender<>();
+    log.start();
+    logger.setLevel(Level.INFO);
+    logger.addAppender(log);
+    try {
+      deliver(sink, FIRST, source.insert(out, doc(1, "b")), source.drop(out));
+      deliver(sink, FIRST, source.insert(out, doc(1, "b")), source.rename(out, ORDERS));
+      deliver(
+          sink, FIRST, source.drop(ORDERS), source.rename(ITEMS, old), source.dropDatabase("shop"));
+
+      // What the guard makes of the first snapshot of a seized table.
+      Change.Dropped seizure = source.drop(ITEMS);
+      Generation snapshot = new Generation("first", seizure.event().clusterTime());
+      deliverCopy(sink, CopyState.NEW, seizure, new Change.Reset(ITEMS, snapshot));
+    } finally {
+      logger.detachAppender(log);
+      logger.setLevel(null);
+    }
+
+    assertThat(log.list)
+        .extracting(ILoggingEvent::getFormattedMessage)
+        .containsExactly(
+            "collection shop.orders was dropped or renamed in the source; Millrace drops or empties its table",
+            "collection shop.items was renamed to shop.old in the source",
+            "database shop was dropped in the source",
+            "collection shop.old was dropped with its database in the source; Millrace drops or empties its table");
   }
 }

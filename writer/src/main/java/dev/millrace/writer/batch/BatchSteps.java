@@ -1,9 +1,9 @@
 package dev.millrace.writer.batch;
 
-import dev.millrace.model.CollectionCopy;
 import dev.millrace.deadletters.internal.DeadLetterRules;
 import dev.millrace.internal.Unlisted;
 import dev.millrace.model.Checkpoint;
+import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.Namespace;
 import dev.millrace.owner.internal.TableGuard;
@@ -20,6 +20,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Applies the steps of one batch to a target's {@link Tables}, and keeps its dead letters,
@@ -31,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  */
 @Unlisted
 public final class BatchSteps<T, E extends Exception> {
+  private static final Logger LOG = LoggerFactory.getLogger(BatchSteps.class);
+
   private final TableOptions options;
   private final Bookkeeping<T, E> bookkeeping;
   private final StoredSuspensions<T, E> suspensions;
@@ -85,7 +89,12 @@ public final class BatchSteps<T, E extends Exception> {
     switch (step) {
       case TableStep.Rows rows -> tables.write(withoutSuspended(rows));
       case TableStep.Create(Namespace name) -> attempt(name, () -> tables.create(name));
-      case TableStep.Drop(Namespace name, String version) -> drop(name, version);
+      case TableStep.Drop(Namespace name, String version) -> {
+        drop(name, version);
+        if (!emptiesSeizedTable(name, version, later)) {
+          logDrop(name, version, "was dropped or renamed");
+        }
+      }
       case TableStep.DropDatabase(String database, String version) ->
           dropDatabase(database, version);
       case TableStep.Rename rename -> rename(rename, later);
@@ -142,6 +151,8 @@ public final class BatchSteps<T, E extends Exception> {
    */
   private void dropDatabase(String database, String version) throws E {
     tables.runQueued();
+    // MongoDB reports the drop of each collection first, so usually no table is left.
+    LOG.info("database {} was dropped in the source", database);
     Set<Namespace> collections = new LinkedHashSet<>(tables.collections(database));
     collections.addAll(new TreeSet<>(suspensions.all().keySet()));
     for (Namespace name : collections) {
@@ -149,8 +160,29 @@ public final class BatchSteps<T, E extends Exception> {
           && guard.ownsAlone(name)
           && options.columns().declared().replicates(name, checkpoint.copy().edits())) {
         drop(name, version);
+        logDrop(name, version, "was dropped with its database");
       }
     }
+  }
+
+  /** The guard sends a drop before the snapshot of a seized table, although the source had none. */
+  private static boolean emptiesSeizedTable(Namespace name, String version, List<TableStep> later) {
+    return !later.isEmpty()
+        && later.getFirst().equals(new TableStep.Reset(name, version, /* keepsRows= */ false));
+  }
+
+  /** An operator who misses a table must find the reason in the log. */
+  private void logDrop(Namespace collection, String version, String event) {
+    if (PrivateFields.isTemporary(collection) || isReplacedAfter(collection, version)) {
+      return;
+    }
+    String effect =
+        switch (DropAction.of(options, collection)) {
+          case REMOVE -> "drops or empties its table";
+          case MARK -> "marks all its rows as deleted";
+          case KEEP -> "keeps its rows, because of `on_drop: keep`";
+        };
+    LOG.info("collection {} {} in the source; Millrace {}", collection, event, effect);
   }
 
   private void rename(TableStep.Rename step, List<TableStep> later) throws E {
@@ -179,6 +211,9 @@ public final class BatchSteps<T, E extends Exception> {
             suspensions.move(from, to);
           }
         });
+    if (!PrivateFields.isTemporary(from)) {
+      LOG.info("collection {} was renamed to {} in the source", from, to);
+    }
     // MongoDB's $out fills a temporary collection and then renames it. If that collection is still
     // suspended here, renaming its table has failed, and a snapshot will fill the table of the new
     // name. Drop the temporary table, or each run of $out would leave one more behind.
@@ -193,7 +228,8 @@ public final class BatchSteps<T, E extends Exception> {
     return !options.keepsRows()
         && ((copy != null && copy.isPending())
             || later.stream()
-                .anyMatch(it -> it instanceof TableStep.Sweep sweep && sweep.namespace().equals(collection)));
+                .anyMatch(it ->
+                    it instanceof TableStep.Sweep sweep && sweep.namespace().equals(collection)));
   }
 
   /**
