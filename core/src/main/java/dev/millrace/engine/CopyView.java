@@ -1,11 +1,13 @@
 package dev.millrace.engine;
 
 import dev.millrace.internal.Unlisted;
+import dev.millrace.internal.advice.Shell;
 import dev.millrace.model.CollectionCopy;
 import dev.millrace.model.CommitPoint;
 import dev.millrace.model.CopyState;
 import dev.millrace.model.Namespace;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The progress of a pipeline's snapshots at one moment, for display.
@@ -49,6 +51,7 @@ public record CopyView(
    * @param estimated the number of documents when the snapshot began; -1 if unknown
    * @param reading the number of chunks that are being read or wait for delivery
    * @param suspended whether its table rejects writes; {@code reason} then has cause and remedy
+   * @param hasSharedIds see {@link CollectionCopy#hasSharedIds}
    */
   public record Collection(
       Namespace namespace,
@@ -60,7 +63,8 @@ public record CopyView(
       int ranges,
       int reading,
       boolean paused,
-      boolean suspended) {
+      boolean suspended,
+      boolean hasSharedIds) {
     public Collection(
         Namespace namespace,
         CollectionCopy.Status status,
@@ -81,7 +85,17 @@ public record CopyView(
           ranges,
           reading,
           paused,
+          false,
           false);
+    }
+
+    /** Returns the cause and the remedy if the collection {@link #hasSharedIds}. */
+    public Optional<String> sharedIdsAdvice() {
+      return hasSharedIds
+          ? Optional.of(
+              "MR-SOURCE-SAME-ID: several shards have the same _id, and the target has only one of these documents. Give each an _id of its own, then run `millrace snapshot %s`"
+                  .formatted(Shell.word(namespace.toString())))
+          : Optional.empty();
     }
   }
 }

@@ -157,6 +157,21 @@ public record CollectionCopy(
     return recovery.filterCheck() != FilterCheck.PASSED;
   }
 
+  /** Whether the table lacks documents, because several shards have the same {@code _id}. */
+  public boolean hasSharedIds() {
+    return recovery.sharedIdsFoundBy() != null;
+  }
+
+  /** Whether this snapshot, and not only an earlier one, has found {@link #hasSharedIds}. */
+  public boolean hasFoundSharedIds() {
+    return generation.id().equals(recovery.sharedIdsFoundBy());
+  }
+
+  /** Returns this state with {@link #hasFoundSharedIds} true. */
+  public CollectionCopy withSharedIds() {
+    return with(recovery.withSharedIdsFoundBy(generation.id()));
+  }
+
   /** Returns the state after the snapshot is complete. */
   public CollectionCopy done() {
     return new CollectionCopy(

@@ -34,6 +34,8 @@ import org.jspecify.annotations.Nullable;
  * @param repeats whether another snapshot must follow the running one, because this is a view that
  *     has changed meanwhile, and Millrace cannot tell in which rows
  * @param filterCheck unless it has passed, the snapshot waits and the table keeps its rows
+ * @param sharedIdsFoundBy the id of the last snapshot that has left out documents, because several
+ *     shards have the same {@code _id}; null once a later snapshot has found no such document
  */
 @Unlisted
 public record Recovery(
@@ -45,7 +47,8 @@ public record Recovery(
     boolean wasComplete,
     boolean claimsTable,
     boolean repeats,
-    FilterCheck filterCheck) {
+    FilterCheck filterCheck,
+    @Nullable String sharedIdsFoundBy) {
   public static final Recovery NONE = new Recovery(null, false, null);
 
   public Recovery(@Nullable UUID origin, boolean removalRequested, @Nullable Gap gap) {
@@ -75,7 +78,8 @@ public record Recovery(
         wasComplete,
         claimsTable,
         repeats,
-        FilterCheck.PASSED);
+        FilterCheck.PASSED,
+        null);
   }
 
   /**
@@ -94,7 +98,8 @@ public record Recovery(
         wasComplete,
         claimsTable,
         repeats,
-        filterCheck);
+        filterCheck,
+        sharedIdsFoundBy);
   }
 
   public Recovery withOrigin(@Nullable UUID uuid) {
@@ -107,7 +112,8 @@ public record Recovery(
         wasComplete,
         claimsTable,
         repeats,
-        filterCheck);
+        filterCheck,
+        sharedIdsFoundBy);
   }
 
   public Recovery withRemovalRequested(boolean requested) {
@@ -120,7 +126,8 @@ public record Recovery(
         wasComplete,
         claimsTable,
         repeats,
-        filterCheck);
+        filterCheck,
+        sharedIdsFoundBy);
   }
 
   Recovery claimingTable() {
@@ -133,7 +140,8 @@ public record Recovery(
         wasComplete,
         true,
         repeats,
-        filterCheck);
+        filterCheck,
+        sharedIdsFoundBy);
   }
 
   Recovery withFilled(boolean next) {
@@ -146,13 +154,23 @@ public record Recovery(
         wasComplete,
         claimsTable,
         repeats,
-        filterCheck);
+        filterCheck,
+        sharedIdsFoundBy);
   }
 
   /** Returns a copy with another {@link #behindSince} and {@link #wasComplete}. */
   public Recovery withTime(long since, boolean complete) {
     return new Recovery(
-        origin, removalRequested, gap, filled, since, complete, claimsTable, repeats, filterCheck);
+        origin,
+        removalRequested,
+        gap,
+        filled,
+        since,
+        complete,
+        claimsTable,
+        repeats,
+        filterCheck,
+        sharedIdsFoundBy);
   }
 
   public Recovery withRepeats(boolean next) {
@@ -165,7 +183,8 @@ public record Recovery(
         wasComplete,
         claimsTable,
         next,
-        filterCheck);
+        filterCheck,
+        sharedIdsFoundBy);
   }
 
   Recovery with(FilterCheck next) {
@@ -178,7 +197,22 @@ public record Recovery(
         wasComplete,
         claimsTable,
         repeats,
-        next);
+        next,
+        sharedIdsFoundBy);
+  }
+
+  public Recovery withSharedIdsFoundBy(@Nullable String snapshot) {
+    return new Recovery(
+        origin,
+        removalRequested,
+        gap,
+        filled,
+        behindSince,
+        wasComplete,
+        claimsTable,
+        repeats,
+        filterCheck,
+        snapshot);
   }
 
   public Recovery withoutTime() {
@@ -208,6 +242,9 @@ public record Recovery(
     if (filterCheck != FilterCheck.PASSED) {
       collection.append("filter", new BsonString(filterCheck.name()));
     }
+    if (sharedIdsFoundBy != null) {
+      collection.append("shared_ids", new BsonString(sharedIdsFoundBy));
+    }
     if (filled) {
       collection.append("filled", BsonBoolean.TRUE);
     }
@@ -232,6 +269,7 @@ public record Recovery(
         collection.containsKey("repeats"),
         collection.get("filter") instanceof BsonString check
             ? FilterCheck.valueOf(check.getValue())
-            : FilterCheck.PASSED);
+            : FilterCheck.PASSED,
+        collection.get("shared_ids") instanceof BsonString snapshot ? snapshot.getValue() : null);
   }
 }

@@ -84,6 +84,7 @@ final class PipelineHealth {
             this::blockedCollections,
             this::leftOutCollections,
             this::differingRows,
+            this::sharedIds,
             this::deadLetters,
             this::missingValues,
             this::failingAudit,
@@ -176,6 +177,7 @@ final class PipelineHealth {
     return state instanceof PipelineState.Ended
             && pipeline.config().copy().snapshot() == CopyPlan.Snapshot.ONLY
         ? blockedCollections()
+            .or(this::sharedIds)
             .or(() ->
                 found(BEHIND, "its only snapshot has ended, so it delivers no later changes", ""))
         : Optional.empty();
@@ -239,6 +241,17 @@ final class PipelineHealth {
                 NEEDS_YOU,
                 "the audit has found rows that differ from the source",
                 "The web page lists them. Find out what wrote to the target, then run `millrace verify --repair`."));
+  }
+
+  private Optional<HealthInfo> sharedIds() {
+    List<CopyView.Collection> incomplete = collections(CopyView.Collection::hasSharedIds);
+    return incomplete.stream()
+        .findFirst()
+        .map(it ->
+            new HealthInfo(
+                NEEDS_YOU,
+                "the target lacks documents of " + it.namespace() + andMore(incomplete.size()),
+                it.sharedIdsAdvice().orElseThrow()));
   }
 
   private Optional<HealthInfo> deadLetters() {

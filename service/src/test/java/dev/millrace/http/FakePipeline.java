@@ -100,7 +100,8 @@ public final class FakePipeline implements PipelineHandle {
             4,
             5,
             false,
-            true);
+            true,
+            false);
     return new CopyView(
         true, false, List.of(users), CopyView.NONE.commit(), "", CopyState.Edits.NONE);
   }

@@ -37,7 +37,8 @@ class PipelineHealthTest {
   private static CopyView orders(
       Status status, String reason, boolean isPaused, boolean isSuspended) {
     return PageFixture.snapshots(
-        new CopyView.Collection(ORDERS, status, reason, 0, 500, 0, 1, 0, isPaused, isSuspended));
+        new CopyView.Collection(
+            ORDERS, status, reason, 0, 500, 0, 1, 0, isPaused, isSuspended, false));
   }
 
   @Test
@@ -64,6 +65,18 @@ class PipelineHealthTest {
     assertThat(verdict())
         .startsWith("needs_you: shop.orders is suspended")
         .endsWith("it is locked");
+  }
+
+  @Test
+  void namesACollectionWithSharedIdsAlsoDuringItsNextSnapshot() {
+    pipeline.copy =
+        PageFixture.snapshots(
+            new CopyView.Collection(
+                ORDERS, Status.PENDING, "", 0, 500, 0, 1, 0, false, false, true));
+
+    assertThat(verdict())
+        .startsWith("needs_you: the target lacks documents of shop.orders")
+        .contains("MR-SOURCE-SAME-ID", "`millrace snapshot shop.orders`");
   }
 
   @Test

@@ -54,8 +54,8 @@ public final class SourceCodes implements CodeSection {
         new Code(
             "MR-SOURCE-SAME-ID",
             Reaction.CONTINUES,
-            "Documents on different shards have the same `_id`. The target keeps one of them. Snapshots, `verify` and lookups of updates find such documents; inserts are not tested.",
-            "Find them with `$group` by `_id`, and give each an `_id` of its own."),
+            "Documents on different shards have the same `_id`. The target keeps one of them. Snapshots, `verify` and lookups of updates find such documents; inserts are not tested. If a snapshot has found some, `copy` fails and the pipeline needs you, until a snapshot finds none.",
+            "Find them with `$group` by `_id`, and give each an `_id` of its own. Then run `millrace snapshot NAME`."),
         new Code(
             "MR-SOURCE-UNREPORTED",
             Reaction.CONTINUES,
@@ -80,7 +80,7 @@ public final class SourceCodes implements CodeSection {
             "MR-FILTER-HELD",
             Reaction.CONTINUES,
             "A changed filter matches no document of a collection, so its snapshot would delete every row. The rows stay, and get no changes, until a document matches. Other collections continue, but commit points wait.",
-            "Correct the filter, and run `millrace reload`. If the filter is right, `millrace snapshot NAME` DELETES the rows."),
+            "Correct the filter, and run `millrace reload`. If the filter is right, `millrace snapshot --overwrite NAME` DELETES the rows."),
         new Code(
             "MR-FILTER-EMPTY",
             Reaction.REPORTS,

@@ -28,6 +28,7 @@ import dev.millrace.source.CopySource;
 import dev.millrace.source.FullDocument;
 import dev.millrace.source.PreImage;
 import dev.millrace.source.PrivateFields;
+import dev.millrace.source.Scanning;
 import dev.millrace.source.Source;
 import dev.millrace.source.Subset;
 import dev.millrace.source.mongo.Replica.Mode;
@@ -35,6 +36,7 @@ import dev.millrace.source.mongo.internal.protocol.IdQuery;
 import dev.millrace.testing.GuardsData;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.Patience;
+import java.time.Duration;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -232,6 +234,28 @@ class ShardedSourceTest {
       assertThat(
               copying.rows(new CopySource.Span(new BsonInt32(2), null, null), now, 10).complete())
           .isTrue();
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"NEVER", "ALWAYS"})
+  void findsASharedIdAtTheEndOfAChunk(Scanning.When scans) {
+    users.insertMany(List.of(user(1, "Berlin"), user(1, "Paris"), user(2, "Berlin")));
+    try (CopySource source =
+        new ScanningOpener(
+                Replica.options(cluster.uri(), name, Mode.LOOKUP),
+                new Scanning(scans, Duration.ofHours(1)),
+                Optional.empty())
+            .copying(CopyState.Edits.NONE)) {
+      Copying copying = Copying.of(source, new Namespace(name, "users"));
+      long now = source.now();
+      CopySource.Outcome.Rows first = copying.rows(Copying.ALL, now, 1);
+      CopySource.Outcome.Rows second =
+          copying.rows(new CopySource.Span(first.last(), null, null), now, 1);
+
+      assertThat(List.of(first, second))
+          .flatMap(CopySource.Outcome.Rows::sharedIds)
+          .containsExactly(new BsonInt32(1));
     }
   }
 

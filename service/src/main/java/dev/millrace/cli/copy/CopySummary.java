@@ -185,6 +185,7 @@ record CopySummary(
                 Phrase.counted(its.count(), "document"),
                 its.example().id(),
                 its.example().code(),
-                Phrase.about(it.namespace(), its.example().reason())));
+                Phrase.about(it.namespace(), its.example().reason())))
+        .or(() -> it.sharedIdsAdvice().map(advice -> Phrase.about(it.namespace(), advice)));
   }
 }

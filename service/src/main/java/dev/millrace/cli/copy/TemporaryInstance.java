@@ -18,6 +18,7 @@ import dev.millrace.config.MillraceConfig;
 import dev.millrace.config.PipelineConfig;
 import dev.millrace.engine.CopyPlan;
 import dev.millrace.engine.CopyRequest;
+import dev.millrace.engine.CopyView;
 import dev.millrace.engine.Supervisor;
 import dev.millrace.model.Checkpoint;
 import dev.millrace.model.Namespace;
@@ -200,12 +201,14 @@ public final class TemporaryInstance implements LocalPipeline {
   /** The collections whose snapshots could not complete, each with its reason. */
   public List<String> gaps() {
     return pipeline().copy().collections().stream()
-        .filter(it -> it.status().isPending() || it.suspended())
-        .map(it ->
-            it.namespace()
-                + ": "
-                + (it.paused() ? "paused; `millrace resume` continues" : it.reason()))
+        .flatMap(it -> gapOf(it).map(gap -> it.namespace() + ": " + gap).stream())
         .toList();
+  }
+
+  private static Optional<String> gapOf(CopyView.Collection it) {
+    return it.status().isPending() || it.suspended()
+        ? Optional.of(it.paused() ? "paused; `millrace resume` continues" : it.reason())
+        : it.sharedIdsAdvice();
   }
 
   /** Reads these documents from the source again, and waits until the target has them. */

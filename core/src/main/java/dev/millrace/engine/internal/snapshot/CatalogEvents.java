@@ -129,6 +129,7 @@ final class CatalogEvents {
         boolean targetHasAllRows = renameMovesAllRows(renamed);
         CollectionSnapshot from = progress.find(name);
         boolean movesRows = targetHasAllRows && from != null && from.copy().hasDelivered();
+        boolean hasSharedIds = from != null && from.copy().hasSharedIds();
         if (followed.test(name)) {
           markNoSnapshotNeeded(name, event, null);
         }
@@ -136,6 +137,9 @@ final class CatalogEvents {
           onAppearedWithDocuments(renamed.to(), event, targetHasAllRows);
           if (movesRows) {
             progress.filled(renamed.to());
+          }
+          if (targetHasAllRows && hasSharedIds) {
+            progress.foundSharedIds(renamed.to());
           }
         } else {
           progress.become(renamed.to(), CollectionCopy.left(generationOf(event)));
@@ -193,7 +197,13 @@ final class CatalogEvents {
       progress.become(name, CollectionCopy.pending(null, generationOf(event), true));
       catalog.wantListing();
     } else if (it == null || !it.copy().isPending()) {
+      // MongoDB also reports the creation of an existing collection, when it reaches another shard.
+      boolean hasSharedIds =
+          it != null && it.copy().hasSharedIds() && uuid.equals(it.copy().uuid());
       markNoSnapshotNeeded(name, event, uuid);
+      if (hasSharedIds) {
+        progress.foundSharedIds(name);
+      }
     } else if (it.copy().uuid() != null && !uuid.equals(it.copy().uuid())) {
       restartSnapshot(it, uuid, event);
     }

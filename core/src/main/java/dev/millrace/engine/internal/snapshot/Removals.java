@@ -93,10 +93,14 @@ final class Removals {
 
   /**
    * Returns the progress of a collection after its snapshot has ended. It preserves the flag {@code
-   * filled}, which records that change events have put rows into the table.
+   * filled}, which records that change events have put rows into the table, and the shared ids that
+   * this snapshot has found.
    */
   CollectionCopy completed(CollectionCopy copy) {
     CollectionCopy done = keepsRows(copy) ? copy.done() : withoutOlderRows(copy.done());
+    if (copy.hasFoundSharedIds()) {
+      done = done.withSharedIds();
+    }
     return copy.recovery().filled() ? done.filled() : done;
   }
 
@@ -176,7 +180,7 @@ final class Removals {
             name,
             keptRows.settings())
         .advice(
-            "They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot {collection}`, or drop the table of a dropped collection. A document that left MongoDB before Millrace could deliver it has no row",
+            "They keep their old values, also of fields that became private.{} To DELETE them all, run `millrace snapshot --overwrite {collection}`, or drop the table of a dropped collection. A document that left MongoDB before Millrace could deliver it has no row",
             keptRows.ofDeletedDocuments()
                 ? ""
                 : " Rows whose delete Millrace has missed, or that a new filter excludes, stay too.",

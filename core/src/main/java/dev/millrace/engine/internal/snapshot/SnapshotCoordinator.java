@@ -352,6 +352,7 @@ public final class SnapshotCoordinator {
         copy.status() == Status.DONE ? 0 : it.ranges().size(),
         it.windows(),
         progress.isPaused(it.namespace),
-        !suspended.isEmpty());
+        !suspended.isEmpty(),
+        copy.hasSharedIds());
   }
 }

@@ -215,6 +215,15 @@ final class SnapshotProgress {
     }
   }
 
+  /** Records that the table lacks documents, because several shards have the same {@code _id}. */
+  void foundSharedIds(Namespace name) {
+    CollectionSnapshot it = find(name);
+    if (it != null && !it.copy().hasFoundSharedIds()) {
+      it.update(it.copy().withSharedIds());
+      changed();
+    }
+  }
+
   /** Records that the missed changes of a collection were emitted up to this position. */
   void narrowGap(Namespace name, Position through) {
     CollectionSnapshot it = Objects.requireNonNull(find(name));

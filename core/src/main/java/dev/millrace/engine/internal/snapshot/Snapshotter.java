@@ -221,6 +221,11 @@ final class Snapshotter {
   }
 
   ChunkRows rowsOf(ChunkWindow window) {
+    // Record this before the first row, because a checkpoint can be stored in the middle of a
+    // chunk.
+    if (!Objects.requireNonNull(window.rows).sharedIds().isEmpty()) {
+      progress.foundSharedIds(window.collection.namespace);
+    }
     return new ChunkRows(context, reads, window);
   }
 

@@ -106,14 +106,17 @@ final class CollectionPages {
    * filter. Returns true if it is certain that no further documents match.
    */
   private boolean find(BsonDocument idQuery, int rows, Page page) {
+    // The next page begins above the last id, so only this query can see another shard's document
+    // with that id.
+    int limit = isSharded ? rows + 1 : rows;
     try (MongoCursor<RawBsonDocument> cursor =
         collection
             .find(ExactBson.encode(SubsetStages.requiringBoth(subset.filter(), idQuery)))
             .projection(subset.isProjecting() ? SubsetStages.fields(subset) : null)
             .sort(BY_ID)
             .hint(BY_ID)
-            .limit(rows)
-            .batchSize(rows)
+            .limit(limit)
+            .batchSize(limit)
             .cursor()) {
       for (int read = 0; read < rows && (cursor.available() > 0 || !page.isFull()); read++) {
         if (!cursor.hasNext()) {
@@ -126,6 +129,9 @@ final class CollectionPages {
         } else {
           page.add(row);
         }
+      }
+      if (isSharded && cursor.available() > 0) {
+        page.noteIfShared(Page.row(cursor.next()));
       }
       return false;
     }

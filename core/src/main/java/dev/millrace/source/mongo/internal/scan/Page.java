@@ -47,11 +47,18 @@ final class Page {
    * As {@link #add}, but leaves out a further document with the last {@code _id}, as of a shard.
    */
   void addOnce(Row row) {
-    if (!rows.isEmpty() && haveSameId(rows.getLast(), row)) {
-      sharedIds.add(ExactBson.value(row.id()));
-    } else {
+    if (!noteIfShared(row)) {
       add(row);
     }
+  }
+
+  /** Returns whether this further document has the last {@code _id}, and records that id if so. */
+  boolean noteIfShared(Row row) {
+    boolean isShared = !rows.isEmpty() && haveSameId(rows.getLast(), row);
+    if (isShared) {
+      sharedIds.add(ExactBson.value(row.id()));
+    }
+    return isShared;
   }
 
   int count() {

@@ -398,16 +398,15 @@ public final class MongoSnapshotSource implements CopySource {
                   chunk,
                   ReadCommands.read(chunk, subset, limitMillis(readTimeout)),
                   false);
-          boolean greatestIsLeft =
-              read instanceof Outcome.Rows rows
+          return read instanceof Outcome.Rows rows
                   && rows.count() == 0
-                  && ReadCommands.endsBeforeGreatest(chunk.span());
-          return greatestIsLeft
+                  && ReadCommands.endsBeforeGreatest(chunk.span())
               ? queries.read(
                   session,
                   chunk,
                   ReadCommands.greatest(chunk, subset, limitMillis(readTimeout)),
-                  true)
+                  true,
+                  rows.sharedIds())
               : read;
         });
   }

@@ -99,7 +99,17 @@ final class SnapshotQueries {
    * @param greatest whether the command reads only the greatest id, so that nothing can follow it
    */
   Outcome read(ClientSession session, Chunk chunk, BsonDocument command, boolean greatest) {
+    return read(session, chunk, command, greatest, List.of());
+  }
 
+  /** As the other {@code read}, after a read of the same chunk that has found only shared ids. */
+  Outcome read(
+      ClientSession session,
+      Chunk chunk,
+      BsonDocument command,
+      boolean greatest,
+      List<BsonValue> found) {
+    List<BsonValue> shared = new ArrayList<>(found);
     RawReply reply;
     try {
       reply = reads.run(chunk.namespace().database(), session, command);
@@ -115,6 +125,12 @@ final class SnapshotQueries {
     if (reply.cursorId != 0) {
       reads.close(chunk.namespace(), session, reply.cursorId);
     }
+    if (isSharded.getAsBoolean()) {
+      rows.leaveOutRepeats(id -> {
+        sharedIds.found(chunk.namespace(), id);
+        shared.add(ExactBson.value(id));
+      });
+    }
     BsonValue after = chunk.span().after();
     if (after != null
         && rows.count() == 0
@@ -123,14 +139,7 @@ final class SnapshotQueries {
         && !greatest) {
       // A read starts at the last document of the previous read, and this reply had room for no
       // other. Read again without that document, or the snapshot would not advance.
-      return read(session, chunk, ReadCommands.without(after, command), false);
-    }
-    List<BsonValue> shared = new ArrayList<>();
-    if (isSharded.getAsBoolean()) {
-      rows.leaveOutRepeats(id -> {
-        sharedIds.found(chunk.namespace(), id);
-        shared.add(ExactBson.value(id));
-      });
+      return read(session, chunk, ReadCommands.without(after, command), false, shared);
     }
 
     // The range of ids has ended only if the reply reached neither the row limit nor the size
