@@ -9,6 +9,7 @@ import dev.millrace.table.ColumnType;
 import dev.millrace.table.TableView;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import dev.millrace.testing.GuardsData;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -202,6 +203,7 @@ class ColumnChangesTest extends LakeFixture {
     upgrade(settings);
     startWithoutSnapshot(settings);
     commit(put(ORDERS, 2, "b"));
+    maintainAfter(Duration.ofHours(3));
     assertThat(lake.tableNames()).containsExactly("raw_orders");
     assertThat(lake.values("raw_orders")).containsExactly("1 a", "2 b");
   }

@@ -10,6 +10,7 @@ import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.testing.NeedsServers;
 import dev.millrace.testing.SystemTest;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -74,6 +75,7 @@ class GlueCatalogTest extends LakeFixture {
     start("");
     commit(put(ORDERS, 1, "a"));
     commit(source.rename(ORDERS, ITEMS));
+    maintainAfter(Duration.ofHours(3));
 
     assertThat(lake.tableNames()).containsExactly("items");
     assertThat(lake.values("items")).containsExactly("1 a");
@@ -90,6 +92,7 @@ class GlueCatalogTest extends LakeFixture {
     assertThat(files).isNotEmpty();
 
     commit(source.drop(history));
+    maintainAfter(Duration.ofHours(3));
     assertThat(files).isEmpty();
   }
 }

@@ -16,6 +16,7 @@ import dev.millrace.testing.SystemTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -60,6 +61,7 @@ class HostedCatalogsTest extends HostedCatalogFixture {
     assertThat(database).isDirectoryContaining("glob:**/orders-*");
 
     commit(source.drop(ORDERS));
+    maintainAfter(Duration.ofHours(3));
     assertThat(lake.tableNames()).isEmpty();
     assertThat(database).isDirectoryNotContaining("glob:**/orders-*");
   }

@@ -17,6 +17,7 @@ import dev.millrace.testing.Changes;
 import dev.millrace.testing.CopyStates;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -107,6 +108,13 @@ abstract class LakeFixture {
 
   final Checkpoint commit(Change... changes) {
     return send(sink, changes);
+  }
+
+  final void maintainAfter(Duration time) {
+    lake.advance(time);
+    sink.sink().maintain();
+    // Its turn comes after the maintenance, and it reports an error of that.
+    sink.collections();
   }
 
   /** Without a commit. */

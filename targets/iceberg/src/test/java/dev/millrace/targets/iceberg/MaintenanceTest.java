@@ -139,6 +139,7 @@ class MaintenanceTest extends LakeFixture {
     commit(source.rename(ORDERS, ITEMS), put(ORDERS, 2, "b"));
     assertThat(lake.values("items")).containsExactly("1 a");
     commit(source.drop(ITEMS));
+    maintainAfter(Duration.ofHours(3));
     assertThat(location).doesNotExist();
     assertThat(lake.values("orders")).containsExactly("2 b");
   }

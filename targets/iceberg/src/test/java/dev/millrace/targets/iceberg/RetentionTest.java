@@ -62,11 +62,6 @@ class RetentionTest extends LakeFixture {
     }
   }
 
-  private void maintainAfter(Duration time) throws Exception {
-    lake.advance(time);
-    sink.sink().maintain().get();
-  }
-
   @ParameterizedTest
   @ValueSource(strings = {"property", "branch"})
   void aLongerAgeLengthensTheDefault(String place) throws Exception {

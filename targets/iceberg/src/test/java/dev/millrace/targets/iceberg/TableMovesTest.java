@@ -142,6 +142,8 @@ class TableMovesTest extends LakeFixture {
     commit(source.rename(OUT, ORDERS), put(ORDERS, 2, "new"));
     snapshots = CopyStates.copied();
     commit(source.drop(ORDERS));
+    assertThat(lake.tableNames()).containsExactly("orders");
+    maintainAfter(Duration.ofHours(3));
     assertThat(lake.tableNames()).isEmpty();
   }
 
@@ -167,6 +169,7 @@ class TableMovesTest extends LakeFixture {
     commit(put("{_id: 1, value: 5}"));
     commit(source.rename(ORDERS, ITEMS));
     assertThat(allValues()).containsExactly("items[1 5]");
+    maintainAfter(Duration.ofHours(3));
     assertThat(folder.resolve("lake/shop/orders/data")).isEmptyDirectory();
 
     start("");

@@ -5,15 +5,13 @@ import dev.millrace.targets.iceberg.settings.CatalogSettings;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
 import dev.millrace.targets.iceberg.settings.StorageKind;
 import dev.millrace.targets.iceberg.storage.StorageClients;
-import dev.millrace.targets.iceberg.table.ParquetFiles;
 import dev.millrace.targets.iceberg.table.TableException;
+import dev.millrace.targets.iceberg.table.Tuning;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import org.apache.iceberg.Schema;
 import org.apache.iceberg.Table;
-import org.apache.iceberg.TableProperties;
 import org.apache.iceberg.catalog.Catalog;
 import org.apache.iceberg.catalog.Namespace;
 import org.apache.iceberg.catalog.SupportsNamespaces;
@@ -55,7 +53,7 @@ final class TableCreation {
         settings.connection().kind() == CatalogSettings.Kind.REST
             && settings.vendor() != CatalogVendor.GLUE;
     String location = catalogChooses ? null : ownLocation().orElseThrow(this::noLocation);
-    Map<String, String> tuning = tuning();
+    Map<String, String> tuning = Tuning.of(settings.vendor().managesMetadata());
     createIfMissing(table.namespace());
     while (true) {
       try {
@@ -79,18 +77,6 @@ final class TableCreation {
         LOG.debug("the catalog refuses table {}; trying another form: {}", table, reason);
       }
     }
-  }
-
-  private Map<String, String> tuning() {
-    Map<String, String> tuning = new HashMap<>(ParquetFiles.TABLE_PROPERTIES);
-    tuning.put(TableProperties.MANIFEST_MIN_MERGE_COUNT, "4");
-    // It is Iceberg's default for new tables, and Unity lets no client choose it.
-    tuning.remove(TableProperties.PARQUET_COMPRESSION);
-    if (!settings.vendor().managesMetadata()) {
-      tuning.put(TableProperties.METADATA_DELETE_AFTER_COMMIT_ENABLED, "true");
-      tuning.put(TableProperties.METADATA_PREVIOUS_VERSIONS_MAX, "20");
-    }
-    return tuning;
   }
 
   private void createIfMissing(Namespace namespace) {

@@ -46,10 +46,21 @@ public final class LakeRecords implements TargetRecords {
   @Override
   public List<Table> tables(Set<String> keys) {
     return lake.call(() ->
-        recordedNames(state.read()).stream()
+        withDropped(recordedNames(state.read())).stream()
             .filter(it -> lake.find(it).filter(table -> lake.isOwn(it, table)).isPresent())
             .map(it -> new Table("", "table " + lake.identifier(it), List.of(dropCommand(it))))
             .toList());
+  }
+
+  /** Dropped tables have documents in their history, and nothing expires that after a removal. */
+  private Set<String> withDropped(Set<String> recorded) {
+    Set<String> names = new TreeSet<>(recorded);
+    if (lake.hasNamespace()) {
+      List<String> others =
+          lake.tableNames().stream().filter(it -> !recorded.contains(it)).toList();
+      names.addAll(VacantTables.findDropped(lake, others));
+    }
+    return names;
   }
 
   private static Set<String> recordedNames(LakeState stored) {

@@ -75,7 +75,9 @@ final class Refill {
     // unchanged, the result maps its id in the destination to its id in the source.
     Map<Integer, Integer> copied =
         new RefillColumns(transaction, source, rules).apply(!IcebergNames.isTemporary(step.from()));
-    if (TableLabel.COLLECTION.of(table).isEmpty() && !IcebergNames.isTemporary(step.to())) {
+    boolean isNew =
+        TableLabel.COLLECTION.of(table).isEmpty() && TableLabel.DROPPED.of(table).isEmpty();
+    if (isNew && !IcebergNames.isTemporary(step.to())) {
       copyOtherEnginesSettings(source, transaction, copied);
     }
     if (!tasks.isEmpty() && !IcebergNames.isTemporary(step.to())) {
@@ -98,6 +100,7 @@ final class Refill {
     UpdateProperties labels =
         transaction
             .updateProperties()
+            .remove(TableLabel.DROPPED.key())
             .set(TableLabel.FIRST_ID.key(), TableLabel.firstId(table))
             .set(TableLabel.NAME.key(), step.to())
             .set(TableLabel.COLLECTION.key(), step.collection().toString());

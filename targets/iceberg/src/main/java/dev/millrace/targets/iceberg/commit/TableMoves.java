@@ -1,16 +1,13 @@
 package dev.millrace.targets.iceberg.commit;
 
 import dev.millrace.internal.log.WarnOnce;
-import dev.millrace.targets.iceberg.catalog.CatalogClient;
 import dev.millrace.targets.iceberg.catalog.Lake;
-import dev.millrace.targets.iceberg.catalog.TableErrors;
 import dev.millrace.targets.iceberg.settings.CatalogVendor;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
 import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.TableException;
 import dev.millrace.targets.iceberg.table.TableLabel;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -18,20 +15,18 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.TableUtil;
-import org.apache.iceberg.exceptions.ServiceFailureException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Applies the renames and drops of one {@link PendingCommit}, even if the catalog refuses such
  * requests. If a table with the new name exists, the rows are copied into it ({@link Refill}). If
- * the catalog refuses a rename, the rows are copied into a new table. If it refuses a drop, the
- * table is emptied and stays for reuse, as a {@linkplain VacantTables vacant} table.
+ * the catalog refuses a rename, the rows are copied into a new table. {@link TableRemoval} takes
+ * the tables that are dropped, and those whose rows were copied.
  *
  * <p>The table property {@link TableLabel#ID} identifies a set of rows, and is copied with them. So
  * after a crash, any instance can see which steps are done.
@@ -181,10 +176,11 @@ final class TableMoves {
     // Never rename in AWS Glue. Its client creates the new table and then drops the old one, so a
     // crash in between would leave two tables that share their files.
     return settings.catalog().vendor() != CatalogVendor.GLUE
-        && isAccepted(
-            "rename table " + from,
-            () -> lake.rename(from, to),
-            () -> lake.find(to, id).isPresent());
+        && new RefusableRequests(lake, requireWriter)
+            .isAccepted(
+                "rename table " + from,
+                () -> lake.rename(from, to),
+                () -> lake.find(to, id).isPresent());
   }
 
   /** Removes the tables that the rows of a completed rename were copied from. */
@@ -194,63 +190,8 @@ final class TableMoves {
         .forEach(name -> remove(name, step.tableId()));
   }
 
-  /** Drops or empties a table, if it still has the rows of this id. */
+  /** See {@link TableRemoval#begin}. */
   void remove(String name, String id) {
-    Optional<Table> table = lake.find(name, id);
-    if (table.isEmpty()) {
-      return;
-    }
-    requireWriter.run();
-    if (settings.lake().eraseWithin().isPresent()) {
-      // The settings limit how long deleted data may remain, so delete the files now. The catalog
-      // may do so late or never, and Millrace cannot find them after the drop.
-      VacantTables.removeRows(lake, name, table.get());
-    }
-    if (!isAccepted(
-        "drop table " + name, () -> lake.drop(name, id), () -> lake.find(name, id).isEmpty())) {
-      VacantTables.vacate(lake, name, load(name, id));
-      LOG.info("table {} stays without rows. Millrace uses it again if needed", name);
-    }
-  }
-
-  /**
-   * Sends a request, and returns false if the catalog refuses it. Catalogs refuse in many ways, so
-   * each error except an outage counts as a refusal.
-   *
-   * @param hasHappened checks whether the request took effect although it threw an error
-   */
-  private boolean isAccepted(String what, Runnable request, BooleanSupplier hasHappened) {
-    for (boolean isFirst = true; ; isFirst = false) {
-      try {
-        request.run();
-        return true;
-      } catch (RuntimeException e) {
-        if (isOutage(e)) {
-          throw e;
-        }
-        LOG.info("the request to {} has failed: {}", what, lake.failures().reason(e));
-        if (hasHappened.getAsBoolean()) {
-          return true;
-        }
-        requireWriter.run();
-        // Retry once after a server error (5xx), because the catalog client does not retry a drop
-        // or rename then. After other errors, the client has already made any useful retries.
-        if (!(isFirst && e instanceof ServiceFailureException)) {
-          return false;
-        }
-      }
-    }
-  }
-
-  /**
-   * Whether the catalog or the storage is unavailable. HTTP 404 from a REST catalog and a missing
-   * privilege in a JDBC catalog do not count, because they may concern only this kind of request.
-   */
-  private static boolean isOutage(RuntimeException e) {
-    boolean isEndpointMissing =
-        e instanceof CatalogClient.UnavailableException answer && answer.status() == 404;
-    boolean lacksPrivilege =
-        e.getCause() instanceof SQLException sql && "42501".equals(sql.getSQLState());
-    return TableErrors.concernsAllTables(e) && !isEndpointMissing && !lacksPrivilege;
+    new TableRemoval(settings.lake(), lake, requireWriter).begin(name, id);
   }
 }

@@ -11,10 +11,13 @@ import dev.millrace.targets.iceberg.table.RowFormat;
 import dev.millrace.targets.iceberg.table.Snapshots;
 import dev.millrace.targets.iceberg.table.TableLabel;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.apache.iceberg.DeleteFiles;
 import org.apache.iceberg.Table;
 import org.apache.iceberg.Transaction;
 import org.apache.iceberg.UpdateProperties;
@@ -23,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Own tables without rows and without a collection. Crashes leave them, and so do catalogs that
- * refuse drops. Millrace uses them again. Thread-safe.
+ * Own tables without rows and without a collection. Drops leave them, and so do crashes. Millrace
+ * uses them again. Thread-safe.
  */
 public final class VacantTables {
   private static final Logger LOG = LoggerFactory.getLogger(VacantTables.class);
@@ -45,6 +48,19 @@ public final class VacantTables {
   }
 
   /**
+   * Whether a table is vacant because it has lost its collection. Unlike other vacant tables, it
+   * still has its columns and history; see {@link TableRemoval}.
+   */
+  public static boolean isDropped(Lake lake, String name, Table table) {
+    return TableLabel.hasLostCollection(table) && isVacant(lake, name, table);
+  }
+
+  /** Returns the names of the dropped tables among these. */
+  public static List<String> findDropped(Lake lake, Collection<String> names) {
+    return names.stream().filter(name -> is(lake, name, it -> isDropped(lake, name, it))).toList();
+  }
+
+  /**
    * Returns a temporary name: that of a vacant table, so that these do not pile up, or a new one.
    */
   public synchronized String claimTemporary(String tableId, Predicate<String> isOccupied) {
@@ -52,16 +68,17 @@ public final class VacantTables {
         lake.tableNames().stream()
             .filter(
                 it -> IcebergNames.isTemporary(it) && !claimed.contains(it) && !isOccupied.test(it))
-            .filter(this::canUse)
+            .filter(it -> is(lake, it, table -> isVacant(lake, it, table)))
             .findFirst()
             .orElse(IcebergNames.temporary(tableId));
     claimed.add(name);
     return name;
   }
 
-  private boolean canUse(String name) {
+  /** False for a table that cannot be read, such as one of another team. */
+  private static boolean is(Lake lake, String name, Predicate<Table> condition) {
     try {
-      return lake.find(name).filter(it -> isVacant(lake, name, it)).isPresent();
+      return lake.find(name).filter(condition).isPresent();
     } catch (RuntimeException e) {
       LOG.debug("cannot read table {}: {}", name, lake.failures().reason(e));
       return false;
@@ -85,13 +102,28 @@ public final class VacantTables {
     claimed.clear();
   }
 
+  /**
+   * Deletes all rows and changes the id, in one commit. It adds a snapshot even to an empty table,
+   * so the retention counts from the drop.
+   */
+  static void markDropped(Lake lake, String name, Table table) {
+    Transaction transaction = table.newTransaction();
+    deleteAll(transaction.newDelete(), table);
+    withoutCollection(transaction, lake, name).set(TableLabel.DROPPED.key(), "true").commit();
+    transaction.commitTransaction();
+  }
+
+  private static void deleteAll(DeleteFiles delete, Table table) {
+    CallingThread.runs(delete)
+        .deleteFromRowFilter(Expressions.alwaysTrue())
+        .validateWith(Snapshots.directlyAfter(Snapshots.currentId(table)))
+        .commit();
+  }
+
   /** Deletes all rows of a table, and their files too, as a drop would. */
   static void removeRows(Lake lake, String name, Table table) {
     if (!Snapshots.files(table).isEmpty()) {
-      CallingThread.runs(table.newDelete())
-          .deleteFromRowFilter(Expressions.alwaysTrue())
-          .validateWith(Snapshots.directlyAfter(Snapshots.currentId(table)))
-          .commit();
+      deleteAll(table.newDelete(), table);
     }
     try {
       if (table.currentSnapshot() != null) {
@@ -119,17 +151,20 @@ public final class VacantTables {
     Transaction transaction = table.newTransaction();
     new RetiredColumns(transaction)
         .retire(format.columns().stream().filter(format::exists).toList());
-    UpdateProperties labels =
-        TableLabel.handOver(transaction.updateProperties(), table, lake.pipeline())
-            .set(TableLabel.NAME.key(), name);
-    Stream.of(
-            TableLabel.COLLECTION,
-            TableLabel.COLUMNS,
-            TableLabel.UNFILLED,
-            TableLabel.COMMIT,
-            TableLabel.CHECKSUM)
-        .forEach(it -> labels.remove(it.key()));
-    labels.commit();
+    withoutCollection(transaction, lake, name)
+        .remove(TableLabel.COLUMNS.key())
+        .remove(TableLabel.DROPPED.key())
+        .commit();
     transaction.commitTransaction();
+  }
+
+  private static UpdateProperties withoutCollection(
+      Transaction transaction, Lake lake, String name) {
+    UpdateProperties labels =
+        TableLabel.handOver(transaction.updateProperties(), transaction.table(), lake.pipeline())
+            .set(TableLabel.NAME.key(), name);
+    Stream.of(TableLabel.COLLECTION, TableLabel.UNFILLED, TableLabel.COMMIT, TableLabel.CHECKSUM)
+        .forEach(it -> labels.remove(it.key()));
+    return labels;
   }
 }

@@ -57,7 +57,9 @@ public final class RefillColumns {
     List<RowFormat.Column> kept =
         targetFormat.columns().stream()
             .filter(it ->
-                arriving.containsKey(it.field()) ? canStay(it, arriving.get(it.field())) : hasRoom)
+                arriving.containsKey(it.field())
+                    ? canStay(it, arriving.get(it.field()))
+                    : hasRoom && !isObsolete(it))
             .toList();
     List<RowFormat.Column> removed =
         targetFormat.columns().stream()
@@ -95,6 +97,17 @@ public final class RefillColumns {
     return copied;
   }
 
+  /**
+   * A collection that is created again can give a field another type in any later commit. So the
+   * columns of the dropped one stay only for arriving values, partitions and the sort order.
+   */
+  private boolean isObsolete(RowFormat.Column column) {
+    Table table = transaction.table();
+    return TableLabel.hasLostCollection(table)
+        && !Arrangement.partitionsUse(table, column.id())
+        && !Arrangement.sortOrderUses(table, column.id());
+  }
+
   private boolean isAlike(RowFormat.Column column, RowFormat.Column other) {
     return column.type() == other.type()
         && column.map() == other.map()
@@ -107,6 +120,10 @@ public final class RefillColumns {
   private boolean canStay(RowFormat.Column column, RowFormat.Column other) {
     if (!sourceFormat.exists(other) || !targetFormat.exists(column)) {
       return targetFormat.exists(column);
+    }
+    if (column.untyped() && !other.untyped()) {
+      // The next value would replace an untyped column, and the copied values would be lost.
+      return false;
     }
     return isAlike(column, other)
         || (column.type() == ColumnType.NUMBER

@@ -32,6 +32,13 @@ public final class TableException extends RuntimeException {
    * As {@link #foreign(String)}, and names the pipeline that owns the table, if there is another.
    */
   public static TableException foreign(String name, Table table, String ownPipeline) {
+    if (TableLabel.PIPELINE.of(table).equals(ownPipeline)
+        && TableLabel.NAME.of(table).equals(name)
+        && TableLabel.hasLostCollection(table)) {
+      return new TableException(
+          "table %s was emptied when its collection was dropped, and another program has given it rows since. Millrace does not overwrite them. Rename or drop the table, or delete its rows"
+              .formatted(name));
+    }
     return TableLabel.otherOwner(name, table, ownPipeline)
         .map(owner ->
             new TableException(

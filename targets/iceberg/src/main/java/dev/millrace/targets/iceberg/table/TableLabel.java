@@ -42,7 +42,9 @@ public enum TableLabel {
   /** The {@code RowIndex.checksum} after that commit. */
   CHECKSUM,
   /** When the last complete pass of {@code Erasure} began that had files to rewrite. */
-  ERASED;
+  ERASED,
+  /** Set by the commit that empties a table which has lost its collection. */
+  DROPPED;
 
   /**
    * Gives a new snapshot with unchanged rows the {@link #COMMIT} of the current one. After another
@@ -65,6 +67,11 @@ public enum TableLabel {
   /** The {@link #ID} at the table's creation. It is in the names of its folder and its files. */
   public static String firstId(Table table) {
     return table.properties().getOrDefault(FIRST_ID.key(), ID.of(table));
+  }
+
+  /** Whether a drop has emptied the table, and no collection has used it since. */
+  public static boolean hasLostCollection(Table table) {
+    return !DROPPED.of(table).isEmpty() && COLLECTION.of(table).isEmpty();
   }
 
   /** The table's owner, unless it is this pipeline. A user's copy of a table has none. */

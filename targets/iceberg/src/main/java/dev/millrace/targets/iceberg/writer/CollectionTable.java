@@ -391,7 +391,7 @@ final class CollectionTable {
     Lake lake = context.lake();
     boolean isTemporary = PrivateFields.isTemporary(collection);
     String free =
-        isTemporary || context.isOccupied().test(name)
+        isTemporary || context.isOccupied().test(name) || prepareDroppedTable()
             ? context.vacant().claimTemporary(id, context.isOccupied())
             : name;
     Table table =
@@ -403,6 +403,17 @@ final class CollectionTable {
     storedName = free;
     name = isTemporary ? free : name;
     return table;
+  }
+
+  /**
+   * Returns whether a dropped table has this table's name. The first rows then collect in a
+   * temporary table, and the commit copies them there, which keeps the columns that suit them.
+   */
+  private boolean prepareDroppedTable() {
+    Lake lake = context.lake();
+    Optional<Table> dropped = lake.find(name).filter(it -> VacantTables.isDropped(lake, name, it));
+    dropped.ifPresent(it -> context.schemas().dropOutdatedColumns(it, collection, false));
+    return dropped.isPresent();
   }
 
   private boolean isOfCollection(String tableName, Table table) {

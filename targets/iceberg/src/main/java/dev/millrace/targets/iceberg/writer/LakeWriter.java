@@ -26,6 +26,7 @@ import dev.millrace.targets.iceberg.commit.Contents;
 import dev.millrace.targets.iceberg.commit.LakeState;
 import dev.millrace.targets.iceberg.commit.PendingCommit;
 import dev.millrace.targets.iceberg.commit.TableCommitter;
+import dev.millrace.targets.iceberg.commit.VacantTables;
 import dev.millrace.targets.iceberg.commit.WriterIndex;
 import dev.millrace.targets.iceberg.settings.IcebergNames;
 import dev.millrace.targets.iceberg.settings.IcebergSettings;
@@ -101,7 +102,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
     this.protocol = new CommitProtocol(lake, committer);
     this.tables = new TableSet(settings, lake, warnings, mismatches, times, this::requestSnapshot);
     this.memory = new WriteMemory(settings, lake, this::failed);
-    this.maintenance = new Maintenance(settings.lake(), lake, warnings, clock);
+    this.maintenance = new Maintenance(settings.lake(), lake, warnings, clock, protocol::read);
     this.erasure =
         settings
             .lake()
@@ -136,7 +137,8 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
       return resumed;
     }
     List<CollectionTable> recovered =
-        tables.recoverUnlisted(protocol::read, protocol::hasTriedToRename);
+        tables.recoverUnlisted(
+            protocol::read, protocol::hasTriedToRename, maintenance::watchDropped);
     index.retain(tables.entries());
     if (resumed.isPresent()) {
       if (resumed.get().copy().active()) {
@@ -223,6 +225,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
       if (hasPendingCommit) {
         continueFrom(protocol.completePending(through.copy()));
         hasPendingCommit = false;
+        VacantTables.findDropped(lake, lake.tableNames()).forEach(maintenance::watchDropped);
       }
       tables.all().forEach(CollectionTable::reviewSettings);
       if (through.position().isOfScan()) {
@@ -360,6 +363,7 @@ public final class LakeWriter implements Tables<RuntimeException>, AutoCloseable
     mark = mark.next(times.latest());
     Checkpoint through = checkpoint().marked(mark.text());
     Contents contents = next.with(tables.entries());
+    tables.vacatedNames().forEach(maintenance::watchDropped);
     continueFrom(
         protocol.commit(
             new PendingCommit(

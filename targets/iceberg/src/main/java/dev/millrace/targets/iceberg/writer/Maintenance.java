@@ -3,9 +3,12 @@ package dev.millrace.targets.iceberg.writer;
 import dev.millrace.internal.log.WarnOnce;
 import dev.millrace.internal.log.Warning;
 import dev.millrace.model.MillraceException;
+import dev.millrace.model.Namespace;
 import dev.millrace.targets.iceberg.catalog.Lake;
 import dev.millrace.targets.iceberg.commit.AuditTable;
 import dev.millrace.targets.iceberg.commit.LakeState;
+import dev.millrace.targets.iceberg.commit.TableRemoval;
+import dev.millrace.targets.iceberg.commit.VacantTables;
 import dev.millrace.targets.iceberg.settings.LakeOptions;
 import dev.millrace.targets.iceberg.table.Cleanup;
 import dev.millrace.targets.iceberg.table.TableLabel;
@@ -24,7 +27,8 @@ import org.apache.iceberg.Table;
 
 /**
  * Visits the tables in turn, between commits: compacts them, expires snapshots and removes orphan
- * files. Delivery waits meanwhile, so each turn has a time budget.
+ * files. It also removes dropped tables after their history. Delivery waits meanwhile, so each turn
+ * has a time budget.
  */
 final class Maintenance {
   private static final Duration MIN_BUDGET = Duration.ofSeconds(1);
@@ -35,6 +39,8 @@ final class Maintenance {
   private final WarnOnce warnings;
   private final InstantSource clock;
   private final RetentionChoice retention;
+  private final TableRemoval removal;
+  private final DroppedTables dropped;
 
   /** The last visits, by table id. */
   private final Map<String, Visit> visits = new HashMap<>();
@@ -50,12 +56,24 @@ final class Maintenance {
     static final Visit NEVER = new Visit(Instant.MIN, "", Instant.MIN);
   }
 
-  Maintenance(LakeOptions options, Lake lake, WarnOnce warnings, InstantSource clock) {
+  Maintenance(
+      LakeOptions options,
+      Lake lake,
+      WarnOnce warnings,
+      InstantSource clock,
+      Runnable requireFence) {
     this.options = options;
     this.lake = lake;
     this.warnings = warnings;
     this.clock = clock;
     this.retention = new RetentionChoice(options, warnings);
+    this.removal = new TableRemoval(options, lake, requireFence);
+    this.dropped = new DroppedTables(options);
+  }
+
+  /** Includes a table in the turns for as long as it is dropped. */
+  void watchDropped(String name) {
+    dropped.add(name);
   }
 
   /**
@@ -66,6 +84,14 @@ final class Maintenance {
   void run(List<CollectionTable> tables, Function<CollectionTable, Optional<Table>> inspect) {
     Instant start = clock.instant();
     Instant end = start.plus(budget(options));
+    for (String name : dropped.due(start)) {
+      // A collection that has returned gets its old table at the next commit.
+      if (!clock.instant().isAfter(end)
+          && tables.stream().noneMatch(it -> it.name().equals(name))) {
+        dropped.visited(name, start);
+        attempt(name, List.of(), () -> visitDropped(name));
+      }
+    }
     // Idle tables cost the catalog at most one request a second.
     Instant idleSince = start.minusSeconds(tables.size());
     visits.keySet().retainAll(tables.stream().map(CollectionTable::id).collect(Collectors.toSet()));
@@ -126,7 +152,34 @@ final class Maintenance {
     return new Visit(now, compacted, orphansDue);
   }
 
+  private void visitDropped(String name) {
+    Table table =
+        lake.find(name)
+            .filter(it -> lake.isOwn(name, it) && TableLabel.hasLostCollection(it))
+            .orElse(null);
+    if (table == null) {
+      dropped.remove(name);
+      return;
+    }
+    // A user who has restored the rows, for example by a rollback, may still need the history.
+    if (!VacantTables.isDropped(lake, name, table)) {
+      return;
+    }
+    Instant now = clock.instant();
+    if (options.maintenance() && Cleanup.isAllowed(table)) {
+      Cleanup.expireIfDue(table, now, retention.of(table));
+      if (dropped.claimOrphanSearch(name, now, ORPHANS_EVERY)) {
+        attempt(table, () -> Cleanup.removeOrphans(table, now));
+      }
+    }
+    removal.completeIfExpired(name, table);
+  }
+
   private boolean attempt(Table table, Runnable work) {
+    return attempt(table.name(), TableLabel.collectionOf(table), work);
+  }
+
+  private boolean attempt(String table, List<Namespace> collection, Runnable work) {
     try {
       work.run();
       return true;
@@ -138,11 +191,11 @@ final class Maintenance {
           Warning.of(
                   "MR-ICEBERG-MAINTENANCE",
                   "cannot maintain table {table}: {}",
-                  table.name(),
+                  table,
                   lake.failures().reason(e))
               .advice(
                   "Millrace tries again. If the catalog maintains its tables, set `sink.maintenance: false`")
-              .about(TableLabel.collectionOf(table)));
+              .about(collection));
       return false;
     }
   }

@@ -28,6 +28,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -94,18 +95,20 @@ final class TableSet {
   }
 
   /**
-   * Finds tables of this pipeline that its state does not list. It drops empty ones, which a crash
-   * has left. It takes the others back, because the state was lost or rolled back.
+   * Finds tables of this pipeline that its state does not list. It drops those without a snapshot,
+   * which a crash has left. It takes those of collections back, because the state was lost or
+   * rolled back.
    *
    * @param requireFence fails if a newer writer exists, whose new tables are unlisted too
    * @param isLeftBehind whether a table is unlisted because its rows could not be moved
+   * @param onDropped receives the name of each table that a drop has emptied
    * @return the tables that it has taken back
    */
-  List<CollectionTable> recoverUnlisted(Runnable requireFence, Predicate<String> isLeftBehind) {
+  List<CollectionTable> recoverUnlisted(
+      Runnable requireFence, Predicate<String> isLeftBehind, Consumer<String> onDropped) {
     Lake lake = context.lake();
     Set<String> names = new TreeSet<>(lake.tableNames());
     occupiedNames().forEach(names::remove);
-    names.removeIf(isLeftBehind);
     names.removeIf(
         it -> it.startsWith(IcebergNames.RESERVED_PREFIX) && !IcebergNames.isTemporary(it));
     List<CollectionTable> recovered = new ArrayList<>();
@@ -114,8 +117,12 @@ final class TableSet {
         lake.find(name)
             .filter(it -> lake.isOwn(name, it))
             .ifPresent(table -> {
-              requireFence.run();
-              recover(name, table).ifPresent(recovered::add);
+              if (TableLabel.hasLostCollection(table)) {
+                onDropped.accept(name);
+              } else if (!isLeftBehind.test(name)) {
+                requireFence.run();
+                recover(name, table).ifPresent(recovered::add);
+              }
             });
       } catch (MillraceException e) {
         throw e;
@@ -188,6 +195,7 @@ final class TableSet {
         TableLabel.PIPELINE.of(table));
     TableLabel.handOver(table.updateProperties(), table, context.lake().pipeline())
         .set(TableLabel.COLLECTION.key(), collection.toString())
+        .remove(TableLabel.DROPPED.key())
         .commit();
     tables.remove(collection);
     recover(name, table);
@@ -303,6 +311,15 @@ final class TableSet {
             .map(it -> Objects.requireNonNullElse(it.replaces(), it))
             .collect(Collectors.toSet());
     return dropped.stream().filter(it -> !kept.contains(it)).toList();
+  }
+
+  /** The tables of readers that the next commit may leave without a collection. */
+  List<String> vacatedNames() {
+    return Stream.concat(
+            drops().stream().map(Contents.Entry::name),
+            renames().stream().map(PendingCommit.Rename::from))
+        .filter(it -> !IcebergNames.isTemporary(it))
+        .toList();
   }
 
   List<PendingCommit.Rename> renames() {
