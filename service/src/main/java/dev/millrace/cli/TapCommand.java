@@ -59,7 +59,7 @@ import tools.jackson.databind.json.JsonMapper;
     },
     exitCodeList = {
       "0:all data that existed at the start is delivered; with --follow, Ctrl-C or SIGTERM came after that",
-      "1:MongoDB refused a request, or the reader of stdout closed it; the last state is valid",
+      "1:MongoDB refused a request or has lost all selected collections, or the reader of stdout closed it; the last state is valid",
       "2:wrong arguments, config, catalog or state",
       ExitCode.HELP_UNREACHABLE,
       "130, 143:stopped by Ctrl-C (SIGINT) or SIGTERM before all data was delivered; the last state is valid"

@@ -1,6 +1,5 @@
 package dev.millrace.tap;
 
-import dev.millrace.internal.log.Warning;
 import dev.millrace.json.CanonicalKey;
 import dev.millrace.model.ExactBson;
 import dev.millrace.model.Failure;
@@ -34,6 +33,7 @@ final class FullTableSync {
   private static final long PAGE_BYTES = 4L << 20;
 
   private final TapContext context;
+  private final MissingCollections missing;
   private final TapStream stream;
   private final long at;
   private long version;
@@ -45,14 +45,15 @@ final class FullTableSync {
   /**
    * @param at the documents must have all writes up to this cluster time
    */
-  FullTableSync(TapContext context, TapStream stream, long at) {
+  FullTableSync(TapContext context, MissingCollections missing, TapStream stream, long at) {
     this.at = at;
     this.context = context;
+    this.missing = missing;
     this.stream = stream;
   }
 
   /**
-   * Emits all documents.
+   * Emits all documents, and activates their version unless the collection is dropped meanwhile.
    *
    * @throws MillraceException if they cannot be read
    */
@@ -74,6 +75,10 @@ final class FullTableSync {
         retries.failed(e);
       }
     }
+    // A missing collection reads like an empty one.
+    if (missing.contains(stream) || (rowsOfPass == 0 && missing.check(stream))) {
+      return;
+    }
     state.complete(stream);
     context.messages().activate(stream, version);
     LOG.info("{}: {} documents read", stream.id(), rows);
@@ -83,13 +88,7 @@ final class FullTableSync {
   private boolean readRemaining(TapRetries retries) throws InterruptedException {
     PagedReads.Kind kind = context.pages().kindOf(stream.namespace());
     if (kind == PagedReads.Unpaged.ABSENT) {
-      Warning.of(
-              "MR-TAP-DELETES",
-              "{collection}: the tap tells the target to delete all rows, because the collection does not exist",
-              stream.namespace())
-          .risk(Warning.Risk.DELETES)
-          .log(FullTableSync.class);
-      startOver();
+      missing.add(stream);
       return true;
     }
     if (!(kind instanceof PagedReads.Paged paged)) {

@@ -27,6 +27,7 @@ final class IncrementalSync {
   private static final int MOST_REMEMBERED = 1_000_000;
 
   private final TapContext context;
+  private final MissingCollections missing;
   private final TapStream stream;
   private final String field;
 
@@ -40,8 +41,9 @@ final class IncrementalSync {
   private long version;
   private long rows;
 
-  IncrementalSync(TapContext context, TapStream stream) {
+  IncrementalSync(TapContext context, MissingCollections missing, TapStream stream) {
     this.context = context;
+    this.missing = missing;
     this.stream = stream;
     this.field = stream.replicationKey().orElseThrow();
   }
@@ -61,6 +63,10 @@ final class IncrementalSync {
       state.startAgainIfOutdated(stream);
       readRemaining(state);
     } while (state.isOutdated(stream));
+    // A collection that is dropped meanwhile reads like one without further documents.
+    if (missing.check(stream)) {
+      return;
+    }
     state.complete(stream);
     context.messages().activate(stream, version);
     LOG.info("{}: {} documents read", stream.id(), rows);

@@ -79,7 +79,11 @@ final class LogSync implements AutoCloseable {
    * @param streams must all have a position
    * @param endsAtLastWrite whether the oplog may have no entry after the end time
    */
-  LogSync(TapContext context, List<TapStream> streams, boolean endsAtLastWrite) {
+  LogSync(
+      TapContext context,
+      MissingCollections missing,
+      List<TapStream> streams,
+      boolean endsAtLastWrite) {
     this.context = context;
     this.endsAtLastWrite = endsAtLastWrite;
     this.retries = context.retries();
@@ -93,7 +97,9 @@ final class LogSync implements AutoCloseable {
         // The target's version is unknown, and a higher one would delete its rows.
         context.state().version(stream, 0);
       }
-      context.messages().activate(stream, version(stream));
+      if (!missing.contains(stream)) {
+        context.messages().activate(stream, version(stream));
+      }
     }
     boolean alike = began.values().stream().distinct().count() == 1;
     if (alike && began.values().iterator().next().token() != null) {
@@ -136,7 +142,7 @@ final class LogSync implements AutoCloseable {
       Step step = emit(batch, end);
       context.messages().describeIn(context.state());
       List.copyOf(followed.values()).stream()
-          .filter(context.state()::isOutdated)
+          .filter(it -> context.state().isOutdated(it) && canBeRead(it))
           .forEach(this::requireSnapshot);
       return step;
     } catch (MillraceException e) {
@@ -261,7 +267,7 @@ final class LogSync implements AutoCloseable {
     }
     TapStream overwritten =
         change instanceof Change.Renamed renamed ? followed.get(renamed.to()) : null;
-    if (overwritten != null && !wasEmitted(overwritten, change)) {
+    if (overwritten != null && !wasEmitted(overwritten, change) && canBeRead(overwritten)) {
       Warning.of(
               "MR-TAP-FULL-READ",
               "{collection}: the tap reads the collection again in full, because {collection} was renamed to this name",
@@ -310,7 +316,7 @@ final class LogSync implements AutoCloseable {
   }
 
   private void created(TapStream stream, Change.Created created) {
-    if (created.contents() == Change.Created.Contents.UNREPORTED) {
+    if (created.contents() == Change.Created.Contents.UNREPORTED && canBeRead(stream)) {
       Warning.of(
               "MR-TAP-FULL-READ",
               "{collection}: the tap reads the collection again in full, because it is a new capped collection or was moved to another shard",
@@ -318,6 +324,14 @@ final class LogSync implements AutoCloseable {
           .log(LogSync.class);
       requireSnapshot(stream);
     }
+  }
+
+  /**
+   * A snapshot of a missing collection would leave the table as it is. So such a stream stays in
+   * the change stream, where its drop follows.
+   */
+  private boolean canBeRead(TapStream stream) {
+    return !context.isMissing(stream);
   }
 
   private boolean wasEmitted(TapStream stream, Change.Streamed change) {
@@ -347,6 +361,10 @@ final class LogSync implements AutoCloseable {
     long version = context.newVersion(stream);
     context.state().version(stream, version);
     context.messages().activate(stream, version);
+    // The empty table is complete, even if it was waiting for a snapshot.
+    context.messages().describeIn(context.state());
+    context.state().startAgainIfOutdated(stream);
+    context.state().complete(stream);
   }
 
   private void requireSnapshot(TapStream stream) {

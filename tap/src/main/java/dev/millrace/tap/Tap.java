@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,6 +32,9 @@ public final class Tap {
    */
   private static final long TIME_REUSE_NANOS = 5_000_000_000L;
 
+  /** How often a following tap looks for the LOG_BASED collections that do not exist yet. */
+  private static final long LOOK_FOR_MISSING_NANOS = 2_000_000_000L;
+
   private final TapContext context;
   private final List<TapStream> streams;
   private final CountDownLatch stop = new CountDownLatch(1);
@@ -43,6 +47,8 @@ public final class Tap {
 
   /** The streams of which the target lacks data that existed at the start of the run. */
   private final Set<TapStream> undelivered = new HashSet<>();
+
+  private final Set<TapStream> begun = new HashSet<>();
 
   /**
    * @param pages {@link #run} closes it
@@ -142,49 +148,73 @@ public final class Tap {
     noteTime(plan.start());
     // The end is fixed before reading, so later changes belong to the next run.
     long end = follow ? ClusterTime.NONE : plan.start().time();
+    MissingCollections missing = MissingCollections.among(context, plan.streams());
     for (TapStream stream : plan.streams()) {
+      if (!missing.skips(stream)) {
+        context.state().syncing(stream);
+        begin(stream);
+        read(stream, missing);
+      }
+      if (stream.method() != TapStream.Method.LOG_BASED || missing.skips(stream)) {
+        undelivered.remove(stream);
+      }
+      context.messages().state(context.state());
+    }
+    context.state().syncing(null);
+    Set<TapStream> needingSnapshot = follow(plan, missing, end);
+    while (!needingSnapshot.isEmpty()) {
+      for (TapStream stream : needingSnapshot) {
+        // The snapshot must begin after the event that has caused it.
+        readTime(stream);
+        if (missing.check(stream)) {
+          undelivered.remove(stream);
+        } else {
+          begin(stream);
+          snapshot(stream, missing);
+        }
+      }
+      needingSnapshot = follow ? follow(plan, missing, end) : Set.of();
+    }
+    missing.requireAny();
+  }
+
+  /** Prepares the stream's bookmark and schema, once in a run. */
+  private void begin(TapStream stream) throws InterruptedException {
+    if (begun.add(stream)) {
       context
           .state()
           .begin(stream)
           .ifPresent(why ->
               LOG.info(
                   "{}: the tap reads the collection again in full, because {}", stream.id(), why));
-      context.state().syncing(stream);
       describe(stream);
-      switch (stream.method()) {
-        case FULL_TABLE -> new FullTableSync(context, stream, recentTime).run();
-        case INCREMENTAL -> new IncrementalSync(context, stream).run();
-        case LOG_BASED -> {
-          if (!canResume(stream)) {
-            context.state().incomplete(stream);
-          }
-          if (!context.state().isComplete(stream)) {
-            if (System.nanoTime() - recentTimeAtNanos > TIME_REUSE_NANOS) {
-              readTime(stream);
-            }
-            snapshot(stream);
-          }
-
-          // A later run reads only changes, whose keys must be compared with an existing one.
-          var id = context.retries().answer(() -> context.tables().greatestId(stream.namespace()));
-          id.ifPresent(
-              it -> context.messages().check(stream, RawValue.of(new BsonDocument("_id", it))));
-        }
-      }
-      if (stream.method() != TapStream.Method.LOG_BASED) {
-        undelivered.remove(stream);
-      }
-      context.messages().state(context.state());
     }
-    context.state().syncing(null);
-    Set<TapStream> needingSnapshot = follow(plan, end);
-    while (!needingSnapshot.isEmpty()) {
-      for (TapStream stream : needingSnapshot) {
-        // The snapshot must begin after the event that has caused it.
-        readTime(stream);
-        snapshot(stream);
+  }
+
+  private void read(TapStream stream, MissingCollections missing) throws InterruptedException {
+    switch (stream.method()) {
+      case FULL_TABLE -> new FullTableSync(context, missing, stream, recentTime).run();
+      case INCREMENTAL -> new IncrementalSync(context, missing, stream).run();
+      case LOG_BASED -> {
+        if (missing.contains(stream)) {
+          // It keeps its position, so that the change stream can report the drop.
+          return;
+        }
+        if (!canResume(stream)) {
+          context.state().incomplete(stream);
+        }
+        if (!context.state().isComplete(stream)) {
+          if (System.nanoTime() - recentTimeAtNanos > TIME_REUSE_NANOS) {
+            readTime(stream);
+          }
+          snapshot(stream, missing);
+        }
+
+        // A later run reads only changes, whose keys must be compared with an existing one.
+        var id = context.retries().answer(() -> context.tables().greatestId(stream.namespace()));
+        id.ifPresent(
+            it -> context.messages().check(stream, RawValue.of(new BsonDocument("_id", it))));
       }
-      needingSnapshot = follow ? follow(plan, end) : Set.of();
     }
   }
 
@@ -227,14 +257,14 @@ public final class Tap {
   /**
    * Takes a snapshot. The position is recorded first, so no change during the snapshot is missed.
    */
-  private void snapshot(TapStream stream) throws InterruptedException {
+  private void snapshot(TapStream stream, MissingCollections missing) throws InterruptedException {
     boolean isResumed = context.state().place(stream).isPresent();
     if (!isResumed) {
       String deployment = context.retries().answer(context.tables()::deployment);
       // The snapshot has all writes up to its time, so the changes begin just after it.
       context.state().place(stream, new TapState.LogPosition(recentTime + 1, null, "", deployment));
     }
-    new FullTableSync(context, stream, recentTime).run();
+    new FullTableSync(context, missing, stream, recentTime).run();
     // A resumed snapshot still lacks the changes of the documents that an earlier run has read.
     if (!isResumed) {
       undelivered.remove(stream);
@@ -242,16 +272,26 @@ public final class Tap {
   }
 
   /** Emits changes up to the end time. Returns the streams that need a new snapshot. */
-  private Set<TapStream> follow(RunPlan plan, long end) throws InterruptedException {
+  private Set<TapStream> follow(RunPlan plan, MissingCollections missing, long end)
+      throws InterruptedException {
     List<LogSync> open = new ArrayList<>();
     Set<TapStream> needingSnapshot = new LinkedHashSet<>();
+    List<TapStream> awaited = new ArrayList<>();
     try {
       for (List<TapStream> group : plan.changeStreams()) {
-        open.add(new LogSync(context, group, plan.start().isLastWrite()));
+        List<TapStream> followed = group.stream().filter(it -> !missing.skips(it)).toList();
+        if (!followed.isEmpty()) {
+          open.add(new LogSync(context, missing, followed, plan.start().isLastWrite()));
+        }
+        if (end == ClusterTime.NONE) {
+          group.stream().filter(missing::skips).forEach(awaited::add);
+        }
       }
       List<LogSync> left = new ArrayList<>(open);
       long statedAt = System.nanoTime();
-      while (!left.isEmpty() && (end != ClusterTime.NONE || needingSnapshot.isEmpty())) {
+      long lookedAt = statedAt;
+      while (!(left.isEmpty() && awaited.isEmpty())
+          && (end != ClusterTime.NONE || needingSnapshot.isEmpty())) {
         boolean idle = true;
         for (LogSync each : List.copyOf(left)) {
           LogSync.Step step = each.step(end, 1_000 / left.size());
@@ -262,6 +302,14 @@ public final class Tap {
           undelivered.removeAll(each.emittedThrough(plan.start().time()));
           undelivered.addAll(each.needingSnapshot());
           needingSnapshot.addAll(each.needingSnapshot());
+        }
+        if (left.isEmpty() && needingSnapshot.isEmpty() && !awaited.isEmpty()) {
+          stop.await(LOOK_FOR_MISSING_NANOS, TimeUnit.NANOSECONDS);
+          context.throwIfStopped();
+        }
+        if (System.nanoTime() - lookedAt >= LOOK_FOR_MISSING_NANOS) {
+          needingSnapshot.addAll(appeared(awaited, missing));
+          lookedAt = System.nanoTime();
         }
         if (idle && System.nanoTime() - statedAt > IDLE_STATE_NANOS) {
           context.messages().state(context.state());
@@ -274,5 +322,22 @@ public final class Tap {
       open.forEach(LogSync::close);
     }
     return needingSnapshot;
+  }
+
+  /** Returns the awaited streams whose collections exist now. */
+  private List<TapStream> appeared(List<TapStream> awaited, MissingCollections missing)
+      throws InterruptedException {
+    List<TapStream> appeared = new ArrayList<>();
+    for (TapStream stream : awaited) {
+      if (!missing.check(stream)) {
+        appeared.add(stream);
+      }
+    }
+    // The change streams come first, because they may still have drops to report.
+    if (undelivered.isEmpty()) {
+      missing.requireAny();
+    }
+    undelivered.addAll(appeared);
+    return appeared;
   }
 }

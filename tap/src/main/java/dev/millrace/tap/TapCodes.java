@@ -33,9 +33,9 @@ public final class TapCodes implements CodeSection {
             "Run it again with the last state that the target has printed."),
         new Code(
             "MR-TAP-MISSING",
-            Reaction.REFUSES,
-            "A selected collection does not exist, or the user may not see it.",
-            "Correct the catalog, or the user's role."),
+            Reaction.CONTINUES,
+            "A selected collection does not exist, or the user may not see it. The target keeps its rows. The run fails if all selected collections are missing and the state has a bookmark of one. `--test` fails for any missing collection.",
+            "Correct the server in the config, the catalog, or the user's role. If the collection was dropped on purpose, deselect it, or remove its bookmark from the state."),
         new Code(
             "MR-TAP-REPLACED",
             Reaction.RETRIES,
@@ -69,8 +69,8 @@ public final class TapCodes implements CodeSection {
         new Code(
             "MR-TAP-DELETES",
             Reaction.CONTINUES,
-            "The tap tells the target to DELETE all rows of a stream, because its collection was dropped or renamed, or does not exist.",
-            "If you did not expect that, check the names in the catalog and the server in the config."),
+            "The tap tells the target to DELETE all rows of a stream, because the change stream reports that its collection was dropped or renamed.",
+            "If the collection has a new name, select that in the catalog."),
         new Code(
             "MR-TAP-RENAMED",
             Reaction.CONTINUES,

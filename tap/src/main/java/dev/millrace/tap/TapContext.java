@@ -34,6 +34,13 @@ record TapContext(
     }
   }
 
+  /** Asks MongoDB whether the stream's collection does not exist. */
+  boolean isMissing(TapStream stream) {
+    PagedReads.Kind kind = pages.kindOf(stream.namespace());
+    return kind == PagedReads.Unpaged.ABSENT
+        || (kind == PagedReads.Unpaged.UNLISTED && tables.greatestId(stream.namespace()).isEmpty());
+  }
+
   /** Returns a table version that is higher than any that the target has. */
   long newVersion(TapStream stream) {
     return Math.max(clock.millis(), state.version(stream).orElse(0L) + 1);

@@ -267,9 +267,13 @@ public final class TapState {
     return why;
   }
 
+  boolean isOfTapMongodb(TapStream stream) {
+    return ofTapMongodb.contains(stream.id());
+  }
+
   /** Records the name that tap-mongodb has given the stream, if the bookmark is from that tap. */
   void assumeNameWithoutDatabase(TapStream stream) {
-    if (ofTapMongodb.contains(stream.id())) {
+    if (isOfTapMongodb(stream)) {
       of(stream)
           .put(STREAM_NAME, stream.name().substring(stream.namespace().database().length() + 1));
     }

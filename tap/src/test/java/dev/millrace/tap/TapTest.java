@@ -501,7 +501,7 @@ class TapTest extends TapFixture {
   }
 
   @Test
-  void missingCollectionIsEmpty() {
+  void readsACollectionThatAnEarlierRunHasMissed() {
     TapStream a = stream("a", LOG_BASED);
     Told first = run(null, a);
     assertThat(first.records("a")).isEmpty();

@@ -24,6 +24,8 @@ public interface PagedReads extends AutoCloseable {
     ABSENT,
     VIEW,
     TIME_SERIES,
+    /** A name that the user cannot find in the list. Only a read shows whether it has documents. */
+    UNLISTED,
     /**
      * A collection that the user may not list, or one of a product without MongoDB's index bounds.
      */

@@ -150,7 +150,7 @@ public final class MongoPagedReads implements PagedReads {
             .getDocument("cursor")
             .getArray("firstBatch");
     // A collection that is not listed may still exist.
-    return listed.isEmpty() ? Unpaged.OTHER : kindOf(listed.getFirst().asDocument());
+    return listed.isEmpty() ? Unpaged.UNLISTED : kindOf(listed.getFirst().asDocument());
   }
 
   private Kind kindOf(@Nullable BsonDocument listed) {
