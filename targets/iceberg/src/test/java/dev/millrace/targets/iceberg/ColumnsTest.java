@@ -161,6 +161,7 @@ class ColumnsTest extends LakeFixture {
     commit(put(ORDERS, 1, "old"), put(ITEMS, 2, "new"));
     commit(source.rename(ITEMS, ORDERS), source.drop(ORDERS));
     start("on_drop: keep");
+    maintainAfter(Duration.ofHours(3));
     assertThat(lake.tableNames().stream().map(lake::values))
         .containsExactly(List.of("2 new"), List.of("1 old"));
   }
