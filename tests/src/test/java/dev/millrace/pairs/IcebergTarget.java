@@ -49,7 +49,10 @@ record IcebergTarget(Path folder) implements Target {
     try (IcebergImage lake = IcebergImage.in(warehouse())) {
       for (Table table : lake.tables()) {
         String name = TableIdentifier.parse(table.name()).name();
-        if (!name.startsWith("millrace_state")) {
+        // The table of a dropped collection stays without rows until its history expires.
+        boolean isDropped =
+            table.properties().containsKey("millrace.dropped") && rows(table).isEmpty();
+        if (!name.startsWith("millrace_state") && !isDropped) {
           tables.put(name, rows(table));
         }
       }
