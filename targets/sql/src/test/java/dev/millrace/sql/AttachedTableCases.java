@@ -18,6 +18,8 @@ import org.bson.BsonString;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tables to which a person attached something, when their collections come and go. */
 public abstract class AttachedTableCases {
@@ -111,8 +113,10 @@ public abstract class AttachedTableCases {
     assertThat(tables()).containsExactly("orders");
   }
 
-  @Test
-  void keepsOwnValuesWhenAnotherCollectionReplacesItsOwn() {
+  @ParameterizedTest
+  @ValueSource(strings = {"INDEX", "UNIQUE INDEX"})
+  void keepsOwnValuesWhenAnotherCollectionReplacesItsOwn(String index) {
+    execute("CREATE %s by_key ON orders ((id || '.'))".formatted(index));
     execute("ALTER TABLE orders ADD COLUMN owner TEXT DEFAULT 'none'");
     execute("UPDATE orders SET owner = 'Ada'");
     deliver(source.insert(TEMPORARY, doc(1, "b")), source.insert(TEMPORARY, doc(3, "b")));

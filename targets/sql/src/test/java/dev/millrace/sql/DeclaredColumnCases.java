@@ -470,13 +470,15 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
         .containsExactly("1|x|of 1", "2|null|of 2");
   }
 
-  @Test
-  void outMovesManyUniqueValuesInATableWithoutOwnValues() {
-    begin("{}", "place INTEGER UNIQUE, unused TEXT");
+  @ParameterizedTest
+  @ValueSource(ints = {0, 250})
+  void outMovesManyUniqueValues(int notes) {
+    begin("{}", "place INTEGER UNIQUE, note TEXT");
     snapshot(
         IntStream.range(0, 250)
             .mapToObj("{_id: %1$d, place: %1$d}"::formatted)
             .toArray(String[]::new));
+    execute("UPDATE orders SET note = id WHERE place < " + notes);
     deliver(
         IntStream.range(0, 250)
             .mapToObj(id -> arriving("{_id: %d, place: %d}".formatted(id, 249 - id)))
@@ -485,5 +487,6 @@ public abstract class DeclaredColumnCases extends ColumnFixture {
 
     assertThat(lines("SELECT count(*) FROM orders WHERE CAST(id AS INTEGER) + place = 249"))
         .containsExactly("250");
+    assertThat(lines("SELECT id FROM orders WHERE note = id")).hasSize(notes);
   }
 }

@@ -18,6 +18,7 @@ import dev.millrace.sql.table.OriginalValues;
 import dev.millrace.sql.table.PrivateRows;
 import dev.millrace.sql.table.RelatedRows;
 import dev.millrace.sql.table.RowsOneByOne;
+import dev.millrace.sql.table.SavedUserValues;
 import dev.millrace.sql.table.Table;
 import dev.millrace.sql.table.TableRows;
 import dev.millrace.sql.table.TypedTables;
@@ -271,16 +272,26 @@ public final class DropsAndRenames {
     tables.close(to);
     Task afterCopy = () -> {};
     if (!isSweptLater) {
-      dropRelated(to, tables.nameOf(to).orElseThrow(), step.version());
+      String name = tables.nameOf(to).orElseThrow();
+      dropRelated(to, name, step.version());
+      SavedUserValues values =
+          new SavedUserValues(dialect, connection, name, names.unused("millrace_own_values"));
       if (isReferenced) {
         // A row that stays may refer to a stale row of this table until the copy has updated it.
         afterCopy = () -> deleteMissing(step, oneByOne);
+      } else if (values.areNeeded(fieldsOf(name))) {
+        values.save(fieldsOf(name));
+        tables.rows(name, definitions.columns(name)).delete(to, step.version(), oneByOne);
+        afterCopy = () -> values.restore(fieldsOf(name));
       } else {
-        // A new row may need a unique value that a stale row has.
         deleteMissing(step, oneByOne);
       }
     }
     transferCollection(step.from(), to, step.version(), oneByOne, afterCopy);
+  }
+
+  private List<FieldColumn> fieldsOf(String table) throws SQLException {
+    return typed.isPresent() ? typed.get().columns(table) : List.of();
   }
 
   /** Deletes the rows of the replaced collection whose ids the renamed one lacks. */

@@ -103,6 +103,12 @@ public interface SqlConstraints {
   default void freeUniqueValues(Connection connection, TableShape table, List<String> ids)
       throws SQLException {}
 
+  /**
+   * The columns of the table's unique indexes, except of those that include {@code id}. The empty
+   * text stands for an expression.
+   */
+  List<String> uniqueColumns(Connection connection, String table) throws SQLException;
+
   /** Returns an error for each table in which row security can hide rows from these commands. */
   default List<SQLException> hiddenRows(Connection connection, Collection<Access> accesses)
       throws SQLException {

@@ -4,6 +4,7 @@ import dev.millrace.sql.database.Queries;
 import dev.millrace.sql.database.SqlConstraints;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -33,5 +34,16 @@ final class SqliteConstraints implements SqlConstraints {
   @Override
   public Optional<String> schemaVersion(Connection connection) throws SQLException {
     return Queries.texts(connection, "PRAGMA schema_version").stream().findFirst();
+  }
+
+  @Override
+  public List<String> uniqueColumns(Connection connection, String table) throws SQLException {
+    return Queries.texts(
+        connection,
+        """
+        SELECT coalesce(c.name, '') FROM pragma_index_list(?) i, pragma_index_info(i.name) c
+        WHERE i."unique" AND NOT EXISTS (SELECT 1 FROM pragma_index_info(i.name) WHERE name = 'id')
+        """,
+        table);
   }
 }

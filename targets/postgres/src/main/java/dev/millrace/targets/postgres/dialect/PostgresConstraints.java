@@ -202,6 +202,21 @@ record PostgresConstraints(PostgresDialect dialect) implements SqlConstraints {
   }
 
   @Override
+  public List<String> uniqueColumns(Connection connection, String table) throws SQLException {
+    return Queries.texts(
+        connection,
+        """
+        SELECT coalesce(CAST(a.attname AS text), '')
+        FROM pg_index i CROSS JOIN unnest(CAST(i.indkey AS int2[])) AS k(number)
+          LEFT JOIN pg_attribute a ON a.attrelid = i.indrelid AND a.attnum = k.number
+        WHERE i.indrelid = ?::regclass AND (i.indisunique OR i.indisexclusion) AND NOT EXISTS (
+          SELECT 1 FROM pg_attribute d
+          WHERE d.attrelid = i.indrelid AND d.attname = 'id' AND d.attnum = ANY (i.indkey))
+        """,
+        dialect.quoted(table));
+  }
+
+  @Override
   public void freeUniqueValues(Connection connection, TableShape table, List<String> ids)
       throws SQLException {
     String name = dialect.quoted(table.name());
